@@ -9,6 +9,9 @@
   vars:
     plan: "{{ planned.plan }}"
   tasks:
+    - name: Require every host
+      ansible.builtin.import_tasks: nodes/none_failed.yml
+
     - name: Say which nodes are visited
       quorum.kubeadm.cluster_visits:
         plan: "{{ plan }}"

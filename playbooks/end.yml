@@ -15,6 +15,12 @@
       ansible.builtin.meta: end_play
       when: walk.visits.nodes | length == 0
 
+    # Before a measurement that fails makes all hosts count as failed.
+    - name: Remember the hosts that have failed outside a visit
+      ansible.builtin.set_fact:
+        dropped_out: "{{ ansible_play_hosts_all | reject('in', ansible_play_hosts) }}"
+      run_once: true
+
     # Each part whatever has become of the one before: an API server that does not answer hides neither what happened nor why.
     - name: End, and let others work
       run_once: true
@@ -27,6 +33,7 @@
         # As in begin.yml. A visit that failed is in the variables of its host.
         - name: Go on with every host, whatever was not measured
           ansible.builtin.meta: clear_host_errors
+          when: dropped_out | length == 0
       always:
         - name: Let go of the Lease, and say how it ended
           block:
@@ -51,7 +58,9 @@
                 fail_msg: "{{ [problems, next] | flatten | join('\n') }}"
                 quiet: true
               vars:
-                problems: "{{ [failed, (lease is unreachable) | ternary([serving ~ ' does not answer, where the Lease was to be let go of'], [])] | flatten }}"
+                problems: "{{ failed + outside_visits + of_lease }}"
+                outside_visits: "{{ (dropped_out | length > 0) | ternary([dropped_out | join(', ') ~ ': dropped out of the run; the error is above'], []) }}"
+                of_lease: "{{ (lease is unreachable) | ternary([serving ~ ' does not answer, where the Lease was to be let go of'], []) }}"
                 next: >-
                   Correct this, and run `ansible-playbook quorum.kubeadm.{{ procedure }}` again with the same options: it puts back what is out of service, and
                   goes on.

@@ -128,6 +128,14 @@
     - name: Bring up the endpoint of its type
       ansible.builtin.include_tasks: endpoint/{{ plan.inputs.endpoint_type }}.yml
 
+# Above all for a restore, which would stop the other control planes although the primary has not read the snapshot.
+- name: Require that every host is prepared
+  hosts: control_planes:workers:proxies
+  gather_facts: false
+  tasks:
+    - name: Require every host
+      ansible.builtin.import_tasks: nodes/none_failed.yml
+
 - name: Initialise the cluster
   hosts: control_planes
   gather_facts: false
@@ -257,6 +265,9 @@
         that: trouble is not defined
         fail_msg: "{{ trouble | default('') }}"
         quiet: true
+
+    - name: Require every host
+      ansible.builtin.import_tasks: nodes/none_failed.yml
 
     - name: Let every control plane approve them
       ansible.builtin.include_role:

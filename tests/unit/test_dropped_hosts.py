@@ -1,0 +1,74 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Plays in Ansible's own hands, after a host has dropped out of an earlier play that had only some of the hosts."""
+
+from __future__ import annotations
+
+import os
+import subprocess
+import sys
+from pathlib import Path
+from typing import Any
+
+import pytest
+import yaml
+
+ROOT = Path(__file__).parents[2]
+PLAN = {
+    "order": {"control_planes": ["cp1"]},
+    "nodes": {"cp1": {}},
+    "primary": "cp1",
+    "revoke": False,
+    "inputs": {"measure": False},
+    "clients": {},
+    "lease": {"run": "this"},
+}
+VARIABLES = {
+    # Nothing is sent to these hosts, and nothing could be.
+    "ansible_ssh_executable": "./ssh",
+    "ansible_python_interpreter": "python3",
+    "ansible_pipelining": True,
+    "planned": {"plan": PLAN},
+    "procedure": "remove_node",
+    "walk": {"visits": {"nodes": ["cp1"]}},
+    "visit_began": 1,
+    "visit_ended": 2,
+    "visit_stage": "done",
+}
+INVENTORY = {"all": {"vars": VARIABLES}, "control_planes": {"hosts": {"cp1": {}}}, "workers": {"hosts": {"w1": {}, "w2": {}}}}
+# w1 does not answer, and every module succeeds on the others.
+SSH = '#!/bin/sh\ncat > /dev/null\ncase "$*" in *" w1 "*) exit 255 ;; esac\necho "{}"\n'
+UNREACHABLE = {"any_errors_fatal": True, "tasks": [{"ansible.builtin.ping": {}}]}
+FAILED = {"tasks": [{"ansible.builtin.fail": {}, "when": "inventory_hostname == 'w1'"}]}
+
+
+@pytest.mark.parametrize(
+    ("before", "playbook", "name", "said"),
+    [
+        (UNREACHABLE, "site.yml", "Require that every host is prepared", "The run cannot go on without w1, w2."),
+        (UNREACHABLE, "site.yml", "Finish", "The run cannot go on without w1, w2."),
+        (UNREACHABLE, "begin.yml", "Begin", "The run cannot go on without w1, w2."),
+        (UNREACHABLE, "end.yml", "End", "w1, w2: dropped out of the run"),
+        (FAILED, "end.yml", "End", "w1: dropped out of the run"),
+    ],
+    ids=["prepared", "joined", "begin", "end, unreachable", "end, failed"],
+)
+def test_the_run_fails_for_all(tmp_path: Path, before: dict[str, Any], playbook: str, name: str, said: str) -> None:
+    (play,) = [play for play in yaml.safe_load((ROOT / "playbooks" / playbook).read_text(encoding="utf-8")) if play["name"] == name]
+    after = {"hosts": "all", "tasks": [{"name": "Go on", "ansible.builtin.debug": {}}]}
+    files = {
+        "play.yml": yaml.safe_dump([{"hosts": "workers", **before}, play, after]),
+        "hosts.yml": yaml.safe_dump(INVENTORY),
+        "ansible.cfg": "[defaults]\ngathering = explicit\n",
+        "ssh": SSH,
+    }
+    for file, text in files.items():
+        (tmp_path / file).write_text(text, encoding="utf-8")
+    (tmp_path / "ssh").chmod(0o755)
+    for directory in (ROOT / "playbooks").glob("*/"):
+        (tmp_path / directory.name).symlink_to(directory)
+    command = [sys.executable, str(Path(sys.executable).with_name("ansible-playbook")), "-i", "hosts.yml", "play.yml"]
+    environment = {**os.environ, "ANSIBLE_CONFIG": "ansible.cfg", "ANSIBLE_COLLECTIONS_PATH": str(ROOT / "collections"), "ANSIBLE_NOCOLOR": "1"}
+    done = subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, text=True, cwd=tmp_path, env=environment, check=False)
+    assert done.returncode != 0 and said in done.stdout and "TASK [Go on]" not in done.stdout, done.stdout + done.stderr
