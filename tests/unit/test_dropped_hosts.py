@@ -5,14 +5,13 @@
 
 from __future__ import annotations
 
-import os
-import subprocess
-import sys
 from pathlib import Path
 from typing import Any
 
 import pytest
 import yaml
+
+from .ansible_programs import run_in
 
 ROOT = Path(__file__).parents[2]
 PLAN = {
@@ -68,7 +67,5 @@ def test_the_run_fails_for_all(tmp_path: Path, before: dict[str, Any], playbook:
     (tmp_path / "ssh").chmod(0o755)
     for directory in (ROOT / "playbooks").glob("*/"):
         (tmp_path / directory.name).symlink_to(directory)
-    command = [sys.executable, str(Path(sys.executable).with_name("ansible-playbook")), "-i", "hosts.yml", "play.yml"]
-    environment = {**os.environ, "ANSIBLE_CONFIG": "ansible.cfg", "ANSIBLE_COLLECTIONS_PATH": str(ROOT / "collections"), "ANSIBLE_NOCOLOR": "1"}
-    done = subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, text=True, cwd=tmp_path, env=environment, check=False)
+    done = run_in(tmp_path, "ansible-playbook", "-i", "hosts.yml", "play.yml")
     assert done.returncode != 0 and said in done.stdout and "TASK [Go on]" not in done.stdout, done.stdout + done.stderr

@@ -6,19 +6,16 @@
 from __future__ import annotations
 
 import json
-import os
 import re
-import subprocess
-import sys
 from pathlib import Path
 from typing import Any
 
 import pytest
 import yaml
 
+from ...ansible_programs import run_in
 from ...samples import clean_machine
 
-ROOT = Path(__file__).parents[4]
 VAULT_PASSWORD = "vault"
 ADDRESSES = {"cp1": "198.18.64.11", "cp2": "198.18.64.12", "cp3": "198.18.64.13", "w1": "198.18.64.21"}
 
@@ -71,17 +68,9 @@ class Site:
         self.directory = directory
         (directory / "play.yml").write_text(PLAYBOOK, encoding="utf-8")
         (directory / "password").write_text(VAULT_PASSWORD, encoding="utf-8")
-        self.environment = {
-            **os.environ,
-            "ANSIBLE_CONFIG": str(directory / "ansible.cfg"),
-            "ANSIBLE_COLLECTIONS_PATH": str(ROOT / "collections"),
-            "ANSIBLE_NOCOLOR": "1",
-        }
-        (directory / "ansible.cfg").write_text("[defaults]\n", encoding="utf-8")
 
-    def ansible(self, program: str, *arguments: str, stdin: str | None = None) -> str:
-        command = [sys.executable, str(Path(sys.executable).with_name(program)), *arguments, "--vault-password-file", str(self.directory / "password")]
-        return subprocess.run(command, input=stdin, capture_output=True, text=True, env=self.environment, cwd=self.directory, check=False).stdout
+    def ansible(self, program: str, *arguments: str, stdin: str = "") -> str:
+        return run_in(self.directory, program, *arguments, "--vault-password-file", "password", stdin=stdin).stdout
 
     def encrypt(self, text: str) -> Vaulted:
         return Vaulted(self.ansible("ansible-vault", "encrypt", "--output", "-", stdin=text))

@@ -5,16 +5,14 @@
 
 from __future__ import annotations
 
-import os
-import subprocess
-import sys
 from pathlib import Path
 from typing import Any
 
 import pytest
 import yaml
 
-ROOT = Path(__file__).parents[4]
+from ...ansible_programs import run_in
+
 PLAN: dict[str, Any] = {
     "inputs": {"name": "kubernetes", "kubernetes_version": "1.37.2", "fetch_kubeconfig_to": "", "pod_network": "calico"},
     "primary": "cp1",
@@ -46,11 +44,6 @@ def test_the_last_line(tmp_path: Path, options: list[str], line: str) -> None:
     task = {"name": "Say what was done", "quorum.kubeadm.cluster_summary": {"plan": PLAN}, "run_once": True}
     (tmp_path / "play.yml").write_text(yaml.safe_dump([{"name": "End", "hosts": "all", "gather_facts": False, "tasks": [task]}]), encoding="utf-8")
     (tmp_path / "hosts").write_text("cp1\n", encoding="utf-8")
-    (tmp_path / "ansible.cfg").write_text("[defaults]\n", encoding="utf-8")
-    ansible = [sys.executable, str(Path(sys.executable).with_name("ansible-playbook"))]
-    environment = {
-        **os.environ, "ANSIBLE_CONFIG": str(tmp_path / "ansible.cfg"), "ANSIBLE_COLLECTIONS_PATH": str(ROOT / "collections"), "ANSIBLE_NOCOLOR": "1"
-    }
-    done = subprocess.run([*ansible, "play.yml", *options], capture_output=True, text=True, cwd=tmp_path, env=environment, check=False)
+    done = run_in(tmp_path, "ansible-playbook", "play.yml", *options)
     assert done.returncode == 0, done.stdout + done.stderr
     assert line in done.stdout.splitlines()

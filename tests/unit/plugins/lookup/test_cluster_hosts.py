@@ -5,9 +5,7 @@
 
 from __future__ import annotations
 
-import os
-import subprocess
-import sys
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import NamedTuple
 
@@ -16,11 +14,12 @@ import yaml
 
 from ansible_collections.quorum.kubeadm.plugins.lookup import cluster_hosts
 
+from ...ansible_programs import run_in
+
 ROOT = Path(__file__).parents[4]
 SITE = "quorum.kubeadm.site"
 INPUTS = "{cluster_endpoint_name: api.lab.test, cluster_endpoint_address: 192.0.2.10, cluster_statistics_password: x}"
 FILES = {
-    "ansible.cfg": "[defaults]\n",
     "masters.yml": "masters: {hosts: {cp1: }}\nworker: {hosts: {w1: }}\n",
     "broken.yml": "control_planes: {hosts: {cp1: ]\n",
     # Nothing is sent to these hosts, and nothing could be.
@@ -62,14 +61,9 @@ def fixture_runs(tmp_path_factory: pytest.TempPathFactory) -> dict[str, Ended]:
     for name, text in FILES.items():
         (directory / name).write_text(text, encoding="utf-8")
     (directory / "ssh").chmod(0o755)
-    environment = {**os.environ, "ANSIBLE_CONFIG": "ansible.cfg", "ANSIBLE_COLLECTIONS_PATH": str(ROOT / "collections"), "ANSIBLE_NOCOLOR": "1"}
-    program = [sys.executable, str(Path(sys.executable).with_name("ansible-playbook"))]
-    begun = {
-        name: subprocess.Popen([*program, *arguments], cwd=directory, env=environment, text=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
-        for name, (arguments, _well, _line) in STARTED.items()
-    }
-    outputs = {name: process.communicate()[0] for name, process in begun.items()}
-    return {name: Ended(process.returncode, outputs[name]) for name, process in begun.items()}
+    with ThreadPoolExecutor(len(STARTED)) as pool:
+        ended = pool.map(lambda name: run_in(directory, "ansible-playbook", *STARTED[name][0]), STARTED)
+    return {name: Ended(done.returncode, done.stdout + done.stderr) for name, done in zip(STARTED, ended)}
 
 
 @pytest.mark.parametrize(("name", "well", "line"), [(name, well, line) for name, (_arguments, well, line) in STARTED.items()], ids=STARTED)
