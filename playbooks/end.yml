@@ -8,7 +8,8 @@
   ignore_unreachable: true
   vars:
     plan: "{{ planned.plan }}"
-    failed: "{{ walk.visits.nodes | quorum.kubeadm.failed_visits(hostvars, at_end=true) }}"
+    failed: "{{ walk.visits.nodes | quorum.kubeadm.failed_visits(hostvars, at_end=true) + outside_visits }}"
+    outside_visits: "{{ (dropped_out | length > 0) | ternary([dropped_out | join(', ') ~ ': dropped out of the run after an error'], []) }}"
     serving: "{{ plan.order.control_planes | select('in', plan.nodes) | quorum.kubeadm.standing(hostvars) | first }}"
   tasks:
     - name: End here where nothing was to be done
@@ -58,9 +59,7 @@
                 fail_msg: "{{ [problems, next] | flatten | join('\n') }}"
                 quiet: true
               vars:
-                problems: "{{ failed + outside_visits + of_lease }}"
-                outside_visits: "{{ (dropped_out | length > 0) | ternary([dropped_out | join(', ') ~ ': dropped out of the run; the error is above'], []) }}"
-                of_lease: "{{ (lease is unreachable) | ternary([serving ~ ' does not answer, where the Lease was to be let go of'], []) }}"
+                problems: "{{ [failed, (lease is unreachable) | ternary([serving ~ ' does not answer, where the Lease was to be let go of'], [])] | flatten }}"
                 next: >-
                   Correct this, and run `ansible-playbook quorum.kubeadm.{{ procedure }}` again with the same options: it puts back what is out of service, and
                   goes on.

@@ -3,6 +3,7 @@
   quorum.kubeadm.config_files:
     files: "{{ kubeadm_patches_files }}"
     directories: ["{{ kubeadm_patches_directory }}"]
+  register: kubeadm_patches_written
 
 - name: Find patches of earlier runs
   ansible.builtin.find:
