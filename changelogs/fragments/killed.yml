@@ -29,3 +29,9 @@ bugfixes:
   - >-
     A run that began while etcd elected a leader could be refused, since no API server was ready. Such an API server is now given the time of an election also
     when it does not answer within two seconds.
+  - >-
+    Behind a load balancer, the API server of a killed join counted as a stranger, and ended the run that would have repeated the join.
+  - >-
+    A second restore began at revisions of etcd that kubelets had seen already, so that their watches missed changes.
+  - >-
+    A reconfiguration went on with the old files of a node if the connection broke while it wrote the new ones.

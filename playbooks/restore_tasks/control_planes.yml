@@ -13,6 +13,7 @@
     - name: Restore it beside what there is
       quorum.kubeadm.kubeadm_restore:
         phase: prepared
+        bump: "{{ plan.restore.bump }}"
       when: inventory_hostname == plan.primary and plan.restore.path | length > 0
 
     - name: Stop the control planes that are replaced, and keep what they had

@@ -94,16 +94,17 @@ def status(program: str, snapshot: Path, runner: Runner) -> Status:
     return Status(int(found["revision"]), int(found["totalKey"]))
 
 
-def restore(program: str, snapshot: Path, data: Path, place: Place, runner: Runner, hashed: bool = True) -> None:
+def restore(program: str, snapshot: Path, data: Path, place: Place, runner: Runner, hashed: bool = True, bump: int = BUMP) -> None:
     """Make the data directory of an etcd that has one member and the snapshot's content; what is there is replaced.
 
     hashed: whether the file has the hash behind it that etcd appends to a snapshot, which the database of a member has not.
+    bump: how many revisions after the snapshot etcd begins.
     """
     shutil.rmtree(data, ignore_errors=True)
     command = [
         *(program, "snapshot", "restore", str(snapshot), "--data-dir", str(data)),
         *("--name", place.name, "--initial-cluster", f"{place.name}={place.peer_url}"),
         *("--initial-cluster-token", place.token, "--initial-advertise-peer-urls", place.peer_url),
-        *("--bump-revision", str(BUMP), "--mark-compacted"),
+        *("--bump-revision", str(bump), "--mark-compacted"),
     ]
     _ask(runner, [*command, *([] if hashed else ["--skip-hash-check"])])

@@ -293,6 +293,7 @@ plan:
       description:
         - The snapshot that the first control plane begins with, None where there is none - its C(path) on the controller, or on the control plane C(host),
           and the control planes that are C(replaced). The path is empty where that control plane serves already, and a killed run has left the end of its work.
+        - etcd begins C(bump) revisions after the snapshot.
       type: dict
     encryption:
       description:

@@ -52,6 +52,10 @@ options:
         when the other control planes have joined.
     type: str
     required: true
+  bump:
+    description: How many revisions after the snapshot etcd begins. It has to begin after every revision that a client of the cluster has seen.
+    type: int
+    default: 1000000000
   _files:
     description: What the action takes out of the archive for this module. Do not set it.
     type: dict
@@ -170,7 +174,7 @@ def prepare(params: Mapping[str, Any], check_mode: bool, runner: Runner, root: P
     staged = root / restored_node.STAGED.lstrip("/")
     snapshot = staged / restored_node.SNAPSHOT
     with etcdutl.etcdutl(etcd_image(runner, documents(params)), runner, root) as program:
-        etcdutl.restore(program, snapshot, staged / restored_node.DATA, place(params, datetime.now(timezone.utc)), runner, has_hash(snapshot))
+        etcdutl.restore(program, snapshot, staged / restored_node.DATA, place(params, datetime.now(timezone.utc)), runner, has_hash(snapshot), params["bump"])
         revision = etcdutl.status(program, snapshot, runner).revision
     return {"changed": True, "revision": revision}
 
@@ -214,6 +218,7 @@ def main() -> None:
             "kubelet_configuration": {"type": "dict", "default": {}},
             "init_configuration": {"type": "dict", "required": True},
             "run": {"type": "str", "required": True},
+            "bump": {"type": "int", "default": etcdutl.BUMP},
             "_files": {"type": "dict", "default": {}, "no_log": True},
             "_size": {"type": "int", "default": 0},
         },

@@ -24,7 +24,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils import ports
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils import calico_manifest, cluster_bundle, upgrade
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils.procedure_run import Run, Verdict, this_run
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils.procedures import REMOVE_NODE, RESTORE, SITE, UPGRADE, YES, Procedure
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.restoration import Restoration, Snapshot, restored_from, taken_out
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils.restoration import Restoration, Snapshot, restored_from, revision_bump, taken_out
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils.visits import Order, walking_order
 from ansible_collections.quorum.kubeadm.plugins.module_utils.cluster_state import MAINTENANCE, Cluster, ProcedureLease
 from ansible_collections.quorum.kubeadm.plugins.module_utils.encryption_at_rest import EncryptionAtRest
@@ -204,6 +204,7 @@ def restoring(request: Request, snapshot: Snapshot | None, problem: Problem | No
             serving=tuple(host for host, node in there.items() if node["api_ready"] and not node["restoring"]),
             # What lives tells by its Lease whether its restore has come to its end.
             restored={} if snapshot is None or (request.cluster and request.cluster["reachable"]) else restored_from(snapshot, there),
+            bump=revision_bump(snapshot, there),
         ),
     )
 

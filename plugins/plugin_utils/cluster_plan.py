@@ -205,6 +205,7 @@ class PlannedRestore(TypedDict):
     path: str
     host: str
     replaced: list[str]
+    bump: int
 
 
 class Plan(TypedDict):
@@ -405,9 +406,11 @@ def _balancer(situation: Situation) -> Balancer:
     # What an interrupted `init` left behind listens where the test would.
     restored = situation.request.restoration
     ready = not course.initialise or (all(host.state == "clean" for host in situation.control_planes) and not (restored and restored.replaced))
+    # The API server of an interrupted join may answer or not. It would count as a stranger, and end the run that resets it.
+    rejoining = any(course.steps[host.host] == "rejoin" for host in situation.control_planes)
     backends = [host for host in situation.control_planes if course.initialise or (host.found and host.found["api_ready"])]
     return Balancer(
-        test=situation.inputs.balancer_test if situation.endpoint_type.balanced and ready else "skip",
+        test=situation.inputs.balancer_test if situation.endpoint_type.balanced and ready and not rejoining else "skip",
         listen=course.initialise,
         needs_hairpin=situation.endpoint_type.needs_hairpin,
         subject=f"{'cluster_endpoint_address' if situation.inputs.endpoint_address else 'cluster_endpoint_name'} and cluster_endpoint_port",
@@ -562,10 +565,10 @@ def _refusal_of_kubeadm(situation: Situation, kubeadm: Kubeadm, init_configurati
 def _restore(situation: Situation) -> PlannedRestore | None:
     restored = situation.request.restoration
     if restored is None and situation.request.procedure is RESTORE and situation.lease is None:
-        return PlannedRestore(path="", host="", replaced=[])
+        return PlannedRestore(path="", host="", replaced=[], bump=0)
     if restored is None or restored.snapshot is None:
         return None
-    return PlannedRestore(path=restored.snapshot["path"], host=restored.snapshot["host"], replaced=list(restored.replaced))
+    return PlannedRestore(path=restored.snapshot["path"], host=restored.snapshot["host"], replaced=list(restored.replaced), bump=restored.bump)
 
 
 def _ways(situation: Situation, balancer: Balancer, places: Mapping[str, list[Place]]) -> dict[str, list[str]]:

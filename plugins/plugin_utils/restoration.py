@@ -69,6 +69,8 @@ class Restoration:
     """Those of them whose API server is ready, but one that a run has just begun to restore."""
     restored: Mapping[str, str | None]
     """Those of them that have what an earlier run has made of this snapshot, where the cluster itself tells nothing, and why: the one that has most first."""
+    bump: int
+    """How many revisions after the snapshot etcd begins."""
 
 
 def from_archive(path: str, decrypt: Cipher) -> Snapshot:
@@ -150,6 +152,16 @@ def restored_from(snapshot: Snapshot, control_planes: Mapping[str, Mapping[str, 
     first = snapshot["revision"] + BUMP if snapshot["revision"] else math.inf
     found = {host: node["etcd_revision"] or 0 for host, node in control_planes.items() if node["state"] == "control_plane"}
     return {host: control_planes[host]["api_problem"] for host in sorted(found, key=lambda host: -found[host]) if found[host] >= first}
+
+
+def revision_bump(snapshot: Snapshot | None, control_planes: Mapping[str, Mapping[str, Any]]) -> int:
+    """How many revisions after a snapshot etcd has to begin, so that no watch has seen them.
+
+    Data that an earlier restore has made are a bump ahead already. A watch that continues from a revision of the future gets no event until etcd is there.
+    """
+    seen: int = max((node["etcd_revision"] or 0 for node in control_planes.values()), default=0)
+    taken = (snapshot["revision"] if snapshot else None) or 0
+    return BUMP * (1 + round(max(seen - taken, 0) / BUMP))
 
 
 def taken_out(node: Mapping[str, Any]) -> dict[str, Any]:

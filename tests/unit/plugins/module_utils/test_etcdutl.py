@@ -52,6 +52,13 @@ def test_a_member_of_a_new_cluster(tmp_path: Path) -> None:
     assert "--bump-revision 1000000000 --mark-compacted" in restored and restored.endswith("--skip-hash-check")
 
 
+def test_it_begins_as_far_after_the_snapshot_as_it_is_told(tmp_path: Path) -> None:
+    node = Node(tmp_path)
+    with etcdutl.etcdutl(IMAGE, node, tmp_path) as program:
+        etcdutl.restore(program, Path("/etcd.db"), tmp_path / "data", PLACE, node, bump=2_000_000_000)
+    assert node.calls[1].endswith("--bump-revision 2000000000 --mark-compacted")
+
+
 def test_what_a_killed_run_has_mounted_is_in_nobodys_way(tmp_path: Path) -> None:
     node = Node(tmp_path)
     node(["ctr", "", "", "", "", "", "mount"])

@@ -32,6 +32,7 @@ PARAMS: dict[str, Any] = {
     "run": "controller/1/2/3/4",
     "_files": {f"/{path}": path for path in shared_keys.SHARED},
     "_size": 0,
+    "bump": 1_000_000_000,
 }
 
 

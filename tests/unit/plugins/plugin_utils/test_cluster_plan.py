@@ -661,6 +661,12 @@ def test_the_balancers_test() -> None:
     assert behind_a_balancer(inputs={"cluster_balancer_test": "warn"})["balancer"]["test"] == "warn"
 
 
+@pytest.mark.parametrize(("host", "test"), [("cp3", "skip"), ("w3", "fail")])
+def test_the_api_server_of_a_killed_join_does_not_fail_the_balancers_test(host: str, test: str) -> None:
+    found = {**living(), host: node(host, state="half_joined", ca_hash=OURS)}
+    assert behind_a_balancer(found=found, cluster={**CLUSTER, "endpoint": "api.lab.test:6443"})["balancer"]["test"] == test
+
+
 def test_a_balancer_known_by_its_name_alone() -> None:
     own = {"addresses": ["198.18.64.11"], "hosts_file": ["198.18.64.11"], "stale_copies": []}
     dns = {"addresses": ["192.0.2.7", "192.0.2.8"], "hosts_file": [], "stale_copies": []}

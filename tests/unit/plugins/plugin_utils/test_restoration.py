@@ -52,7 +52,7 @@ def test_new_machines_in_the_place_of_all_control_planes() -> None:
     plan = restored({**DEAD, **WORKING})
     assert steps(plan) == {"cp1": "init", "cp2": "join", "cp3": "join", "w1": "register", "w2": "register", "w3": "register"}
     assert "  w1, w2, w3     kept with its pods; registered again if it joined after the snapshot" in plan["summary"]
-    assert plan["restore"] == {"path": SNAPSHOT["path"], "host": "", "replaced": []}
+    assert plan["restore"] == {"path": SNAPSHOT["path"], "host": "", "replaced": [], "bump": 1_000_000_000}
     assert plan["ca_certificate"] == "the CA"
     assert plan["summary"][0] == "Plan: restore the cluster kubernetes (Kubernetes 1.37.2) from /srv/kubernetes-20261128T170000Z.tar."
     assert "  cp1            begins with the snapshot" in plan["summary"]
@@ -63,7 +63,7 @@ def test_control_planes_that_have_lost_their_majority_join_anew() -> None:
     alone = control_plane("cp2", api_ready=False, api_problem="etcd failed")
     plan = restored({**DEAD, **WORKING, "cp2": alone})
     assert steps(plan)["cp1"] == "init" and steps(plan)["cp2"] == "join" and plan["reset"] == []
-    assert plan["restore"] == {"path": SNAPSHOT["path"], "host": "", "replaced": ["cp2"]}
+    assert plan["restore"] == {"path": SNAPSHOT["path"], "host": "", "replaced": ["cp2"], "bump": 1_000_000_000}
     assert any("stops first; what it has is kept in /var/lib/quorum.kubeadm/replaced" in line for line in plan["summary"])
 
 
@@ -137,7 +137,7 @@ def test_what_serves_is_not_restored_again_although_no_lease_says_that_it_was() 
     asked: dict[str, Any] = {"lease_verdict": "dead", "words": {"restore_over": "kubernetes"}}
     alone = {**CLUSTER, "lease": LEASE, "etcd_members": CLUSTER["etcd_members"][:1]}
     plan = restored(found, cluster=alone, **asked)
-    assert plan["restore"] == {"path": "", "host": "", "replaced": []}
+    assert plan["restore"] == {"path": "", "host": "", "replaced": [], "bump": 0}
     assert (plan["primary"], plan["initialise"], plan["joining"]) == ("cp1", False, ["cp2", "cp3"])
     # Others have joined, so a restore came to its end here long ago.
     again = restored({**living(), "cp1": control_plane("cp1", restoring=True)}, cluster=CLUSTER, **asked)
@@ -170,6 +170,12 @@ def test_what_was_written_since_a_restore_is_not_replaced_while_nobody_serves(re
         )
     # A cluster that tells of itself was restored to the end, once.
     assert restored({**DEAD, **WORKING, "cp1": begun}, **asked, cluster=CLUSTER)["restore"]
+
+
+@pytest.mark.parametrize(("seen", "billions"), [(7, 1), (49_000, 1), (1_000_049_000, 2), (1_000_048_000, 2), (2_000_049_000, 3)])
+def test_a_second_restore_begins_after_the_revisions_of_the_first(seen: int, billions: int) -> None:
+    plan = restored({**living(), "cp3": control_plane("cp3", etcd_revision=seen)}, cluster=CLUSTER, words={"restore_over": "kubernetes"})
+    assert plan["restore"] and plan["restore"]["bump"] == billions * 1_000_000_000
 
 
 def test_a_snapshot_of_another_cluster_is_refused() -> None:
@@ -268,7 +274,7 @@ def test_the_control_plane_that_has_the_data_begins() -> None:
     there: Any = {"path": path, "problem": None, "taken": "2026-11-28T17:00:00Z", "revision": None, "ca_hash": OURS, "ca_certificate": "the CA"}
     plan = restored({**DEAD, **WORKING, "cp2": control_plane("cp2", api_ready=False)}, from_host("cp2", there))
     assert plan["primary"] == "cp2" and steps(plan)["cp1"] == "join"
-    assert plan["restore"] == {"path": path, "host": "cp2", "replaced": ["cp2"]}
+    assert plan["restore"] == {"path": path, "host": "cp2", "replaced": ["cp2"], "bump": 1_000_000_000}
     there["problem"] = "it is cut off"
     with pytest.raises(ArchiveError, match="cp2: it is cut off"):
         from_host("cp2", there)
