@@ -40,19 +40,18 @@ INVENTORY = {"all": {"vars": VARIABLES}, "control_planes": {"hosts": {"cp1": {}}
 SSH = '#!/bin/sh\ncat > /dev/null\ncase "$*" in *" w1 "*) exit 255 ;; esac\necho "{}"\n'
 UNREACHABLE = {"any_errors_fatal": True, "tasks": [{"ansible.builtin.ping": {}}]}
 FAILED = {"tasks": [{"ansible.builtin.fail": {}, "when": "inventory_hostname == 'w1'"}]}
+STOPPED = "The run cannot go on without w1, w2."
+# What happens to the workers, the play that follows, and what that says.
+CASES = {
+    "prepared": (UNREACHABLE, "site.yml", "Require that every host is prepared", STOPPED),
+    "joined": (UNREACHABLE, "site.yml", "Finish", STOPPED),
+    "begin": (UNREACHABLE, "begin.yml", "Begin", STOPPED),
+    "end, unreachable": (UNREACHABLE, "end.yml", "End", "w1, w2: dropped out of the run"),
+    "end, failed": (FAILED, "end.yml", "End", "w1: dropped out of the run"),
+}
 
 
-@pytest.mark.parametrize(
-    ("before", "playbook", "name", "said"),
-    [
-        (UNREACHABLE, "site.yml", "Require that every host is prepared", "The run cannot go on without w1, w2."),
-        (UNREACHABLE, "site.yml", "Finish", "The run cannot go on without w1, w2."),
-        (UNREACHABLE, "begin.yml", "Begin", "The run cannot go on without w1, w2."),
-        (UNREACHABLE, "end.yml", "End", "w1, w2: dropped out of the run"),
-        (FAILED, "end.yml", "End", "w1: dropped out of the run"),
-    ],
-    ids=["prepared", "joined", "begin", "end, unreachable", "end, failed"],
-)
+@pytest.mark.parametrize(("before", "playbook", "name", "said"), CASES.values(), ids=CASES)
 def test_the_run_fails_for_all(tmp_path: Path, before: dict[str, Any], playbook: str, name: str, said: str) -> None:
     (play,) = [play for play in yaml.safe_load((ROOT / "playbooks" / playbook).read_text(encoding="utf-8")) if play["name"] == name]
     after = {"hosts": "all", "tasks": [{"name": "Go on", "ansible.builtin.debug": {}}]}
