@@ -12,7 +12,7 @@ short_description: Reboot a machine, by itself or by a command on the controller
 version_added: 0.2.0
 author: Quorum contributors (@quorum)
 description:
-  - M(ansible.builtin.reboot) with one more option. A hypervisor, a cloud or a controller of machines can do the reboot; whether the machine has
+  - C(ansible.builtin.reboot) with one more option. A hypervisor, a cloud or a controller of machines can do the reboot; whether the machine has
     booted anew is found out in the same way.
 extends_documentation_fragment: quorum.kubeadm.attributes
 attributes:
@@ -36,8 +36,6 @@ options:
     description: Seconds within which the command has to end, and then the machine has to answer again.
     type: int
     required: true
-seealso:
-  - module: ansible.builtin.reboot
 """
 
 EXAMPLES = r"""
