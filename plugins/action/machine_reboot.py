@@ -11,11 +11,23 @@ from typing import Any
 
 from ansible.plugins.action.reboot import ActionModule as Reboot
 
+OPTIONS = {
+    "command": {"type": "list", "elements": "str", "required": True},
+    "boot_time_command": {"type": "str", "default": Reboot.DEFAULT_BOOT_TIME_COMMAND},
+    "reboot_timeout": {"type": "int", "required": True},
+}
+
 
 class ActionModule(Reboot):  # type: ignore[misc]  # the base class is untyped
     """All but the command is Ansible's own: above all its wait for another boot, which outlives connections that break."""
 
-    _VALID_ARGS = frozenset((*Reboot._VALID_ARGS, "command"))
+    _VALID_ARGS = frozenset(OPTIONS)
+
+    def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
+        _validation, arguments = self.validate_argument_spec(argument_spec=OPTIONS)
+        self._task.args.update(arguments)
+        result: dict[str, Any] = super().run(tmp, task_vars)
+        return result
 
     def perform_reboot(self, task_vars: dict[str, Any], distribution: dict[str, Any]) -> dict[str, Any]:
         """Run the command, where there is one, and tell whether the reboot has begun."""
@@ -25,7 +37,7 @@ class ActionModule(Reboot):  # type: ignore[misc]  # the base class is untyped
             return result
         begun = {"start": datetime.now(timezone.utc), "failed": False}
         try:
-            subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=True, timeout=float(self._task.args["reboot_timeout"]))
+            subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=True, timeout=self._task.args["reboot_timeout"])
         except (OSError, subprocess.SubprocessError) as error:
             said = str(getattr(error, "stderr", None) or "").strip()
             return {**begun, "failed": True, "rebooted": False, "msg": ": ".join(filter(None, ["The machine could not be rebooted", str(error), said]))}

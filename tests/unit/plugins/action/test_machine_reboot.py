@@ -31,11 +31,11 @@ def test_the_command_is_run_before_another_boot_is_waited_for(tmp_path: Any) -> 
     [
         (["sh", "-c", "echo no such domain >&2; exit 1"], "no such domain"),
         (["/no/such/command"], "No such file or directory: '/no/such/command'"),
-        (["sleep", "9"], "timed out after 0.1 seconds"),
+        (["sleep", "9"], "timed out after 1 seconds"),
     ],
 )
 def test_why_a_machine_cannot_be_rebooted(command: list[str], said: str) -> None:
-    result = reboot(command, seconds=0.1 if command[0] == "sleep" else 10, validate_reboot=MagicMock(side_effect=AssertionError))  # type: ignore[arg-type]
+    result = reboot(command, seconds=1 if command[0] == "sleep" else 10, validate_reboot=MagicMock(side_effect=AssertionError))
     assert result["failed"] and said in result["msg"]
 
 
