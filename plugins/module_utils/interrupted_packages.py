@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import fcntl
+import re
 from pathlib import Path
 from typing import Callable
 
@@ -13,6 +14,12 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils.command import Resu
 from ansible_collections.quorum.kubeadm.plugins.module_utils.run_processes import take_lock
 
 JOURNAL = "var/lib/dpkg/updates"
+STATUS = "var/lib/dpkg/status"
+# A package of the roles whose files are there, so that no role installs it, and that dpkg has not configured ("Package states" in dpkg(1)). What others have
+# left so does not stand in the way of a cluster.
+_UNCONFIGURED = re.compile(
+    rb"^Package: (haproxy|keepalived|nftables|containerd(\.io)?|kube(adm|ctl|let))\nStatus: (install|hold) \w+ (unpacked|half-\w+)$", re.MULTILINE
+)
 # Held by whoever calls dpkg; apt holds it while it works (dpkg's doc/frontend.txt).
 LOCK = "var/lib/dpkg/lock-frontend"
 # As Ansible's module apt has it. The roles write a daemon's configuration before its package comes, and dpkg would ask a person which of the two to take.
@@ -31,9 +38,14 @@ class PackageError(Exception):
 
 
 def is_interrupted(root: Path) -> bool:
-    """Tell whether dpkg has not come to its end, by what keeps apt from working (debSystem::CheckUpdates in apt-pkg/deb/debsystem.cc)."""
-    journal = root / JOURNAL
-    return journal.is_dir() and any(entry.name.isdigit() for entry in journal.iterdir())
+    """Tell whether dpkg has not come to its end, by what keeps apt from working (debSystem::CheckUpdates in apt-pkg/deb/debsystem.cc), or apt itself.
+
+    apt calls dpkg once to unpack, and once to configure. Between both the journal is empty.
+    """
+    journal, status = root / JOURNAL, root / STATUS
+    if journal.is_dir() and any(entry.name.isdigit() for entry in journal.iterdir()):
+        return True
+    return status.is_file() and _UNCONFIGURED.search(status.read_bytes()) is not None
 
 
 def complete(patience: float, run: Run, root: Path = Path("/")) -> bool:

@@ -14,6 +14,7 @@ author: Quorum contributors (@quorum)
 description:
   - When dpkg is killed, or its machine loses its power, apt installs nothing any more until somebody has run C(dpkg --configure -a). This does so, and keeps
     configuration files that are there already.
+  - It does the same where a package of this collection's roles is unpacked and not configured, as a killed apt leaves it.
   - Does nothing where dpkg has come to its end, and on systems without it. A package manager that is at work is waited for.
 extends_documentation_fragment: quorum.kubeadm.attributes.changes
 options:

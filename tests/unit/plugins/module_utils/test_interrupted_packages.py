@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import shutil
 import subprocess
 import sys
 import time
@@ -46,6 +47,20 @@ def machine(tmp_path: Path, *names: str) -> Path:
 def test_apt_works_again_when_the_journal_is_empty(tmp_path: Path, names: tuple[str, ...], interrupted: bool) -> None:
     assert not is_interrupted(tmp_path)
     assert is_interrupted(machine(tmp_path, *names)) is interrupted
+
+
+@pytest.mark.skipif(not shutil.which("dpkg"), reason="needs dpkg")
+@pytest.mark.parametrize(("name", "ours"), [("haproxy", True), ("containerd.io", True), ("haproxy-doc", False)])
+def test_apt_was_killed_between_its_calls_of_dpkg(tmp_path: Path, name: str, ours: bool) -> None:
+    root, control = machine(tmp_path / "root"), tmp_path / "package/DEBIAN/control"
+    control.parent.mkdir(parents=True)
+    control.write_text(f"Package: {name}\nVersion: 1\nArchitecture: all\nMaintainer: nobody\nDescription: nothing\n")
+    subprocess.run(["dpkg-deb", "--nocheck", "--build", tmp_path / "package"], check=True)
+    dpkg = ["dpkg", f"--root={root}", f"--log={tmp_path}/log", "--force-not-root", "--force-bad-path"]
+    subprocess.run([*dpkg, "--unpack", tmp_path / "package.deb"], check=True)
+    assert is_interrupted(root) is ours
+    subprocess.run([*dpkg, "--configure", "--pending"], check=True)
+    assert not is_interrupted(root)
 
 
 def test_what_was_killed_is_completed_and_files_that_are_there_stay(tmp_path: Path) -> None:
