@@ -107,9 +107,12 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils import etcdutl
 from ansible_collections.quorum.kubeadm.plugins.module_utils.command import Runner, run
 from ansible_collections.quorum.kubeadm.plugins.module_utils.etcd import client, local_endpoints
 from ansible_collections.quorum.kubeadm.plugins.module_utils.etcd_snapshot import SnapshotError, fetch, surplus
+from ansible_collections.quorum.kubeadm.plugins.module_utils.kubeadm_run import BusyError, exclusively
 from ansible_collections.quorum.kubeadm.plugins.module_utils.node_state import read_images
 
 ROOT = Path("/")
+# The module of a killed run goes on, and would remove the files of the next run as surplus.
+LOCK = "run/quorum.kubeadm.snapshot.lock"
 # Whatever member it is restored for: nobody starts it.
 NOBODY = etcdutl.Place("trial", "https://127.0.0.1:2380", "trial")
 
@@ -150,11 +153,14 @@ def main() -> None:
     if module.check_mode:
         module.exit_json(changed=True, **told, size=None, sha256=None, revision=None, keys=None, removed=[])
     try:
-        written = fetch(endpoints[0], path, client(ROOT), params["timeout"], copies=2 if params["trial"] else 1)
-        status = tried(path, run) if params["trial"] else None
-        old = surplus(directory, f"{params['name']}-", max(params["keep"], 1))
-        for snapshot in old:
-            snapshot.unlink()
+        with exclusively(ROOT, lock=LOCK):
+            written = fetch(endpoints[0], path, client(ROOT), params["timeout"], copies=2 if params["trial"] else 1)
+            status = tried(path, run) if params["trial"] else None
+            old = surplus(directory, f"{params['name']}-", max(params["keep"], 1))
+            for snapshot in old:
+                snapshot.unlink()
+    except BusyError as error:
+        module.fail_json(msg=f"an earlier run still takes a snapshot here: {', '.join(error.processes)}. Wait for it or end it, and run again")
     except (SnapshotError, etcdutl.EtcdutlError, OSError) as error:
         module.fail_json(msg=f"no snapshot of etcd could be taken: {error}")
     module.exit_json(

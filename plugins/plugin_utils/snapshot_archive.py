@@ -290,10 +290,12 @@ def archive_name(cluster: str, taken: datetime) -> str:
 
 
 def surplus(directory: Path, cluster: str, keep: int) -> list[Path]:
-    """The archives of a cluster beyond the newest ones, and the parts of others that were cut short."""
+    """The archives of a cluster beyond the newest ones, and the parts of older ones that were cut short."""
     # The times alone differ, so another cluster whose name begins with this one's is not meant.
     name = f"{cluster}-{'[0-9]' * 8}T{'[0-9]' * 6}Z.tar"
-    return [*sorted(directory.glob(name), reverse=True)[keep:], *directory.glob(f".{name}.partial")]
+    whole = sorted(directory.glob(name), reverse=True)
+    # A newer one may be written just now: Ansible's worker goes on when its run is killed, beside the next run.
+    return [*whole[keep:], *(part for part in directory.glob(f".{name}.partial") if whole and part.name < f".{whole[0].name}")]
 
 
 def written(path: Path, description: Description, size: int, removed: Iterable[Path]) -> list[str]:

@@ -166,9 +166,10 @@ def test_the_newest_archives_of_this_cluster_stay(tmp_path: Path) -> None:
     for name in (*names, *others):
         (tmp_path / name).touch()
     assert [path.name for path in surplus(tmp_path, "a", 1)] == ["a-20261102T000000Z.tar", "a-20261101T000000Z.tar"]
-    # Of a run that was killed.
-    (tmp_path / ".a-20261104T000000Z.tar.partial").touch()
-    assert [path.name for path in surplus(tmp_path, "a", 3)] == [".a-20261104T000000Z.tar.partial"]
+    # Of a run that was killed, and of one that is at work.
+    for day in (2, 4):
+        (tmp_path / f".a-2026110{day}T120000Z.tar.partial").touch()
+    assert [path.name for path in surplus(tmp_path, "a", 3)] == [".a-20261102T120000Z.tar.partial"]
 
 
 def test_what_is_said_of_one(sealed: Path) -> None:

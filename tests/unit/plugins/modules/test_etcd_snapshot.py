@@ -1,0 +1,25 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The module that takes a snapshot of etcd."""
+
+from __future__ import annotations
+
+import functools
+from pathlib import Path
+
+import pytest
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils.kubeadm_run import exclusively
+from ansible_collections.quorum.kubeadm.plugins.modules import etcd_snapshot
+
+from .conftest import RunModule
+
+
+def test_it_does_not_work_beside_that_of_a_killed_run(run_module: RunModule, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(etcd_snapshot, "ROOT", tmp_path)
+    monkeypatch.setattr(etcd_snapshot, "local_endpoints", lambda _root: ["https://127.0.0.1:1"])
+    monkeypatch.setattr(etcd_snapshot, "exclusively", functools.partial(exclusively, patience=0))
+    with exclusively(tmp_path, lock=etcd_snapshot.LOCK):
+        assert run_module("etcd_snapshot", directory=str(tmp_path))["msg"].startswith("an earlier run still takes a snapshot here")
+    assert run_module("etcd_snapshot", directory=str(tmp_path))["msg"].startswith("no snapshot of etcd could be taken")
