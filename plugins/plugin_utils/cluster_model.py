@@ -204,7 +204,7 @@ def restoring(request: Request, snapshot: Snapshot | None, problem: Problem | No
             serving=tuple(host for host, node in there.items() if node["api_ready"] and not node["restoring"]),
             # What lives tells by its Lease whether its restore has come to its end.
             restored={} if snapshot is None or (request.cluster and request.cluster["reachable"]) else restored_from(snapshot, there),
-            bump=revision_bump(snapshot, there),
+            bump=revision_bump(snapshot, there, request.now) if snapshot else 0,
         ),
     )
 

@@ -26,6 +26,10 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils.cluster_inputs impo
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils.snapshot_archive import Archive, ArchiveError, Cipher, taken_at
 
 TIME = "%Y-%m-%d %H:%M UTC"
+# Revisions a second: more than any cluster writes on average. The Leases of 5,000 nodes, the most that Kubernetes supports, make 500.
+FASTEST = 10_000
+# Seconds that a living cluster may go on writing at that rate between the plan and its stop.
+UNTIL_STOPPED = 1_000
 # What module node_info tells of a machine that belongs to no cluster.
 OF_NO_CLUSTER: Mapping[str, Any] = {
     "state": "clean",
@@ -154,14 +158,15 @@ def restored_from(snapshot: Snapshot, control_planes: Mapping[str, Mapping[str, 
     return {host: control_planes[host]["api_problem"] for host in sorted(found, key=lambda host: -found[host]) if found[host] >= first}
 
 
-def revision_bump(snapshot: Snapshot | None, control_planes: Mapping[str, Mapping[str, Any]]) -> int:
+def revision_bump(snapshot: Snapshot, control_planes: Mapping[str, Mapping[str, Any]], now: datetime) -> int:
     """How many revisions after a snapshot etcd has to begin, so that no watch has seen them.
 
-    Data that an earlier restore has made are a bump ahead already. A watch that continues from a revision of the future gets no event until etcd is there.
+    A watch that continues from a revision of the future gets no event until etcd is there. The number grows with the age of the snapshot faster than a
+    cluster writes, so a second restore begins after the first one also where the data of that one are gone.
     """
+    age = max(int((now - datetime.fromisoformat(snapshot["taken"])).total_seconds()), 0)
     seen: int = max((node["etcd_revision"] or 0 for node in control_planes.values()), default=0)
-    taken = (snapshot["revision"] if snapshot else None) or 0
-    return BUMP * (1 + round(max(seen - taken, 0) / BUMP))
+    return max(BUMP + FASTEST * age, seen - (snapshot["revision"] or 0) + FASTEST * UNTIL_STOPPED)
 
 
 def taken_out(node: Mapping[str, Any]) -> dict[str, Any]:

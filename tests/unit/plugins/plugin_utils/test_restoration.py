@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import copy
 import json
-from datetime import datetime, timezone
+from datetime import datetime, timedelta, timezone
 from dataclasses import replace
 from pathlib import Path
 from typing import Any
@@ -17,7 +17,7 @@ import pytest
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils.cluster_inputs import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils.cluster_model import is_restored, restoring
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils.cluster_plan import Plan, Refused, make_plan
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.restoration import Snapshot, from_host, lacking_keys, place
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils.restoration import Snapshot, from_host, lacking_keys, place, revision_bump
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils.snapshot_archive import ArchiveError
 
 from .test_cluster_plan import CLUSTER, CONTROL_PLANES, LEASE, OTHERS, OURS, WORKERS, at, control_plane, living, node, request, steps, worker
@@ -52,7 +52,7 @@ def test_new_machines_in_the_place_of_all_control_planes() -> None:
     plan = restored({**DEAD, **WORKING})
     assert steps(plan) == {"cp1": "init", "cp2": "join", "cp3": "join", "w1": "register", "w2": "register", "w3": "register"}
     assert "  w1, w2, w3     kept with its pods; registered again if it joined after the snapshot" in plan["summary"]
-    assert plan["restore"] == {"path": SNAPSHOT["path"], "host": "", "replaced": [], "bump": 1_000_000_000}
+    assert plan["restore"] == {"path": SNAPSHOT["path"], "host": "", "replaced": [], "bump": 1_025_800_000}
     assert plan["ca_certificate"] == "the CA"
     assert plan["summary"][0] == "Plan: restore the cluster kubernetes (Kubernetes 1.37.2) from /srv/kubernetes-20261128T170000Z.tar."
     assert "  cp1            begins with the snapshot" in plan["summary"]
@@ -63,7 +63,7 @@ def test_control_planes_that_have_lost_their_majority_join_anew() -> None:
     alone = control_plane("cp2", api_ready=False, api_problem="etcd failed")
     plan = restored({**DEAD, **WORKING, "cp2": alone})
     assert steps(plan)["cp1"] == "init" and steps(plan)["cp2"] == "join" and plan["reset"] == []
-    assert plan["restore"] == {"path": SNAPSHOT["path"], "host": "", "replaced": ["cp2"], "bump": 1_000_000_000}
+    assert plan["restore"] == {"path": SNAPSHOT["path"], "host": "", "replaced": ["cp2"], "bump": 1_025_800_000}
     assert any("stops first; what it has is kept in /var/lib/quorum.kubeadm/replaced" in line for line in plan["summary"])
 
 
@@ -172,10 +172,18 @@ def test_what_was_written_since_a_restore_is_not_replaced_while_nobody_serves(re
     assert restored({**DEAD, **WORKING, "cp1": begun}, **asked, cluster=CLUSTER)["restore"]
 
 
-@pytest.mark.parametrize(("seen", "billions"), [(7, 1), (49_000, 1), (1_000_049_000, 2), (1_000_048_000, 2), (2_000_049_000, 3)])
-def test_a_second_restore_begins_after_the_revisions_of_the_first(seen: int, billions: int) -> None:
+@pytest.mark.parametrize("seen", [7, 49_000, 1_025_848_000, 2_000_049_000])
+def test_a_restore_begins_after_the_revisions_that_control_planes_have(seen: int) -> None:
     plan = restored({**living(), "cp3": control_plane("cp3", etcd_revision=seen)}, cluster=CLUSTER, words={"restore_over": "kubernetes"})
-    assert plan["restore"] and plan["restore"]["bump"] == billions * 1_000_000_000
+    assert plan["restore"] and 48213 + plan["restore"]["bump"] >= seen + 10_000_000
+
+
+def test_a_second_restore_on_new_disks_begins_after_what_was_written_since_the_first() -> None:
+    assert revision_bump(SNAPSHOT, {}, NOW + timedelta(hours=1)) > revision_bump(SNAPSHOT, {}, NOW) + 3600 * 5000
+
+
+def test_a_clock_that_is_behind_takes_nothing_from_the_bump() -> None:
+    assert revision_bump(SNAPSHOT, {}, NOW - timedelta(days=9)) == 1_000_000_000
 
 
 def test_a_snapshot_of_another_cluster_is_refused() -> None:
@@ -274,7 +282,7 @@ def test_the_control_plane_that_has_the_data_begins() -> None:
     there: Any = {"path": path, "problem": None, "taken": "2026-11-28T17:00:00Z", "revision": None, "ca_hash": OURS, "ca_certificate": "the CA"}
     plan = restored({**DEAD, **WORKING, "cp2": control_plane("cp2", api_ready=False)}, from_host("cp2", there))
     assert plan["primary"] == "cp2" and steps(plan)["cp1"] == "join"
-    assert plan["restore"] == {"path": path, "host": "cp2", "replaced": ["cp2"], "bump": 1_000_000_000}
+    assert plan["restore"] == {"path": path, "host": "cp2", "replaced": ["cp2"], "bump": 1_025_800_000}
     there["problem"] = "it is cut off"
     with pytest.raises(ArchiveError, match="cp2: it is cut off"):
         from_host("cp2", there)
