@@ -35,3 +35,9 @@ bugfixes:
     A second restore began at revisions of etcd that kubelets had seen already, so that their watches missed changes.
   - >-
     A reconfiguration went on with the old files of a node if the connection broke while it wrote the new ones.
+  - >-
+    interrupted_packages - completes a package of the roles that a killed apt has unpacked and not configured. Its role took it for installed.
+  - >-
+    A snapshot that went on after its run was killed could remove the files of the next run.
+  - >-
+    An upgrade went on without its snapshot of etcd, or with old patches, if the connection broke while they were written.

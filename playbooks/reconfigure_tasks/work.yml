@@ -44,9 +44,7 @@
 # As above: the components would prove themselves with the old ones.
 - name: Require that they are written
   ansible.builtin.assert:
-    that:
-      - kubeadm_patches_written is not unreachable
-      - files | length == 0 or control_plane_files_written is not unreachable
+    that: files | length == 0 or control_plane_files_written is not unreachable
     fail_msg: "The connection to {{ inventory_hostname }} broke while its files were written; run again."
     quiet: true
 

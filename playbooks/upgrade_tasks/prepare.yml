@@ -18,3 +18,10 @@
   delegate_to: "{{ plan.visits[inventory_hostname].serving }}"
   when: node.control_plane and inventory_hostname in walk.visits.nodes[:2] and plan.upgrade.nodes | length > 0
   register: snapshot
+
+# This play ignores hosts that do not answer.
+- name: Require that the snapshot is taken
+  ansible.builtin.assert:
+    that: snapshot is not unreachable
+    fail_msg: "The connection to {{ plan.visits[inventory_hostname].serving }} broke while it took the snapshot of etcd; run again."
+    quiet: true

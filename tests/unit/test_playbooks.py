@@ -104,7 +104,11 @@ def test_what_apt_has_is_installed_while_repositories_are_down() -> None:
         assert second["ansible.builtin.apt"] == wanted and second.get("register") == task.get("register")
 
 
-@pytest.mark.parametrize("path", sorted(ROOT.glob("playbooks/*_tasks/work.yml")), ids=lambda path: path.parent.name)
+@pytest.mark.parametrize(
+    "path",
+    [*sorted(ROOT.glob("playbooks/*_tasks/work.yml")), ROOT / "playbooks/upgrade_tasks/prepare.yml", ROOT / "roles/kubeadm_patches/tasks/main.yml"],
+    ids=lambda path: str(path.relative_to(ROOT)),
+)
 def test_a_visit_ends_where_a_connection_broke(path: Path) -> None:
     """Its play ignores hosts that do not answer, so the next task would follow whatever became of the one before."""
     own = list(tasks(yaml.safe_load(path.read_text(encoding="utf-8"))))
