@@ -21,7 +21,7 @@ import sys
 import time
 import urllib.parse
 from pathlib import Path
-from typing import Any, Mapping
+from typing import Any, Iterable, Mapping
 
 # Beside this file; it is plugins/module_utils/certificates.py of the collection.
 from certificates import CertificateError, alternative_names, read_request
@@ -101,6 +101,17 @@ def names_of(node: Object) -> tuple[set[str], set[str]]:
     return dns_names, addresses
 
 
+def as_compared(names: Iterable[str]) -> set[str]:
+    """Return names and addresses as clients compare them: in any case, without a last dot, IPv4 also within IPv6 (VerifyHostname in Go's crypto/x509)."""
+    compared = set()
+    for name in names:
+        try:
+            compared.add(str(ipaddress.IPv6Address(name).ipv4_mapped or name))
+        except ValueError:
+            compared.add(name.lower().rstrip("."))
+    return compared
+
+
 def why_not(spec: Object, nodes: Mapping[str, Object], api_server_names: frozenset[str]) -> str:
     """Return why a request is not approved, and nothing where it is.
 
@@ -126,12 +137,15 @@ def why_not(spec: Object, nodes: Mapping[str, Object], api_server_names: frozens
     known, asked = names_of(nodes[name]), requested.dns_names | requested.addresses
     if (requested.dns_names, requested.addresses) != known:
         return f"{user} asks for {', '.join(sorted(asked)) or 'no name'}, and its Node has {', '.join(sorted(known[0] | known[1])) or 'none'}"
+    if any("*" in one for one in asked):
+        return f"{user} asks for a name with a wildcard"
     owners = {f"the Node {other} has": set().union(*names_of(node)) for other, node in nodes.items() if other != name}
     if CONTROL_PLANE not in nodes[name]["metadata"].get("labels", {}):
         owners["the API server has"] = set(api_server_names)
     for owner, names in owners.items():
-        if asked & names:
-            return f"{user} asks for {', '.join(sorted(asked & names))}, which {owner} as well"
+        taken = as_compared(asked) & as_compared(names)
+        if taken:
+            return f"{user} asks for {', '.join(sorted(taken))}, which {owner} as well"
     return ""
 
 

@@ -156,6 +156,21 @@ def test_a_worker_that_takes_itself_for_the_api_server() -> None:
     assert why_not(asked, node) == ""
 
 
+@pytest.mark.parametrize(
+    ("name", "address", "reason"),
+    [
+        ("API.lab.test", "fd00::21", "api.lab.test, which the API server has"),
+        ("api.lab.test.", "fd00::21", "api.lab.test, which the API server has"),
+        ("*.lab.test", "fd00::21", "a name with a wildcard"),
+        ("w1", "::ffff:10.96.0.1", "10.96.0.1, which the API server has"),
+    ],
+)
+def test_a_worker_that_spells_the_api_server_in_another_way(name: str, address: str, reason: str) -> None:
+    node = copy.deepcopy(NODE)
+    node["status"]["addresses"][1]["address"], node["status"]["addresses"][2]["address"] = address, name
+    assert reason in why_not(request(made(names=[name], addresses=["198.18.64.21", address])), node)
+
+
 def test_a_node_that_takes_itself_for_another() -> None:
     node = copy.deepcopy(NODE)
     node["status"]["addresses"][0]["address"] = "198.18.64.22"
