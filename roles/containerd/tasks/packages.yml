@@ -9,6 +9,13 @@
     file: "{{ (__containerd_node.system.packages == 'deb') | ternary('deb', 'rpm') }}.yml"
   when: not __containerd_keeps
 
+# Where a play ignores hosts that do not answer, it would count as unchanged.
+- name: Packages | Require that the installation has come to its end
+  ansible.builtin.assert:
+    that: __containerd_installed is not unreachable
+    fail_msg: "The connection to {{ inventory_hostname }} broke while containerd was installed; run again."
+    quiet: true
+
 - name: Packages | Configure containerd that took the place of another
   ansible.builtin.include_tasks: configure.yml
   when: __containerd_outgrows_configuration

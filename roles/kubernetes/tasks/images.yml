@@ -5,3 +5,4 @@
     exclude: "{{ kubernetes_control_plane | ternary([], __kubernetes_control_plane_images) }}"
     repository: "{{ kubernetes_image_repository }}"
   when: kubernetes_source == 'bundle'
+  register: __kubernetes_loaded

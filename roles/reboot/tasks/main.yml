@@ -12,6 +12,7 @@
     lock_timeout: "{{ reboot_timeout }}"
   become: true
   when: reboot_updates and __reboot_system.node.system.packages == 'deb'
+  register: __reboot_deb
 
 - name: Install the updates of an EL
   ansible.builtin.dnf:
@@ -20,6 +21,16 @@
     lock_timeout: "{{ reboot_timeout }}"
   become: true
   when: reboot_updates and __reboot_system.node.system.packages == 'rpm'
+  register: __reboot_rpm
+
+# Where a play ignores hosts that do not answer, the machine would be rebooted while its package manager is at work.
+- name: Require that the updates have come to their end
+  ansible.builtin.assert:
+    that:
+      - __reboot_deb is not unreachable
+      - __reboot_rpm is not unreachable
+    fail_msg: "The connection to {{ inventory_hostname }} broke while its updates were installed, so it is not rebooted; run again."
+    quiet: true
 
 # After the updates, which may be the reason.
 - name: See whether it asks for a reboot
