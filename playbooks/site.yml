@@ -65,7 +65,7 @@
     plan: "{{ planned.plan }}"
     node: "{{ plan.nodes[inventory_hostname] }}"
     # A control plane that serves gets what its API server reads by `reconfigure`, which puts the old files back where the new ones do not work.
-    files: "{{ (node.step in ['init', 'join', 'rejoin']) | ternary(node.files + encryption_files, []) + own_files }}"
+    files: "{{ (node.step in ['init', 'join', 'rejoin']) | ternary(node.files + encryption_files + own_files, []) }}"
     # Past the plan, which holds no secret.
     encryption_files: "{{ node.encryption | quorum.kubeadm.encryption_files(cluster_encryption_keys | default([], true)) }}"
     own_files: "{{ node.control_plane | ternary(cluster_files | default([], true), []) }}"
@@ -314,6 +314,9 @@
 
     - name: Look for what another procedure has to apply
       ansible.builtin.import_tasks: drift/files.yml
+
+    - name: Look for files of control planes that it has to write
+      ansible.builtin.import_tasks: drift/own_files.yml
 
     - name: Say what was done
       quorum.kubeadm.cluster_summary:

@@ -11,15 +11,7 @@
       ansible.builtin.import_tasks: ../drift/files.yml
 
     - name: Look for files of control planes that are to be written
-      ansible.builtin.include_role:
-        name: quorum.kubeadm.control_plane_files
-        apply:
-          check_mode: true
-        rolespec_validate: false
-      vars:
-        # Past the plan, which holds no secret.
-        control_plane_files_list: "{{ cluster_files }}"
-      when: inventory_hostname in plan.nodes and plan.nodes[inventory_hostname].control_plane and cluster_files | default([], true) | length > 0
+      ansible.builtin.import_tasks: ../drift/own_files.yml
 
     - name: Determine what is to be changed
       quorum.kubeadm.cluster_reconfiguration:

@@ -10,19 +10,17 @@ from typing import Any
 from ansible.utils.display import Display
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils import drift_action
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.controller_action import ControllerAction, registered
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.reconfigure import obstacles, of_files, reconfiguration
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils.controller_action import ControllerAction
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils.reconfigure import obstacles, reconfiguration
 
 
 class ActionModule(ControllerAction):
     """Changes nothing, so check mode is no different."""
 
-    OPTIONS = {**drift_action.OPTIONS, "written_variable": {"type": "str", "default": "control_plane_files_written"}}
+    OPTIONS = drift_action.OPTIONS
 
     def work(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
-        written = registered(task_vars, arguments["plan"]["nodes"], arguments["written_variable"], "results")
-        found = drift_action.compared(arguments, task_vars)
-        drift = found._replace(differences=[*found.differences, *of_files({host: result["results"] for host, result in written.items()})])
+        drift = drift_action.compared(arguments, task_vars)
         for line in drift.rows:
             Display().display(line)
         in_the_way = obstacles(drift)

@@ -32,4 +32,8 @@ options:
     description: The variable in which each node has the registered result of M(quorum.kubeadm.kubeadm_files).
     type: str
     default: kubeadm_files
+  written_variable:
+    description: The variable in which each node has the registered result, in check mode, of the role P(quorum.kubeadm.control_plane_files#role).
+    type: str
+    default: control_plane_files_written
 """

@@ -15,13 +15,6 @@ description:
 extends_documentation_fragment:
   - quorum.kubeadm.attributes.reads
   - quorum.kubeadm.compared
-options:
-  written_variable:
-    description: >-
-      The variable in which each node has the registered result, in check mode, of the role P(quorum.kubeadm.control_plane_files#role). Hosts on which it
-      would write a file are visited.
-    type: str
-    default: control_plane_files_written
 """
 
 EXAMPLES = r"""

@@ -1097,7 +1097,7 @@ class ClusterInputs:
         [],
         "Files for every control plane, such as an audit policy: `path`, `content` or `source` (the path of a text file on the controller, which "
         '`ansible-vault` may have encrypted), `mode` (`"0600"` when not set), and `secret: true` to keep the content out of all output. They are written '
-        "before kubeadm runs, and again when they change; components whose flags name them read them when `reconfigure` restarts them.",
+        "before a control plane joins; on one that has joined, by `reconfigure`, which restarts the components whose flags name them.",
         check=_files,
         example="[{path: /etc/kubernetes/audit/policy.yaml, source: /srv/policy.yaml}]",
     )

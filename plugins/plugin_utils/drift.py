@@ -73,6 +73,8 @@ class Seen(NamedTuple):
     """What `node_info` returned as `node`, by host."""
     files: ByHost
     """What `kubeadm_files` returned, by host."""
+    written: ByHost = {}
+    """What the role control_plane_files would write of `cluster_files`, by host."""
 
     @property
     def members(self) -> dict[str, Mapping[str, Any]]:
@@ -129,6 +131,7 @@ def compare(seen: Seen) -> Drift:
     found = [*_versions(seen), *_shared(seen)]
     for host in seen.members:
         found += [*_files(host, seen), *_processes(host, seen), *_names(host, seen), *_labels(host, seen), *_taints(host, seen), *_encryption(host, seen)]
+        found += _own_files(host, seen)
     return Drift(
         differences=sorted(found, key=lambda one: (PROCEDURES.index(one.procedure), one.subject)),
         not_compared={host: str(seen.files[host]["problem"]) for host in seen.members if host in seen.files and seen.files[host]["problem"]},
@@ -189,6 +192,12 @@ def _files(host: str, seen: Seen) -> Iterator[Difference]:
             yield from _each("kubelet", host, changes(_flags(_kubelet_words(file["there"])), _flags(_kubelet_words(file["wanted"]))))
         else:
             yield from _each("kubelet", host, _kubelet_changes(file["there"], file["wanted"]))
+
+
+def _own_files(host: str, seen: Seen) -> Iterator[Difference]:
+    for result in seen.written.get(host, {}).get("results", []):
+        if result.get("changed"):
+            yield Difference(result["item"]["path"], host, "missing or out of date", "the inventory's", "reconfigure")
 
 
 def _documents(host: str, file: Mapping[str, Any]) -> Iterator[Difference]:

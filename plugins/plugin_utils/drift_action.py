@@ -16,6 +16,7 @@ OPTIONS: dict[str, Any] = {
     "cluster": {"type": "dict", "default": {}},
     "found_variable": {"type": "str", "default": "found"},
     "files_variable": {"type": "str", "default": "kubeadm_files"},
+    "written_variable": {"type": "str", "default": "control_plane_files_written"},
 }
 
 
@@ -28,5 +29,6 @@ def compared(arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> Drif
         cluster=arguments["cluster"],
         found={host: value["node"] for host, value in found.items()},
         files=registered(task_vars, plan["nodes"], arguments["files_variable"], "files"),
+        written=registered(task_vars, plan["nodes"], arguments["written_variable"], "results"),
     )
     return compare(seen)

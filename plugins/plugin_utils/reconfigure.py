@@ -83,18 +83,6 @@ def reconfiguration(drift: Drift, plan: Mapping[str, Any]) -> Reconfiguration:
     )
 
 
-def of_files(written: Mapping[str, Sequence[Mapping[str, Any]]]) -> list[Difference]:
-    """The user's own files of control planes that are to be written.
-
-    written: by host, the results of the role's task that writes them, in check mode.
-    """
-    return [
-        Difference(path, host, "missing or out of date", "the inventory's", "reconfigure")
-        for host, results in written.items()
-        for path in (result["item"]["path"] for result in results if result["changed"])
-    ]
-
-
 def obstacles(drift: Drift) -> list[str]:
     """What has to be done before the settings of a cluster can be changed: while versions are mixed, its documents are the upgrade's."""
     mixed = [one for one in drift.differences if one.procedure == "upgrade" and one.subject != "containerd"]

@@ -44,3 +44,9 @@ def test_hosts_that_told_nothing_are_left_out() -> None:
     drift = compared(CHANGED, cp2={"found": {"unreachable": True}}, w1={"kubeadm_files": {"skipped": True}})
     assert {one.host for one in drift.differences} == {"", "cp1", "w1"}
     assert {one.subject.split()[0] for one in drift.differences if one.host == "w1"} == {"label", "taint"}
+
+
+def test_a_file_of_the_inventory_that_is_not_written_yet() -> None:
+    results = [{"item": {"path": "/etc/new.yaml"}, "changed": True}, {"item": {"path": "/etc/same.yaml"}, "changed": False}]
+    drift = compared(LIVING, cp2={"control_plane_files_written": {"results": results}})
+    assert drift.differences == [Difference("/etc/new.yaml", "cp2", "missing or out of date", "the inventory's", "reconfigure")]
