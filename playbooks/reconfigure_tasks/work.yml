@@ -14,6 +14,7 @@
 - name: Keep the files that belong to the change as they are, until it has proved itself
   quorum.kubeadm.kubeadm_reconfigure:
     state: kept
+    resumed: "{{ inventory_hostname in plan.todo }}"
     files: "{{ files | map(attribute='path') }}"
   register: kept
 

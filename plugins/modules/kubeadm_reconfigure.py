@@ -36,6 +36,12 @@ options:
     type: str
     choices: [present, kept]
     default: present
+  resumed:
+    description:
+      - With O(state=kept), whether the node has been out of service since an earlier run kept files on it. Those copies then remain the way back.
+      - Otherwise they are dropped, since the node has served with what it has, and may have been upgraded.
+    type: bool
+    default: true
   components:
     description: The components whose files are written, C(etcd), C(kube-apiserver), C(kube-controller-manager), C(kube-scheduler) and C(kubelet).
     type: list
@@ -156,6 +162,7 @@ def main() -> None:
             **ARGUMENTS,
             **NODE_ARGUMENTS,
             "state": {"type": "str", "choices": ["present", "kept"], "default": "present"},
+            "resumed": {"type": "bool", "default": True},
             "components": {"type": "list", "elements": "str", "choices": [*COMPONENTS, KUBELET], "default": []},
             "certificate": {"type": "bool", "default": False},
             "files": {"type": "list", "elements": "path", "default": []},
@@ -165,6 +172,8 @@ def main() -> None:
     try:
         if module.params["state"] == "kept":
             if not module.check_mode:
+                if not module.params["resumed"]:
+                    kept_files.forget(ROOT)
                 kept_files.keep((path.lstrip("/") for path in module.params["files"]), ROOT)
             module.exit_json(changed=False, started=[], files=[])
         # Not module.tmpdir: with pipelining that warns of a missing ~/.ansible/tmp.

@@ -234,6 +234,10 @@ def test_files_are_kept_before_somebody_writes_them(tmp_path: Path, monkeypatch:
     assert not kept_files.is_keeping(tmp_path)
     assert run_module("kubeadm_reconfigure", state="kept", files=["/policy.yaml"])["changed"] is False
     assert (tmp_path / kept_files.BEFORE / "policy.yaml").read_text() == "old"
+    (tmp_path / "policy.yaml").write_text("new")
+    for resumed, way_back in ((True, "old"), (False, "new")):
+        run_module("kubeadm_reconfigure", state="kept", files=["/policy.yaml"], resumed=resumed)
+        assert (tmp_path / kept_files.BEFORE / "policy.yaml").read_text() == way_back
 
 
 def test_documents_that_kubeadm_refuses_change_nothing(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, run_module: Any) -> None:
