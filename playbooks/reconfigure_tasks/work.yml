@@ -84,7 +84,8 @@
     kubelet_configuration: "{{ plan.kubeadm.kubelet_configuration }}"
     kube_proxy_configuration: "{{ plan.kubeadm.kube_proxy_configuration }}"
     parts: "{{ changes.shared }}"
-  when: node.control_plane
+  # Once: kubeadm writes the whole DaemonSet of kube-proxy, and would start another rollout.
+  when: inventory_hostname in walk.visits.control_planes[:1]
   register: uploaded
 
 - name: Require that the cluster keeps it

@@ -14,7 +14,8 @@ author: Quorum contributors (@quorum)
 description:
   - Lets kubeadm write the ConfigMaps kubeadm-config, kubelet-config and kube-proxy, and its addons, by C(kubeadm init phase upload-config) and
     C(kubeadm init phase addon), on a control plane that serves with these documents already. Nodes that join, and upgrades, follow them.
-  - Restarts kube-proxy on one node after the other where its pods are older than its configuration, and waits for it.
+  - Restarts kube-proxy on one node after the other where its pods are older than its configuration, and waits for it. Each new pod has to run for five
+    seconds before the next one is replaced. When 90 seconds pass without a further pod, kube-proxy gets its old settings back, and the module fails.
   - The version of Kubernetes is that of the node's kubeadm, whatever the documents say.
   - Needs C(become), since the administrator's kubeconfig is root's.
 extends_documentation_fragment:
@@ -50,18 +51,24 @@ restarted:
   description: Whether kube-proxy was restarted on the nodes.
   returned: success
   type: bool
+restored:
+  description: Whether kube-proxy runs with its old settings again.
+  returned: when kube-proxy does not run with the new ones
+  type: bool
 """
 
 import json
 from pathlib import Path
 from typing import Any, Mapping, TypedDict
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils import cluster_wait
 from ansible_collections.quorum.kubeadm.plugins.module_utils.command import Runner, run
 from ansible_collections.quorum.kubeadm.plugins.module_utils.config_files import SilentModule
 from ansible_collections.quorum.kubeadm.plugins.module_utils.control_plane import NoControlPlane, local_kubectl
 from ansible_collections.quorum.kubeadm.plugins.module_utils.kubeadm_render import ARGUMENTS, described, documents, own_version
 from ansible_collections.quorum.kubeadm.plugins.module_utils.kubeadm_run import KubeadmError, kubeadm
-from ansible_collections.quorum.kubeadm.plugins.module_utils.kubectl import Deadline, Kubectl, KubectlError, KubernetesObject
+from ansible_collections.quorum.kubeadm.plugins.module_utils.kubectl import Deadline, Kubectl, KubectlError, KubernetesObject, Reference
+from ansible_collections.quorum.kubeadm.plugins.module_utils.reconfiguration import Failed
 
 ROOT = Path("/")
 KUBE_PROXY = "kube-proxy"
@@ -72,6 +79,11 @@ PHASES = {
     "coredns": ("addon", "coredns"),
 }
 IN_KUBE_SYSTEM = ("--namespace", "kube-system")
+DAEMON_SET = Reference("DaemonSet", "kube-system", KUBE_PROXY)
+# Seconds. kubeadm's kube-proxy has no readiness probe, so a pod that ends after a second would count as available, and the next node would follow.
+STEADY = 5
+# Seconds in which a rollout has to reach a further node, the pull of an image included.
+STALLED = 90
 
 
 class Outcome(TypedDict):
@@ -101,31 +113,65 @@ def is_stale(configuration: KubernetesObject, pods: list[KubernetesObject]) -> b
     return any(pod.get("status", {}).get("startTime", written) < written for pod in pods)
 
 
-def restart_kube_proxy(kubectl: Kubectl, check_mode: bool) -> bool:
-    """Restart kube-proxy where it runs with an older configuration, and return whether it does."""
+def has_stale_pods(kubectl: Kubectl) -> bool:
+    """Tell whether kube-proxy runs with an older configuration on some node."""
     configuration = kubectl.objects(*IN_KUBE_SYSTEM, "get", "configmap", KUBE_PROXY, "--ignore-not-found", "--show-managed-fields")
-    pods = kubectl.objects(*IN_KUBE_SYSTEM, "get", "pods", "--selector", "k8s-app=kube-proxy") if configuration else []
-    stale = bool(configuration) and is_stale(configuration[0], pods)
-    if stale and not check_mode:
-        kubectl(*IN_KUBE_SYSTEM, "rollout", "restart", f"daemonset/{KUBE_PROXY}")
-        kubectl(*IN_KUBE_SYSTEM, "rollout", "status", f"daemonset/{KUBE_PROXY}", f"--timeout={max(1, int(kubectl.deadline.left))}s")
-    return stale
+    return bool(configuration) and is_stale(configuration[0], kubectl.objects(*IN_KUBE_SYSTEM, "get", "pods", "--selector", "k8s-app=kube-proxy"))
+
+
+def why_stalled(kubectl: Kubectl) -> str:
+    """Wait for kube-proxy's rollout as long as it reaches further nodes, and return why it does not; nothing when it has ended."""
+    # The first pod is replaced whatever becomes of it.
+    reached = 1
+    while True:
+        kubectl.deadline = Deadline(STALLED)
+        missing = cluster_wait.wait(kubectl, [DAEMON_SET])
+        kubectl.deadline = Deadline(STALLED)
+        if not missing:
+            return ""
+        before, reached = reached, (missing[0].found or {}).get("status", {}).get("updatedNumberScheduled", 0)
+        if reached <= before:
+            return cluster_wait.report(cluster_wait.explain(kubectl, missing), STALLED)
+
+
+def roll_out(kubectl: Kubectl, restart: bool, old: list[KubernetesObject]) -> None:
+    """Let kube-proxy take its settings on one node after the other; raise Failed where it does not run with them.
+
+    restart: also where its DaemonSet is the same. old: its ConfigMap and its DaemonSet before this run wrote them, if it did.
+    """
+    kubectl("patch", *DAEMON_SET.arguments, "--type=merge", "--patch", json.dumps({"spec": {"minReadySeconds": STEADY}}))
+    if restart:
+        kubectl("rollout", "restart", *DAEMON_SET.arguments)
+    why = why_stalled(kubectl)
+    if not why:
+        return
+    if not old:
+        raise Failed(f"{why}\nAn earlier run has written these settings of kube-proxy: correct cluster_kube_proxy_config, and run again.", restored=False)
+    for one in old:
+        path, value = ("/data", one["data"]) if "data" in one else ("/spec/template", one["spec"]["template"])
+        kubectl(*IN_KUBE_SYSTEM, "patch", one["kind"], KUBE_PROXY, "--type=json", "--patch", json.dumps([{"op": "replace", "path": path, "value": value}]))
+    trouble = why_stalled(kubectl)
+    came_of_it = f"but it does not run with them either. {trouble}" if trouble else "and it runs with them on every node."
+    raise Failed(f"{why}\nThe old settings of kube-proxy are back, {came_of_it}", restored=not trouble)
 
 
 def upload(params: Mapping[str, Any], check_mode: bool, runner: Runner, kubectl: Kubectl) -> Outcome:
     """Write what is to be written."""
     parts = [part for part in PHASES if part in params["parts"]]
     if check_mode:
-        stale = restart_kube_proxy(kubectl, check_mode)
+        stale = has_stale_pods(kubectl)
         return Outcome(changed=bool(parts) or stale, restarted=stale, diff=[{"prepared": f"{part} is written\n"} for part in parts])
     before = kept(kubectl) if parts else {}
+    old = kubectl.objects(*IN_KUBE_SYSTEM, "get", "configmaps/kube-proxy", "daemonsets/kube-proxy", "--ignore-not-found") if KUBE_PROXY in parts else []
     node = described(params)
     patches = (params["init_configuration"].get("patches") or {}).get("directory")
     given = documents(node, own_version(runner), patches) if parts else []
     for part in parts:
         kubeadm(runner, ["init", "phase", *PHASES[part]], given)
     after = kept(kubectl) if parts else {}
-    stale = restart_kube_proxy(kubectl, check_mode)
+    stale = has_stale_pods(kubectl)
+    if stale or old:
+        roll_out(kubectl, stale, old)
     changed = [name for name, text in after.items() if text != before.get(name)]
     return Outcome(
         changed=bool(changed) or stale,
@@ -148,6 +194,8 @@ def main() -> None:
         module.exit_json(**upload(module.params, module.check_mode, run, local_kubectl(Deadline(module.params["timeout"]))))
     except KubeadmError as error:
         module.fail_json(msg=str(error), **error.returned)
+    except Failed as error:
+        module.fail_json(msg=str(error), restored=error.restored)
     except (KubectlError, NoControlPlane, OSError) as error:
         module.fail_json(msg=str(error))
 

@@ -13,13 +13,13 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils import kept_files, static_pods
+from ansible_collections.quorum.kubeadm.plugins.module_utils import cluster_wait, kept_files, static_pods
 from ansible_collections.quorum.kubeadm.plugins.module_utils.cluster_state import MARKS
 from ansible_collections.quorum.kubeadm.plugins.module_utils.command import Result, run
 from ansible_collections.quorum.kubeadm.plugins.module_utils.kubeadm_render import Difference
 from ansible_collections.quorum.kubeadm.plugins.module_utils.kubeadm_run import KubeadmError
 from ansible_collections.quorum.kubeadm.plugins.module_utils.kubectl import Deadline, Kubectl
-from ansible_collections.quorum.kubeadm.plugins.module_utils.reconfiguration import Change, Trial
+from ansible_collections.quorum.kubeadm.plugins.module_utils.reconfiguration import Change, Failed, Trial
 from ansible_collections.quorum.kubeadm.plugins.modules import kubeadm_reconfigure, kubeadm_upload, node_marks
 
 NODE = {
@@ -154,15 +154,35 @@ def test_the_cluster_keeps_what_is_described() -> None:
     header = "ConfigMap kubeadm-config"
     shown = {"before_header": header, "after_header": header, "before": "certSANs: [old]\n", "after": "certSANs: [new]\n"}
     assert outcome == {"changed": True, "restarted": False, "diff": [shown]}
-    # The next control plane does so too, and changes nothing.
+    # The next run does so too, and changes nothing.
     assert not kubeadm_upload.upload({**PARAMETERS, "parts": ["kubeadm-config"]}, False, cluster.run, cluster.kubectl())["changed"]
 
 
-def test_kube_proxy_is_restarted_where_it_is_older_than_its_configuration() -> None:
+def rollout(monkeypatch: pytest.MonkeyPatch, *reached: int | None) -> None:
+    """So many nodes have a new kube-proxy at the end of each wait; None: all of them, and it runs."""
+    found = [count and {"spec": {"selector": {}}, "status": {"updatedNumberScheduled": count}} for count in reached]
+    answers = iter([cluster_wait.Pending(kubeadm_upload.DAEMON_SET, "not yet", one)] if one else [] for one in found)
+    monkeypatch.setattr(cluster_wait, "wait", lambda *_arguments: next(answers))
+
+
+@pytest.mark.parametrize(("reached", "restored"), [((1, None), True), ((4, 4, None), True), ((1, 5, 5), False)])
+def test_a_kube_proxy_that_does_not_run_gets_its_old_settings(monkeypatch: pytest.MonkeyPatch, reached: tuple[int | None, ...], restored: bool) -> None:
+    rollout(monkeypatch, *reached)
+    daemon_set = {"kind": "DaemonSet", "metadata": {"name": "kube-proxy"}, "spec": {"template": {"spec": {}}}}
+    cluster = Cluster(**{"configmaps/kube-proxy": configmap("kube-proxy", "old"), "daemonsets/kube-proxy": daemon_set})
+    with pytest.raises(Failed, match="The old settings of kube-proxy are back") as failed:
+        kubeadm_upload.upload({**PARAMETERS, "parts": ["kube-proxy"]}, False, cluster.run, cluster.kubectl())
+    assert failed.value.restored is restored
+    put_back = [json.loads(words.partition("--patch ")[2])[0]["value"] for words in cluster.asked if "--type=json" in words]
+    assert put_back == [{"config.conf": "old"}, {"spec": {}}]
+
+
+def test_kube_proxy_is_restarted_where_it_is_older_than_its_configuration(monkeypatch: pytest.MonkeyPatch) -> None:
+    rollout(monkeypatch, 2, 3, None)
     cluster = Cluster(configmap=configmap("kube-proxy", "mode: nftables\n"), pods=pods("2026-11-28T16:00:01Z", "2026-11-28T15:59:59Z"))
     outcome = kubeadm_upload.upload({**PARAMETERS, "parts": []}, False, cluster.run, cluster.kubectl())
     assert (outcome["changed"], outcome["restarted"]) == (True, True)
-    assert cluster.asked[-2:] == ["rollout restart daemonset/kube-proxy", "rollout status daemonset/kube-proxy"]
+    assert cluster.asked[-2:] == ['patch daemonset/kube-proxy --type=merge --patch {"spec": {"minReadySeconds": 5}}', "rollout restart daemonset/kube-proxy"]
     cluster.objects["pods"] = pods("2026-11-28T16:00:01Z", "2026-11-28T16:00:02Z")
     assert not kubeadm_upload.upload({**PARAMETERS, "parts": []}, False, cluster.run, cluster.kubectl())["changed"]
     # A cluster whose kube-proxy is somebody else's.
