@@ -13,6 +13,7 @@
     kubernetes_repository_direct: "{{ plan.inputs.repository_url in plan.http_proxy.direct }}"
     kubernetes_bundle_path: "{{ node.bundle_path }}"
     kubernetes_image_repository: "{{ plan.inputs.image_repository }}"
+    kubernetes_cluster_configuration: "{{ plan.kubeadm.cluster_configuration }}"
     kubernetes_control_plane: "{{ node.control_plane }}"
     kubernetes_allow_version_change: "{{ version_change | default(false) }}"
     kubernetes_node: "{{ found.node }}"

@@ -24,6 +24,10 @@ options:
     description: Where kubeadm looks for its images.
     type: str
     default: registry.k8s.io
+  cluster_configuration:
+    description: Fields of kubeadm's ClusterConfiguration. Of them C(dns) and C(etcd) count, which may name images of their own.
+    type: dict
+    default: {}
   exclude:
     description: Components whose images are not pulled, such as V(etcd) on workers.
     type: list
@@ -59,10 +63,11 @@ import re
 from functools import partial
 from typing import Any, Mapping
 
-from ansible.module_utils.basic import AnsibleModule
-
 from ansible_collections.quorum.kubeadm.plugins.module_utils.bundle_images import component
 from ansible_collections.quorum.kubeadm.plugins.module_utils.command import Runner, run
+from ansible_collections.quorum.kubeadm.plugins.module_utils.config_files import SilentModule
+from ansible_collections.quorum.kubeadm.plugins.module_utils.kubeadm_config import cluster_configuration
+from ansible_collections.quorum.kubeadm.plugins.module_utils.kubeadm_run import KubeadmError, kubeadm
 from ansible_collections.quorum.kubeadm.plugins.module_utils.registries import with_advice
 from ansible_collections.quorum.kubeadm.plugins.module_utils.text_files import look
 
@@ -87,7 +92,9 @@ def proxies(path: str = "/etc/containerd/proxy.env") -> dict[str, str]:
 def lacking(params: Mapping[str, Any], runner: Runner) -> list[str]:
     """Return the images that the node is to have and has not."""
     ctr = ["ctr", "--address", params["address"], "--namespace", "k8s.io"]
-    listed = ask(runner, "kubeadm", "config", "images", "list", "--kubernetes-version", f"v{params['version']}", "--image-repository", params["repository"])
+    own = {name: fields for name, fields in params["cluster_configuration"].items() if name in ("dns", "etcd")}
+    document = cluster_configuration({**own, "kubernetesVersion": f"v{params['version']}", "imageRepository": params["repository"]})
+    listed = kubeadm(runner, ["config", "images", "list"], [document]).stdout
     there = set(ask(runner, *ctr, "images", "ls", "--quiet").split())
     return [image for image in listed.split() if image not in there and component(image) not in params["exclude"]]
 
@@ -103,10 +110,11 @@ def pull(params: Mapping[str, Any], image: str, runner: Runner) -> None:
 
 def main() -> None:
     """Entry point."""
-    module = AnsibleModule(
+    module = SilentModule(
         argument_spec={
             "version": {"type": "str", "required": True},
             "repository": {"type": "str", "default": "registry.k8s.io"},
+            "cluster_configuration": {"type": "dict", "default": {}},
             "exclude": {"type": "list", "elements": "str", "default": []},
             "address": {"type": "path", "default": "/run/containerd/containerd.sock"},
             "mirrors": {"type": "path", "default": "/etc/containerd/certs.d"},
@@ -117,7 +125,7 @@ def main() -> None:
         images = lacking(module.params, run)
         for image in () if module.check_mode else images:
             pull(module.params, image, partial(run, extra_environment=proxies()))
-    except PullError as error:
+    except (KubeadmError, PullError) as error:
         module.fail_json(msg=str(error))
     module.exit_json(changed=bool(images), pulled=images)
 

@@ -22,6 +22,9 @@ kubernetes_control_plane: false
 # Where kubeadm will be told to look for its images; with a bundle this is only compared and reported.
 kubernetes_image_repository: registry.k8s.io
 
+# Fields of kubeadm's ClusterConfiguration, where etcd or CoreDNS have images of their own.
+kubernetes_cluster_configuration: {}
+
 # Whether a node that is part of a cluster may get another version here. Upgrading wants an order that a role for one node cannot keep.
 kubernetes_allow_version_change: false
 

@@ -48,6 +48,11 @@ argument_specs:
           - Where kubeadm will look for its images. When a bundle has none from there, a warning says that the node must be able to pull them.
         type: str
         default: registry.k8s.io
+      kubernetes_cluster_configuration:
+        description:
+          - Fields of kubeadm's ClusterConfiguration. Where they name other images of etcd or CoreDNS, those are pulled before an upgrade.
+        type: dict
+        default: {}
       kubernetes_allow_version_change:
         description:
           - Whether a node that is part of a cluster may get another version. Otherwise that is refused, because upgrading a cluster wants an order.

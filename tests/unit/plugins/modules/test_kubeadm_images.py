@@ -9,6 +9,7 @@ from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
 import pytest
+import yaml
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils.command import Result
 from ansible_collections.quorum.kubeadm.plugins.modules import kubeadm_images
@@ -38,8 +39,9 @@ def node(monkeypatch: pytest.MonkeyPatch) -> list[Sequence[str]]:
 
     def run(argv: Sequence[str], stdin: str | None = None, extra_environment: Mapping[str, str] | None = None) -> Result:
         if argv[0] == "kubeadm":
-            assert argv[-4:] == ["--kubernetes-version", "v1.37.2", "--image-repository", "registry.example.org/k8s"]
-            return Result(0, LISTED, "")
+            document = yaml.safe_load(stdin or "")
+            assert (document["kubernetesVersion"], document["imageRepository"]) == ("v1.37.2", "registry.example.org/k8s")
+            return Result(0, LISTED.replace("v1.14.6", document.get("dns", {}).get("imageTag", "v1.14.6")), "")
         if "ls" in argv:
             return Result(0, THERE, "")
         pulls.append(argv[-3:])
@@ -53,6 +55,11 @@ def test_what_a_worker_lacks_is_pulled(pulls: list[Sequence[str]], run_module: C
     result = run_module("kubeadm_images", **ARGUMENTS)
     assert result["changed"] and result["pulled"] == [f"registry.example.org/k8s/{name}" for name in ("kube-proxy:v1.37.2", "coredns:v1.14.6")]
     assert pulls == [["--hosts-dir", "/etc/containerd/certs.d", image] for image in result["pulled"]]
+
+
+def test_an_image_of_the_users_own(pulls: list[Sequence[str]], run_module: Callable[..., dict[str, Any]]) -> None:
+    run_module("kubeadm_images", **ARGUMENTS, cluster_configuration={"dns": {"imageTag": "v1.15.0"}})
+    assert pulls[-1][-1] == "registry.example.org/k8s/coredns:v1.15.0"
 
 
 def test_check_mode_pulls_nothing(pulls: list[Sequence[str]], run_module: Callable[..., dict[str, Any]]) -> None:
