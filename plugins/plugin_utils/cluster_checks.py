@@ -1022,6 +1022,7 @@ CHECKS: tuple[tuple[Aspect, Callable[[Situation], Iterator[Problem]]], ...] = (
     ("serving", check_serving),
     ("building", removal_checks.check_members),
     ("building", check_version),
+    ("building", upgrade_checks.check_etcd_tag),
     ("unchanged", check_changes),
     ("building", check_read_files),
     ("unchanged", check_calico),

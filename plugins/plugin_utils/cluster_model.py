@@ -620,10 +620,10 @@ class Situation:
             return None
         order = [*self.order["control_planes"], *self.order["workers"]]
         walked = sorted(self.versions, key=lambda versions: order.index(versions.host))
-        return upgrade.next_upgrade(walked, self.configured_version, self.inputs.kubernetes_version, self.inputs.upgrade_path, self._etcd_tag)
+        return upgrade.next_upgrade(walked, self.configured_version, self.inputs.kubernetes_version, self.inputs.upgrade_path, self.etcd_tag)
 
     @property
-    def _etcd_tag(self) -> str | None:
+    def etcd_tag(self) -> str | None:
         """The tag of etcd's image that the user has written."""
         etcd = self.inputs.kubeadm_config.get("etcd") or {}
         return (etcd.get("local") or {}).get("imageTag")

@@ -102,6 +102,19 @@ def check_upgrade_etcd(situation: Situation) -> Iterator[Problem]:
         yield from upgrade.etcd_problems(tags, [following["version"], *following["further"]])
 
 
+def check_etcd_tag(situation: Situation) -> Iterator[Problem]:
+    """A member does not start with the data of a later minor, nor with those of the one before the last (etcd's guides on upgrades and downgrades)."""
+    wanted = upgrade.etcd_release(situation.etcd_tag or "") if situation.request.procedure is RECONFIGURE else None
+    there = [found for one in situation.versions if (found := upgrade.etcd_release(one.components.get(upgrade.ETCD, "")))]
+    # The cluster has the version of its oldest member.
+    if wanted and there and wanted[1] - min(there)[1] not in (0, 1):
+        yield Problem(
+            "cluster_kubeadm_config",
+            f"has etcd.local.imageTag {situation.etcd_tag}, which cannot run with the data of the cluster's etcd {'.'.join(map(str, min(there)))}",
+            "write a tag of the same minor version or of the next one, or leave it out",
+        )
+
+
 def check_upgrade_settings(situation: Situation) -> Iterator[Problem]:
     living, following = situation.request.cluster, situation.upgrade
     text = living["documents"]["cluster"] or "" if living and following else ""
@@ -132,18 +145,20 @@ def check_upgrade_apis(situation: Situation) -> Iterator[Problem]:
     following = situation.upgrade
     if following is None or not _raises_minor(following):
         return
+    # Of the whole path: its first step restarts the API servers, after which they have forgotten who asks once a day.
+    last = [following["version"], *following["further"]][-1]
     used: dict[str, list[str]] = {}
     for host in situation.control_planes:
         facts = host.found["upgrade"] if host.found else None
         if facts and facts["metrics_problem"]:
             yield Problem(host.host, f"does not tell which deprecated APIs are in use ({facts['metrics_problem']})", "repair its API server, and run again")
         for group, version, resource, removed in facts["deprecated_apis"] if facts else ():
-            if (release(f"{removed}.0") or ()) <= (1, upgrade.minor(following["version"]), 0):
+            if (release(f"{removed}.0") or ()) <= (1, upgrade.minor(last), 0):
                 used.setdefault(f"{resource} of {group or 'core'}/{version} (removed in {removed})", []).append(host.host)
     for api, hosts in used.items():
         yield Problem(
             listed(hosts),
-            f"somebody uses {api}, which Kubernetes {following['version']} does not have",
+            f"somebody uses {api}, which Kubernetes {last} does not have",
             "find who asks for it (an audit log tells), move them to a later API, and restart that API server, which counts since its start",
         )
 

@@ -1709,6 +1709,23 @@ def refusals(cluster: dict[str, Any], version: str = "1.37.2", **differs: Any) -
     return [str(problem) for problem in refused.value.problems]
 
 
+def test_an_api_that_goes_away_at_the_end_of_a_path_is_told_at_its_beginning() -> None:
+    old = at("1.35.8")
+    old["found"]["cp1"]["upgrade"] = {**FACTS, "deprecated_apis": [["networking.k8s.io", "v1beta1", "ipaddresses", "1.37"]]}
+    (said,) = refusals(old, inputs={"cluster_upgrade_path": ["1.36.5"]})
+    assert "(removed in 1.37), which Kubernetes 1.37.2 does not have" in said
+
+
+def test_etcd_is_reconfigured_to_its_own_minor_or_the_next() -> None:
+    def tagged(tag: str) -> Plan:
+        return plan(**at("1.37.2"), procedure="reconfigure", inputs={"cluster_kubeadm_config": {"etcd": {"local": {"imageTag": tag}}}})
+
+    assert tagged("3.6.8-0") and tagged("3.7.0-0")
+    for tag in ("3.5.26-0", "3.8.0-0"):
+        with pytest.raises(Refused, match=f"imageTag {tag}, which cannot run with the data of the cluster's etcd 3.6.14"):
+            tagged(tag)
+
+
 def test_an_upgrade_visits_every_node_the_first_control_plane_applies() -> None:
     made = upgrade(at("1.36.5"))
     assert made["upgrade"] is not None and made["todo"] == list(SIX) and made["drains"]
