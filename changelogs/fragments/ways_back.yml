@@ -1,6 +1,6 @@
 ---
 minor_changes:
-  - A control plane that has joined gets ``cluster_files`` by ``reconfigure``, which puts the old files back where the new ones do not work. ``site`` lists them.
+  - A control plane that has joined gets ``cluster_files`` by ``reconfigure``, which has a way back. ``site`` lists them.
   - kubeadm_upload - a kube-proxy that does not run with new settings gets the old ones back, before a further node is touched.
   - kubeadm_images - pulls the images of etcd and CoreDNS that ``cluster_configuration`` names.
 security_fixes:

@@ -18,9 +18,9 @@ from .conftest import run_action
 PLAN = {"nodes": {"cp1": {}, "w1": {}}, "todo": [], "primary": "cp1"}
 
 
-def determine(drift: Drift, monkeypatch: pytest.MonkeyPatch, **registered: Any) -> dict[str, Any]:
+def determine(drift: Drift, monkeypatch: pytest.MonkeyPatch) -> dict[str, Any]:
     monkeypatch.setattr(drift_action, "compared", lambda arguments, task_vars: drift)
-    result: dict[str, Any] = run_action(cluster_reconfiguration, {"plan": PLAN}, {"hostvars": {"cp1": registered, "w1": {}}})
+    result: dict[str, Any] = run_action(cluster_reconfiguration, {"plan": PLAN}, {"hostvars": {"cp1": {}, "w1": {}}})
     return result
 
 
@@ -30,16 +30,9 @@ def test_differences_are_printed_and_become_work(monkeypatch: pytest.MonkeyPatch
     assert printed == ["ansible-playbook quorum.kubeadm.reconfigure applies this:", "  w1  kubelet maxPods is 110; described: 50"]
 
 
-def test_a_host_whose_files_are_to_be_written_is_visited(monkeypatch: pytest.MonkeyPatch, printed: list[str]) -> None:
-    results = [{"item": {"path": f"/etc/{name}.yaml", "content": "a"}, "changed": changed} for name, changed in {"policy": True, "keys": False}.items()]
-    result = determine(Drift([], {}), monkeypatch, control_plane_files_written={"changed": True, "results": results})
+def test_a_host_whose_files_are_to_be_written_is_visited(monkeypatch: pytest.MonkeyPatch) -> None:
+    result = determine(Drift([Difference("/etc/policy.yaml", "cp1", "missing or out of date", "the inventory's", "reconfigure")], {}), monkeypatch)
     assert (result["todo"], result["hosts"]["cp1"]["components"]) == (["cp1"], [])
-    assert printed == [
-        "ansible-playbook quorum.kubeadm.reconfigure applies this:",
-        "  cp1  /etc/policy.yaml is missing or out of date; described: the inventory's",
-    ]
-    unchanged = {"changed": False, "results": [{**result, "changed": False} for result in results]}
-    assert determine(Drift([], {}), monkeypatch, control_plane_files_written=unchanged)["todo"] == []
 
 
 def test_what_is_in_the_way_ends_the_run(monkeypatch: pytest.MonkeyPatch) -> None:

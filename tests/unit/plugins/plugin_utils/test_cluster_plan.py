@@ -1712,7 +1712,7 @@ def refusals(cluster: dict[str, Any], version: str = "1.37.2", **differs: Any) -
 def test_an_api_that_goes_away_at_the_end_of_a_path_is_told_at_its_beginning() -> None:
     old = at("1.35.8")
     old["found"]["cp1"]["upgrade"] = {**FACTS, "deprecated_apis": [["networking.k8s.io", "v1beta1", "ipaddresses", "1.37"]]}
-    (said,) = refusals(old, inputs={"cluster_upgrade_path": ["1.36.5"]})
+    (said,) = refusals(old, inputs={"cluster_upgrade_path": ["1.36.5", "1.37.2"]})
     assert "(removed in 1.37), which Kubernetes 1.37.2 does not have" in said
 
 
