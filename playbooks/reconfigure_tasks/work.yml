@@ -84,6 +84,7 @@
     kubelet_configuration: "{{ plan.kubeadm.kubelet_configuration }}"
     kube_proxy_configuration: "{{ plan.kubeadm.kube_proxy_configuration }}"
     parts: "{{ changes.shared }}"
+    timeout: "{{ plan.inputs.pod_network_timeout }}"
   # Once: kubeadm writes the whole DaemonSet of kube-proxy, and would start another rollout.
   when: inventory_hostname in walk.visits.control_planes[:1]
   register: uploaded

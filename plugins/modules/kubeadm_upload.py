@@ -15,7 +15,7 @@ description:
   - Lets kubeadm write the ConfigMaps kubeadm-config, kubelet-config and kube-proxy, and its addons, by C(kubeadm init phase upload-config) and
     C(kubeadm init phase addon), on a control plane that serves with these documents already. Nodes that join, and upgrades, follow them.
   - Restarts kube-proxy on one node after the other where its pods are older than its configuration, and waits for it. Each new pod has to run for five
-    seconds before the next one is replaced. When 90 seconds pass without a further pod, kube-proxy gets its old settings back, and the module fails.
+    seconds before the next one is replaced. When O(timeout) passes without a further pod, kube-proxy gets its old settings back, and nothing else is written.
   - The version of Kubernetes is that of the node's kubeadm, whatever the documents say.
   - Needs C(become), since the administrator's kubeconfig is root's.
 extends_documentation_fragment:
@@ -82,8 +82,6 @@ IN_KUBE_SYSTEM = ("--namespace", "kube-system")
 DAEMON_SET = Reference("DaemonSet", "kube-system", KUBE_PROXY)
 # Seconds. kubeadm's kube-proxy has no readiness probe, so a pod that ends after a second would count as available, and the next node would follow.
 STEADY = 5
-# Seconds in which a rollout has to reach a further node, the pull of an image included.
-STALLED = 90
 
 
 class Outcome(TypedDict):
@@ -122,16 +120,16 @@ def has_stale_pods(kubectl: Kubectl) -> bool:
 def why_stalled(kubectl: Kubectl) -> str:
     """Wait for kube-proxy's rollout as long as it reaches further nodes, and return why it does not; nothing when it has ended."""
     # The first pod is replaced whatever becomes of it.
-    reached = 1
+    reached, seconds = 1, kubectl.deadline.seconds
     while True:
-        kubectl.deadline = Deadline(STALLED)
+        kubectl.deadline = Deadline(seconds)
         missing = cluster_wait.wait(kubectl, [DAEMON_SET])
-        kubectl.deadline = Deadline(STALLED)
+        kubectl.deadline = Deadline(seconds)
         if not missing:
             return ""
         before, reached = reached, (missing[0].found or {}).get("status", {}).get("updatedNumberScheduled", 0)
         if reached <= before:
-            return cluster_wait.report(cluster_wait.explain(kubectl, missing), STALLED)
+            return cluster_wait.report(cluster_wait.explain(kubectl, missing), seconds)
 
 
 def roll_out(kubectl: Kubectl, restart: bool, old: list[KubernetesObject]) -> None:
@@ -166,12 +164,15 @@ def upload(params: Mapping[str, Any], check_mode: bool, runner: Runner, kubectl:
     node = described(params)
     patches = (params["init_configuration"].get("patches") or {}).get("directory")
     given = documents(node, own_version(runner), patches) if parts else []
-    for part in parts:
-        kubeadm(runner, ["init", "phase", *PHASES[part]], given)
-    after = kept(kubectl) if parts else {}
+    # First, since it may fail: the cluster then keeps all of its old documents.
+    if KUBE_PROXY in parts:
+        kubeadm(runner, ["init", "phase", *PHASES[KUBE_PROXY]], given)
     stale = has_stale_pods(kubectl)
     if stale or old:
         roll_out(kubectl, stale, old)
+    for part in (one for one in parts if one != KUBE_PROXY):
+        kubeadm(runner, ["init", "phase", *PHASES[part]], given)
+    after = kept(kubectl) if parts else {}
     changed = [name for name, text in after.items() if text != before.get(name)]
     return Outcome(
         changed=bool(changed) or stale,
