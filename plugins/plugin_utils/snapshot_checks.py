@@ -62,6 +62,13 @@ def check_restoration(situation: Situation) -> Iterator[Problem]:
             f"is running: the API server on {listed(restoration.serving)} is ready, and the snapshot would replace it",
             f"add -e restore_over={name} if you want that; to replace a lost control plane, run `ansible-playbook {SITE.playbook}`",
         )
+    excluded = [host.host for host in situation.control_planes if not host.in_run and host.host in (*restoration.replaced, snapshot["host"])]
+    if excluded:
+        yield Problem(
+            listed(excluded),
+            "has the snapshot, or would go on as the old cluster, and this run excludes it",
+            "add it to --limit; only a control plane that has nothing of the cluster can join later",
+        )
     silent = [host.host for host in situation.control_planes if host.found is None]
     if 2 * len(silent) > len(situation.control_planes):
         yield Problem(

@@ -220,6 +220,13 @@ def test_a_majority_that_nobody_has_seen_may_still_serve() -> None:
     assert steps(restored({**DEAD, **WORKING, "cp3": None}, run=("cp1", "cp2", *WORKERS)))["cp2"] == "join"
 
 
+def test_a_limit_leaves_out_no_control_plane_that_has_something() -> None:
+    run = ("cp1", *WORKERS)
+    assert steps(restored({**DEAD, **WORKING}, run=run))["cp1"] == "init"
+    assert "- cp2 and cp3: has the snapshot, or would go on as" in refused(living(), cluster=CLUSTER, words={"restore_over": "kubernetes"}, run=run)[0]
+    assert "- cp2: has the snapshot" in refused({**DEAD, **WORKING}, Snapshot(**{**SNAPSHOT, "host": "cp2"}), run=run)[0]
+
+
 def test_the_snapshots_version_is_the_one_to_restore() -> None:
     assert refused({**DEAD, **WORKING}, inputs={"cluster_kubernetes_version": "1.36.3"})[0].startswith(
         "- cluster_kubernetes_version: is 1.36.3, but the cluster has 1.37.2"
