@@ -64,11 +64,6 @@
   vars:
     plan: "{{ planned.plan }}"
     node: "{{ plan.nodes[inventory_hostname] }}"
-    # A control plane that serves gets what its API server reads by `reconfigure`, which puts the old files back where the new ones do not work.
-    files: "{{ (node.step in ['init', 'join', 'rejoin']) | ternary(node.files + encryption_files + own_files, []) }}"
-    # Past the plan, which holds no secret.
-    encryption_files: "{{ node.encryption | quorum.kubeadm.encryption_files(cluster_encryption_keys | default([], true)) }}"
-    own_files: "{{ node.control_plane | ternary(cluster_files | default([], true), []) }}"
   tasks:
     # The plan has checked what the roles are given; their own check of it would be one more task on every host.
     - name: Prepare the operating system
@@ -100,12 +95,8 @@
       when: (node.patches + found.node.patches) | length > 0
 
     - name: Write the files of control planes
-      ansible.builtin.include_role:
-        name: quorum.kubeadm.control_plane_files
-        rolespec_validate: false
-      vars:
-        control_plane_files_list: "{{ files }}"
-      when: files | length > 0
+      ansible.builtin.import_tasks: nodes/control_plane_files.yml
+      when: plan.restore is none
 
     - name: Take snapshots of etcd on schedule
       ansible.builtin.include_role:

@@ -10,3 +10,5 @@ bugfixes:
   - A reconfiguration refuses a tag of etcd that cannot run with the cluster's data.
   - An upgrade over several minors names at its beginning the APIs in use that its last version does not have.
   - reboot - a machine was rebooted while it installed updates, if the connection broke.
+  - A restore with ``--limit`` could leave the old cluster running beside the new one.
+  - A restore overwrote the files of control planes before it kept what they had.

@@ -21,6 +21,10 @@
         pod_subnets: "{{ plan.inputs.pod_subnets }}"
       when: plan.restore.path | length > 0
 
+    # Not before: what is kept may be encrypted by keys that only the old files have.
+    - name: Write the files of control planes
+      ansible.builtin.import_tasks: ../nodes/control_plane_files.yml
+
     - name: Begin with it, or go on where a killed run has begun
       quorum.kubeadm.kubeadm_restore:
         phase: started

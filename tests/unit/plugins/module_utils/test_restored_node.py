@@ -175,6 +175,7 @@ def test_what_a_cluster_can_be_restored_from(survivor: Path) -> None:
 
 @pytest.mark.parametrize("killed", ["before it was stopped", "while it began"])
 def test_a_killed_run_has_not_lost_what_it_began_with(survivor: Path, killed: str) -> None:
+    os.utime(survivor / DATABASE.lstrip("/"), (0, 0))
     restored_node.stage_own(survivor, DATABASE)
     staged = survivor / "var/lib/quorum.kubeadm/restore"
     replaced_node.set_aside(survivor, lambda argv, stdin=None: Result(0, "", ""), "", "now")
@@ -183,7 +184,7 @@ def test_a_killed_run_has_not_lost_what_it_began_with(survivor: Path, killed: st
         restored_node.begin(survivor)
         replaced_node.set_aside(survivor, lambda argv, stdin=None: Result(0, "", ""), "", "later")
     found = restored_node.find(survivor, DATABASE)
-    assert found["problem"] is None and found["ca_hash"]
+    assert found["problem"] is None and found["ca_hash"] and found["taken"] == "1970-01-01T00:00:00Z"
     restored_node.stage_own(survivor, DATABASE)
     assert (staged / "etcd.db").read_bytes() == SNAPSHOT[:-32] and (staged / "files/etc/kubernetes/pki/sa.key").exists()
 
