@@ -956,7 +956,10 @@ class ClusterInputs:
         example="[{kind: DaemonSet, namespace: kube-flannel, name: kube-flannel-ds}]",
     )
     pod_network_timeout: int = option(
-        300, "Seconds that applying the pod network's manifests may take, and again as many until its workloads and the nodes are ready.", check=_positive
+        300,
+        "Seconds that applying the pod network's manifests may take, and again as many until its workloads and the nodes are ready. In `reconfigure`, a "
+        "kube-proxy with new settings has as many on each node.",
+        check=_positive,
     )
     calico_version: str = option("3.33.0", "Release of upstream's manifest, if `cluster_calico_manifest` is not set.", check=_calico_version)
     calico_manifest: str = option(
