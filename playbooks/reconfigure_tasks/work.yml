@@ -34,6 +34,13 @@
   vars:
     kubeadm_patches_files: "{{ node.patches }}"
 
+# Before any API server restarts: its kubelet then needs up to a minute to watch ConfigMaps again, and gives a new pod the old settings meanwhile.
+- name: Let kube-proxy run with the described settings on every node
+  ansible.builtin.include_tasks: upload.yml
+  vars:
+    parts: [kube-proxy]
+  when: inventory_hostname in walk.visits.control_planes[:1] and 'kube-proxy' in changes.shared
+
 - name: Write the files of control planes
   ansible.builtin.include_role:
     name: quorum.kubeadm.control_plane_files
@@ -78,22 +85,10 @@
 
 # Not before: a node that joins follows it.
 - name: Let the cluster keep what the first control plane serves with
-  quorum.kubeadm.kubeadm_upload:
-    cluster_configuration: "{{ plan.kubeadm.cluster_configuration }}"
-    init_configuration: "{{ node.init_configuration }}"
-    kubelet_configuration: "{{ plan.kubeadm.kubelet_configuration }}"
-    kube_proxy_configuration: "{{ plan.kubeadm.kube_proxy_configuration }}"
-    parts: "{{ changes.shared }}"
-    timeout: "{{ plan.inputs.pod_network_timeout }}"
-  # Once: kubeadm writes the whole DaemonSet of kube-proxy, and would start another rollout.
+  ansible.builtin.include_tasks: upload.yml
+  vars:
+    parts: "{{ changes.shared | difference(['kube-proxy']) }}"
   when: inventory_hostname in walk.visits.control_planes[:1]
-  register: uploaded
-
-- name: Require that the cluster keeps it
-  ansible.builtin.assert:
-    that: uploaded is not unreachable
-    fail_msg: "The connection to {{ inventory_hostname }} broke while the cluster's settings were written; run again."
-    quiet: true
 
 - name: Remove the keys of an encryption that is switched off
   ansible.builtin.file:

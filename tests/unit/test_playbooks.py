@@ -106,7 +106,12 @@ def test_what_apt_has_is_installed_while_repositories_are_down() -> None:
 
 @pytest.mark.parametrize(
     "path",
-    [*sorted(ROOT.glob("playbooks/*_tasks/work.yml")), ROOT / "playbooks/upgrade_tasks/prepare.yml", ROOT / "roles/kubeadm_patches/tasks/main.yml"],
+    [
+        *sorted(ROOT.glob("playbooks/*_tasks/work.yml")),
+        ROOT / "playbooks/reconfigure_tasks/upload.yml",
+        ROOT / "playbooks/upgrade_tasks/prepare.yml",
+        ROOT / "roles/kubeadm_patches/tasks/main.yml",
+    ],
     ids=lambda path: str(path.relative_to(ROOT)),
 )
 def test_a_visit_ends_where_a_connection_broke(path: Path) -> None:
