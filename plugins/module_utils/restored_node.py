@@ -125,12 +125,13 @@ def stage_own(root: Path, path: str) -> None:
         etcd_snapshot.fetch(endpoints[0], staged / SNAPSHOT, client(root))
     except etcd_snapshot.SnapshotError as error:
         shutil.copyfile(root / path.lstrip("/"), staged / SNAPSHOT)
-        # The run after a killed one takes the snapshot's age from this copy.
-        shutil.copystat(root / path.lstrip("/"), staged / SNAPSHOT)
         (staged / SNAPSHOT).chmod(0o600)
         # What is the same at a second look was so at the moment between both, and a database of etcd is whole at each moment.
         if not filecmp.cmp(root / path.lstrip("/"), staged / SNAPSHOT, shallow=False):
             raise etcd_snapshot.SnapshotError(f"{path} was written to while it was copied, and its etcd gives no snapshot ({error}): run again") from None
+        # The run after a killed one takes the snapshot's age from this copy.
+        taken = (root / path.lstrip("/")).stat().st_mtime
+        os.utime(staged / SNAPSHOT, (taken, taken))
     (staged / ORIGIN).write_text(path, encoding="utf-8")
 
 
