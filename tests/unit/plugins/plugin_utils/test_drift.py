@@ -25,7 +25,7 @@ KUBELET = "/var/lib/kubelet/config.yaml"
 
 def seen(**differs: Any) -> Seen:
     """The cluster as it was described when it was built."""
-    return Seen(**copy.deepcopy({**{part: LIVING[part] for part in Seen._fields}, **differs}))
+    return Seen(**copy.deepcopy({**{part: LIVING[part] for part in Seen._fields if part in LIVING}, **differs}))
 
 
 def changed() -> Seen:
