@@ -12,3 +12,4 @@ bugfixes:
   - reboot - a machine was rebooted while it installed updates, if the connection broke.
   - A restore with ``--limit`` could leave the old cluster running beside the new one.
   - A restore overwrote the files of control planes before it kept what they had.
+  - drill - a request in flight when a fault was mended made all the time since the fault count as an outage.

@@ -142,12 +142,17 @@ def moves(records: Sequence[Record]) -> int:
     return sum(earlier != later for earlier, later in zip(routers, routers[1:]))
 
 
-def windows(events: Sequence[tuple[str, float]]) -> list[Window]:
-    """The parts of a round: until its fault was mended, and after that. Failures before the first event belong to the fault: they were in flight."""
+def windows(events: Sequence[tuple[str, float]], requests: Sequence[Request]) -> list[Window]:
+    """The parts of a round: until its fault was mended, and after that. Failures before the first event belong to the fault: they were in flight.
+
+    Likewise a request belongs to the return if it was in flight then and not slow yet, and the endpoint had answered the one before it.
+    """
     mended = next((when for what, when in events if what == "end"), None)
     if mended is None:
         return [Window("fault", float("-inf"), float("inf"))]
-    return [Window("fault", float("-inf"), mended), Window("return", mended, float("inf"))]
+    first_failures = (one for before, one in itertools.pairwise(requests) if before.failed is None and one.failed is not None)
+    begins = next((one.start for one in first_failures if mended - SLOW < one.start < mended < one.end), mended)
+    return [Window("fault", float("-inf"), begins), Window("return", begins, float("inf"))]
 
 
 def analyse(records: Sequence[Record], events: Sequence[tuple[str, float]]) -> Figures:
@@ -156,7 +161,7 @@ def analyse(records: Sequence[Record], events: Sequence[tuple[str, float]]) -> F
     failures = [one for one in requests if one.failed is not None]
     answered = [one.end - one.start for one in requests if one.failed is None]
     end = requests[-1].start if requests else 0.0
-    parts = {window.name: round(outage(requests, window), 3) for window in windows(events)}
+    parts = {window.name: round(outage(requests, window), 3) for window in windows(events, requests)}
     reasons: dict[str, int] = {}
     for one in failures:
         reasons[str(one.failed)] = reasons.get(str(one.failed), 0) + 1

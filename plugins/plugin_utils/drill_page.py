@@ -116,7 +116,7 @@ def timeline(kept: Mapping[str, Any], host: str, colours: Mapping[str, int]) -> 
     rows = [TOP + PLOT + 26 + index * (TRACK + GAP) for index in range(3)]
     height = rows[-1] + TRACK + 30
     parts = [f'<svg viewBox="0 0 {WIDTH} {height}" role="img" aria-label="{escape(kept["fault"])}: requests over time">']
-    for window in windows(events):
+    for window in windows(events, requests):
         span = outage_of(requests, window)
         if span:
             left, right = axis.x(span[0]), axis.x(span[1])

@@ -58,8 +58,24 @@ def test_outage(records: list[list[Any]], window: Window, expected: float) -> No
 
 def test_windows() -> None:
     events = [("started", 1.0), ("begin", 3.0), ("broken", 3.1), ("end", 9.0), ("mended", 9.2)]
-    assert [(window.name, window.end) for window in windows(events)] == [("fault", 9.0), ("return", float("inf"))]
-    assert windows([]) == [EVER]
+    assert [(window.name, window.end) for window in windows(events, [])] == [("fault", 9.0), ("return", float("inf"))]
+    assert windows([], []) == [EVER]
+
+
+@pytest.mark.parametrize(
+    ("later", "parts"),
+    [
+        # As recorded of an active router that was frozen, and took the address back when it went on.
+        ([*steady(0.4, 3.05), ["r", 3.077, 3.351, "object: reset"]], {"fault": 0.45, "return": 0.2}),
+        # It failed before the return; it was slow by then; the endpoint had not answered since the fault.
+        ([*steady(0.4, 3.05), ["r", 3.077, 3.08, CLOSED]], {"fault": 3.25, "return": 0}),
+        ([*steady(0.4, 2.5), ["r", 2.5, 3.351, CLOSED]], {"fault": 3.25, "return": 0}),
+        ([["r", 3.077, 3.351, CLOSED]], {"fault": 3.25, "return": 0}),
+    ],
+)
+def test_what_is_in_flight_at_the_return(later: list[list[Any]], parts: dict[str, float]) -> None:
+    records = [*steady(-1, 0), ["r", 0.0, 2.0, CLOSED], *later, *steady(3.2, 4)]
+    assert analyse(records, [("end", 3.087)])["parts"] == parts
 
 
 WRITES = [
