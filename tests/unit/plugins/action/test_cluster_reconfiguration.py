@@ -30,9 +30,14 @@ def test_differences_are_printed_and_become_work(monkeypatch: pytest.MonkeyPatch
     assert printed == ["ansible-playbook quorum.kubeadm.reconfigure applies this:", "  w1  kubelet maxPods is 110; described: 50"]
 
 
-def test_a_host_whose_files_are_to_be_written_is_visited(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_host_whose_files_are_to_be_written_is_visited(monkeypatch: pytest.MonkeyPatch, printed: list[str]) -> None:
     result = determine(Drift([Difference("/etc/policy.yaml", "cp1", "missing or out of date", "the inventory's", "reconfigure")], {}), monkeypatch)
     assert (result["todo"], result["hosts"]["cp1"]["components"]) == (["cp1"], [])
+    assert printed == [
+        "ansible-playbook quorum.kubeadm.reconfigure applies this:",
+        "  cp1  /etc/policy.yaml is missing or out of date; described: the inventory's",
+    ]
+    assert determine(Drift([], {}), monkeypatch)["todo"] == []
 
 
 def test_what_is_in_the_way_ends_the_run(monkeypatch: pytest.MonkeyPatch) -> None:

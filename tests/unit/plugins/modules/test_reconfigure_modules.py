@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import contextlib
 import json
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from pathlib import Path
 from typing import Any
 
@@ -158,11 +158,12 @@ def test_the_cluster_keeps_what_is_described() -> None:
     assert not kubeadm_upload.upload({**PARAMETERS, "parts": ["kubeadm-config"]}, False, cluster.run, cluster.kubectl())["changed"]
 
 
-def rollout(monkeypatch: pytest.MonkeyPatch, *reached: int | None) -> None:
-    """So many nodes have a new kube-proxy at the end of each wait; None: all of them, and it runs."""
+def rollout(monkeypatch: pytest.MonkeyPatch, *reached: int | None) -> Iterator[object]:
+    """So many nodes have a new kube-proxy at the end of each wait; None: all of them, and it runs. Return the waits that are still to come."""
     found = [count and {"spec": {"selector": {}}, "status": {"updatedNumberScheduled": count}} for count in reached]
     answers = iter([cluster_wait.Pending(kubeadm_upload.DAEMON_SET, "not yet", one)] if one else [] for one in found)
     monkeypatch.setattr(cluster_wait, "wait", lambda *_arguments: next(answers))
+    return answers
 
 
 @pytest.mark.parametrize(("reached", "restored"), [((1, None), True), ((4, 4, None), True), ((1, 5, 5), False)])
@@ -178,11 +179,12 @@ def test_a_kube_proxy_that_does_not_run_gets_its_old_settings(monkeypatch: pytes
 
 
 def test_kube_proxy_is_restarted_where_it_is_older_than_its_configuration(monkeypatch: pytest.MonkeyPatch) -> None:
-    rollout(monkeypatch, 2, 3, None)
+    waits = rollout(monkeypatch, 2, 3, None)
     cluster = Cluster(configmap=configmap("kube-proxy", "mode: nftables\n"), pods=pods("2026-11-28T16:00:01Z", "2026-11-28T15:59:59Z"))
     outcome = kubeadm_upload.upload({**PARAMETERS, "parts": []}, False, cluster.run, cluster.kubectl())
     assert (outcome["changed"], outcome["restarted"]) == (True, True)
     assert cluster.asked[-2:] == ['patch daemonset/kube-proxy --type=merge --patch {"spec": {"minReadySeconds": 5}}', "rollout restart daemonset/kube-proxy"]
+    assert list(waits) == []
     cluster.objects["pods"] = pods("2026-11-28T16:00:01Z", "2026-11-28T16:00:02Z")
     assert not kubeadm_upload.upload({**PARAMETERS, "parts": []}, False, cluster.run, cluster.kubectl())["changed"]
     # A cluster whose kube-proxy is somebody else's.

@@ -172,10 +172,10 @@ def test_what_was_written_since_a_restore_is_not_replaced_while_nobody_serves(re
     assert restored({**DEAD, **WORKING, "cp1": begun}, **asked, cluster=CLUSTER)["restore"]
 
 
-@pytest.mark.parametrize("seen", [7, 49_000, 1_025_848_000, 2_000_049_000])
-def test_a_restore_begins_after_the_revisions_that_control_planes_have(seen: int) -> None:
+@pytest.mark.parametrize(("seen", "bump"), [(7, 1_025_800_000), (49_000, 1_025_800_000), (1_025_848_213, 1_035_800_000), (2_000_048_213, 2_010_000_000)])
+def test_a_restore_begins_after_the_revisions_that_control_planes_have(seen: int, bump: int) -> None:
     plan = restored({**living(), "cp3": control_plane("cp3", etcd_revision=seen)}, cluster=CLUSTER, words={"restore_over": "kubernetes"})
-    assert plan["restore"] and 48213 + plan["restore"]["bump"] >= seen + 10_000_000
+    assert plan["restore"] and plan["restore"]["bump"] == bump
 
 
 def test_a_second_restore_on_new_disks_begins_after_what_was_written_since_the_first() -> None:
