@@ -210,6 +210,13 @@ def _logs(component: str, root: Path) -> list[Path]:
     return list((root / "var/log/pods").glob(f"kube-system_{component}-*/{component}/*.log"))
 
 
+def _is_empty(log: Path) -> bool:
+    try:
+        return log.stat().st_size == 0
+    except FileNotFoundError:  # The kubelet has deleted it, after a later start.
+        return False
+
+
 def last_words(component: str, root: Path = Path("/"), lines: int = 6) -> str:
     """Return the end of a component's newest log that says something, without secrets."""
     logs = sorted(_logs(component, root), key=lambda path: path.stat().st_mtime, reverse=True)
@@ -235,13 +242,15 @@ def wait_up(component: str, gone: Sequence[int], timeout: float, root: Path = Pa
     before = set(_logs(component, root))
     starts: set[Path] = set()
     while True:
+        # One that does not know a flag lives for some milliseconds, in which nobody sees it, so its logs are counted. The runtime makes a log before the
+        # process: read in this order, only a start with an empty log can still be without one.
+        new = set(_logs(component, root)) - before
+        beginning = any(map(_is_empty, new))
         running = processes(component, root)
-        # One that does not know a flag lives for some milliseconds, in which nobody sees it. What begins beside the old one finds the port taken.
-        if any(one.pid in gone for one in running):
-            before.update(_logs(component, root))
-        starts.update(log for log in _logs(component, root) if log not in before)
+        # What begins beside the old one finds the port taken.
+        (before if any(one.pid in gone for one in running) else starts).update(new)
         # One that waits for another may end once or twice.
-        if not running and len(starts) >= ENDED_TOO_OFTEN:
+        if not running and len(starts) - beginning >= ENDED_TOO_OFTEN:
             raise NotUp(f"{component} ends again and again. Its last words: {last_words(component, root)}")
         if not running:
             reason: str | None = "it does not run"

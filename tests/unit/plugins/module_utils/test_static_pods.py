@@ -290,6 +290,22 @@ def test_a_component_that_ends_again_and_again_is_not_waited_for(node: Path, mon
     assert len(begun) == static_pods.ENDED_TOO_OFTEN
 
 
+def test_a_start_that_only_begins_has_not_ended(node: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    """An API server may end twice while its etcd starts."""
+    monkeypatch.setattr(static_pods, "why_unhealthy", lambda component, root: None)
+    (node / "proc/101/cmdline").unlink()
+    logs = ["", *2 * ["2026-11-28T16:07:50.2Z stderr F Error: context deadline exceeded\n"]]
+
+    def start(_seconds: float) -> None:
+        if logs:
+            write(node, LOG.format(5 - len(logs)), 0, logs.pop())
+        else:
+            lay_out(node, 201, APISERVER, 0)
+
+    static_pods.wait_up("kube-apiserver", [101], 30, node, start)
+    assert [one.pid for one in static_pods.processes("kube-apiserver", node)] == [201]
+
+
 def test_starting_anew_ends_the_process_in_order(node: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     told: list[tuple[int, int]] = []
     waited: list[list[int]] = []
