@@ -34,6 +34,7 @@ LOCK = "quorum.kubeadm/snapshot"
 HELD, PATIENCE = 900, 1200
 # Seconds for what etcd answers at once.
 ANSWER = 5
+UNANSWERED = (OSError, ValueError, http.client.HTTPException)
 
 Ask = Callable[[str, "dict[str, Any]", float], Any]
 
@@ -57,7 +58,7 @@ def turn(ask: Ask) -> Iterator[bool]:
     try:
         granted = ask("/v3/lease/grant", {"TTL": HELD}, ANSWER)
         lease = granted["ID"]
-    except (OSError, ValueError, http.client.HTTPException) as error:
+    except UNANSWERED as error:
         print(f"etcd gives no lock ({error}): it has no majority, so nobody waits for it")
     if lease is None:
         yield False
@@ -68,7 +69,11 @@ def turn(ask: Ask) -> Iterator[bool]:
         ask("/v3/lock/lock", {"name": name, "lease": lease}, PATIENCE)
         yield True
     finally:
-        ask("/v3/lease/revoke", {"ID": lease}, ANSWER)
+        try:
+            ask("/v3/lease/revoke", {"ID": lease}, ANSWER)
+        # The snapshot is complete all the same. A large one has just kept etcd's disk busy.
+        except UNANSWERED as error:
+            print(f"etcd has not confirmed that the lock is free ({error}): it is after {HELD} seconds at the latest")
 
 
 def metrics(now: float, seconds: float, size: int, kept: int) -> str:

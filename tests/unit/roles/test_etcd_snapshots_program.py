@@ -58,6 +58,17 @@ def test_a_lock_that_a_snapshot_has_brought_back_keeps_nobody_waiting() -> None:
     assert names[0] != names[1]
 
 
+def test_a_snapshot_counts_although_its_lock_cannot_be_given_back(capsys: pytest.CaptureFixture[str]) -> None:
+    def ask(path: str, _body: dict[str, Any], _seconds: float) -> Any:
+        if path == "/v3/lease/revoke":
+            raise urllib.error.URLError("timed out")
+        return {"header": {"cluster_id": "14841639068965178418"}, "ID": "7587"}
+
+    with program.turn(ask) as locked:
+        assert locked
+    assert "after 900 seconds at the latest" in capsys.readouterr().out
+
+
 def test_without_a_majority_nobody_waits(capsys: pytest.CaptureFixture[str]) -> None:
     def ask(_path: str, _body: dict[str, Any], _seconds: float) -> Any:
         raise urllib.error.URLError("timed out")
