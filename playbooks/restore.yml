@@ -12,6 +12,13 @@
   vars:
     plan: "{{ planned.plan }}"
   tasks:
+    # A run that was killed right after it took the Lease has left them, and the next one has nothing to restore.
+    - name: Delete the snapshot and the keys that the first control plane began with
+      ansible.builtin.file:
+        path: /var/lib/quorum.kubeadm/restoring
+        state: absent
+      when: plan.restore is none
+
     - name: Let go of the Lease
       quorum.kubeadm.procedure_lease:
         state: free

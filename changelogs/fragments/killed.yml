@@ -41,3 +41,13 @@ bugfixes:
     A snapshot that went on after its run was killed could remove the files of the next run.
   - >-
     An upgrade went on without its snapshot of etcd, or with old patches, if the connection broke while they were written.
+  - >-
+    A restore onto a control plane with a new name was refused for ever if it was killed while kubeadm waited for the API server.
+  - >-
+    A restore that was killed right after it took the Lease left the snapshot and the keys in ``/var/lib/quorum.kubeadm/restoring``.
+  - >-
+    A removal that was killed after the machine was cleaned left the Node behind if its name was not that of the inventory.
+  - >-
+    etcd_snapshots - a complete snapshot no longer counts as failed when etcd answers late to the release of the lock.
+  - >-
+    A component that had ended twice could count as ending again and again at the moment of its third start.

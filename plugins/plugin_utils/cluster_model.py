@@ -188,10 +188,11 @@ def restoring(request: Request, snapshot: Snapshot | None, problem: Problem | No
     there = {host: node for host, node in control_planes.items() if node["state"] != "clean"}
     # A procedure that was at work when the snapshot was taken is not any more; one that works on the cluster now is not to be disturbed.
     lease = request.cluster["lease"] if request.cluster and request.lease_verdict == "alive" else None
-    serves = any(node["restoring"] and node["api_ready"] for node in there.values())
+    # By its own account it may still be initialising: under a name that the snapshot does not have, its Node has no label until kubeadm has set it.
+    serves: dict[str, Node] = {host: {**node, "state": "control_plane"} for host, node in there.items() if node["restoring"] and node["api_ready"]}
     # Others write to it since its API server is ready, which is before the Lease can say so. Until then nobody joins, and etcd has a single member.
     if serves and request.cluster and request.cluster["reachable"] and len(request.cluster["etcd_members"]) < 2:
-        return replace(request, cluster={**request.cluster, "lease": lease})
+        return replace(request, found={**request.found, **serves}, cluster={**request.cluster, "lease": lease})
     return replace(
         request,
         found={**request.found, **{host: cast(Node, taken_out(node)) for host, node in there.items()}},
@@ -800,11 +801,17 @@ def _stranger(name: str, cluster: Cluster) -> Host | None:
     )
 
 
+def _as_last_known(host: Host, cluster: Cluster | None) -> Host:
+    """A machine that a killed removal has cleaned no longer has the name of its Node, which has its address and is still out of service."""
+    nodes = cluster["nodes"] if cluster and host.found and not host.found["node_name"] else []
+    return next((replace(host, name=node["name"]) for node in nodes if MAINTENANCE in node["annotations"] and str(host.address) in node["addresses"]), host)
+
+
 def _leaving(request: Request, hosts: Sequence[Host]) -> list[Host]:
     """The nodes that are to leave the cluster, by their names in the inventory or in the cluster, each as what it is there."""
     cluster = request.cluster
     serving = {node["name"] for node in cluster["nodes"] if node["control_plane"]} | {one["name"] for one in cluster["etcd_members"]} if cluster else set()
-    known = [host for host in hosts if host.host in request.removed or host.name in request.removed]
+    known = [host for host in (_as_last_known(host, cluster) for host in hosts) if host.host in request.removed or host.name in request.removed]
     named = {name for host in known for name in (host.host, host.name)}
     strangers = [_stranger(name, cluster) for name in request.removed if cluster and name not in named]
     return [

@@ -18,6 +18,8 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils.cluster_summary imp
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils.etcd_topology import tolerated_failures
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils.procedures import REMOVE_NODE, RESET, SITE
 
+CLEAN_LATER = "To clean it later, put it into the inventory, and run this again"
+
 
 class PlannedLeaving(TypedDict):
     """A node that leaves: whether its machine does not answer, and has to be dead; where it would answer; and by which address etcd and the cluster know it,
@@ -128,7 +130,13 @@ def closing(situation: Situation) -> list[str]:
         return [f"Done: the cluster {inputs.name} is off {_listed(host for host in situation.hosts.values() if host.in_run)}.", *aligned(rows)]
     leaving = in_order(situation)
     if not leaving:
-        return [f"Done: {', '.join(situation.request.removed)} had left the cluster {inputs.name} already."]
+        # The run that was killed has said nothing, and nobody knows any more what the node was.
+        names = ", ".join(situation.request.removed)
+        rows = [
+            (["delete from the load balancer"] if situation.endpoint_type.balanced else [], f"{names}, if it was a control plane"),
+            (["keep switched off"], f"{names}, if it was dead. {CLEAN_LATER}"),
+        ]
+        return [f"Done: {names} had left the cluster {inputs.name} already.", *aligned(rows)]
     described = [host for host in leaving if any(host.host in group for group in situation.inventory)]
     them = "it" if len(described) == 1 else "them"
     dead = [host for host in leaving if host.found is None]
@@ -141,7 +149,7 @@ def closing(situation: Situation) -> list[str]:
         ("delete from the load balancer", backends, ", ".join(backends)),
         ("close the firewalls", open_to, f"of {', '.join(open_to)}, which this run excluded, by `ansible-playbook {SITE.playbook}`"),
         (f"kept on {_listed(cleaned)}", cleaned, kept),
-        ("keep switched off", dead, f"{_listed(dead)}, which was not cleaned. To clean it later, put it into the inventory, and run this again"),
+        ("keep switched off", dead, f"{_listed(dead)}, which was not cleaned. {CLEAN_LATER}"),
     ]
     return [f"Done: {_listed(leaving)} left the cluster {inputs.name}.", *aligned(([label], text) for label, concerned, text in said if concerned)]
 

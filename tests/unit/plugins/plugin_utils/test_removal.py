@@ -9,6 +9,7 @@ from typing import Any
 
 import pytest
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils.cluster_state import MAINTENANCE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils.cluster_plan import Plan, Refused, make_plan
 
 from .test_cluster_plan import ADDRESSES, CLUSTER, CONTROL_PLANES, LEASE, OTHERS, OURS, SIX, cluster, control_plane, living, node, request, with_vip, worker
@@ -290,11 +291,22 @@ def test_a_dead_node_may_leave_whatever_else_is_not_ready() -> None:
     assert removing("w3", found={**living(), "w3": None}, cluster=cluster(nodes=nodes("w2", "w3")))["todo"] == ["w3"]
 
 
+@pytest.mark.parametrize("said", ["w2", "rack-7"])
+def test_a_machine_that_a_killed_run_has_cleaned_takes_its_node_along_whatever_its_name(said: str) -> None:
+    known = [{**one, "name": "rack-7", "annotations": {MAINTENANCE: "remove_node"}} if one["name"] == "w2" else one for one in nodes("w2")]
+    made = removing(said, found=living("w2"), cluster=cluster(nodes=known))
+    assert made["todo"] == ["w2"] and made["visits"]["w2"]["name"] == "rack-7" and not made["leaving"]["w2"]["dead"]
+
+
 def test_a_name_whose_removal_a_killed_run_has_begun_is_known() -> None:
     """All of it may have been done when the run was killed, but for the others, which still have to forget a control plane."""
     lease = {**LEASE, "procedure": "remove_node", "steps": ["2026-11-28T16:53:28Z enters cp9"]}
     made = removing("cp9", cluster=cluster(lease=lease), lease_verdict="dead")
-    assert made["todo"] == [] and made["lease"]["left"] and made["closing"] == ["Done: cp9 had left the cluster kubernetes already."]
+    assert made["todo"] == [] and made["lease"]["left"]
+    assert made["closing"] == [
+        "Done: cp9 had left the cluster kubernetes already.",
+        "  keep switched off  cp9, if it was dead. To clean it later, put it into the inventory, and run this again",
+    ]
     assert made["endpoint_changes"] and removing("cp9,w2", cluster=cluster(lease=lease), lease_verdict="dead")["endpoint_changes"]
 
 

@@ -131,6 +131,14 @@ def test_what_a_killed_run_has_restored_is_gone_on_with() -> None:
         make_plan(request(found=found, cluster=cluster, procedure="restore", lease_verdict="alive"))
 
 
+def test_what_serves_under_a_new_name_is_kept_although_kubeadm_has_not_labelled_it() -> None:
+    found = {**living("cp2", "cp3"), "cp1": control_plane("cp1", state="initialising", restoring=True)}
+    nodes = [{**one, "control_plane": False} if one["name"] == "cp1" else one for one in CLUSTER["nodes"]]
+    plan = restored(found, cluster={**CLUSTER, "nodes": nodes, "etcd_members": CLUSTER["etcd_members"][:1]})
+    assert plan["restore"] == {"path": "", "host": "", "replaced": [], "bump": 0}
+    assert [steps(plan)[host] for host in ("cp1", "cp2", "cp3")] == ["register", "join", "join"]
+
+
 def test_what_serves_is_not_restored_again_although_no_lease_says_that_it_was() -> None:
     """The run was killed between both, and somebody may have written since. The Lease is one that the snapshot has."""
     found = {**living("cp2", "cp3"), "cp1": control_plane("cp1", restoring=True)}
