@@ -42,7 +42,8 @@ bugfixes:
   - >-
     An upgrade went on without its snapshot of etcd, or with old patches, if the connection broke while they were written.
   - >-
-    A restore onto a control plane with a new name was refused for ever if it was killed while kubeadm waited for the API server.
+    A restore onto a control plane with a new name began again if it was killed while kubeadm waited for the API server, and lost what had been
+    written since.
   - >-
     A restore that was killed right after it took the Lease left the snapshot and the keys in ``/var/lib/quorum.kubeadm/restoring``.
   - >-

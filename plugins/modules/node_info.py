@@ -276,7 +276,7 @@ node:
       description: The name under which the kubelet speaks to the cluster, or None.
       type: str
     api_ready:
-      description: Whether this node's own API server says it is ready, within two seconds; false on others than control planes.
+      description: Whether this node's own API server says it is ready, within two seconds; false on others than control planes, complete or being restored.
       type: bool
     api_problem:
       description: Why a control plane's API server is not ready, or None.
@@ -562,7 +562,10 @@ def node(
         condition = side_by_side.submit(read_condition, kernel_modules, socket.gethostname(), runner, root)
         taken = side_by_side.submit(lambda: taken_by(unused_address, machine.parse_addresses(addresses.result().stdout), root)) if unused_address else None
         sockets = listening(root)
-        server = read_api_server(root) if membership["state"] == "control_plane" else None
+        restoring = (root / BEGUN.lstrip("/")).is_dir() and (root / UNFINISHED_MARK).exists()
+        # A restored cluster has its clients as soon as its API server is ready, whatever kubeadm has left undone.
+        may_serve = membership["state"] == "control_plane" or (restoring and membership["state"] == "initialising")
+        server = read_api_server(root) if may_serve else None
         problem = why_not_ready(root, server) if server else None
         serves = server is not None and problem is None
         facts = read_upgrade_facts(root, (lambda: metrics(root, server)) if server and serves else None) if upgrade else None
@@ -623,7 +626,7 @@ def node(
         "snapshots": read_scheduled(runner, root),
         "snapshot": find(root, snapshot) if snapshot else None,
         "etcd_revision": data_revision(root) if etcd_revision else None,
-        "restoring": (root / BEGUN.lstrip("/")).is_dir() and (root / UNFINISHED_MARK).exists(),
+        "restoring": restoring,
         "upgrade": facts,
     }
 

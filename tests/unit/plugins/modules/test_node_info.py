@@ -172,6 +172,14 @@ def test_a_restore_that_was_killed_when_all_was_done_is_none_any_more(node: Node
     assert not node_info.node(False, answering(), root)["restoring"]
 
 
+def test_what_is_being_restored_may_serve_before_its_kubeadm_has_ended(node: Node, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(node_info, "wait_ready", lambda root, server, timeout: None)
+    root = a_machine(node("killed init"))
+    (root / "var/lib/quorum.kubeadm/restoring").mkdir(parents=True)
+    found = node_info.node(False, answering(), root)
+    assert (found["state"], found["api_ready"]) == ("initialising", True)
+
+
 def test_the_revision_of_etcd_is_read_for_who_asks(node: Node, monkeypatch: pytest.MonkeyPatch) -> None:
     root = a_machine(node("clean"))
     monkeypatch.setattr(node_info, "data_revision", lambda _root: 7)
