@@ -4,19 +4,23 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A layer-4 load balancer as clouds have it: the kernel translates addresses, and this program keeps its rules to the healthy backends.
 
-usage: balancer.py CONFIG, a JSON file {"address", "port", "backends": [{"name", "address", "port"}], "hairpin", "interval"}
+usage: balancer.py CONFIG, a JSON file {"address", "port", "backends": [{"name", "address", "port"}], "hairpin", "interval", "path"}
 """
 
 from __future__ import annotations
 
+import http.client
 import json
 import signal
 import socket
+import ssl
 import subprocess
 import sys
 import time
 from collections.abc import Iterable, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import closing
+from itertools import repeat
 from pathlib import Path
 from typing import Any, NamedTuple
 
@@ -72,11 +76,17 @@ def rules(config: Mapping[str, Any], healthy: Sequence[Backend]) -> str:
     return "\n".join([*lines, "COMMIT", ""])
 
 
-def answers(backend: Backend) -> bool:
-    """A TCP health check."""
+def answers(backend: Backend, path: str = "") -> bool:
+    """A health check: by TCP, or by HTTPS where there is a path. As in clouds, the certificate is not verified."""
     try:
+        if path:
+            context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+            context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
+            with closing(http.client.HTTPSConnection(backend.address, backend.port, timeout=TIMEOUT, context=context)) as connection:
+                connection.request("GET", path)
+                return connection.getresponse().status == 200
         socket.create_connection((backend.address, backend.port), timeout=TIMEOUT).close()
-    except OSError:
+    except (OSError, http.client.HTTPException):
         return False
     return True
 
@@ -102,7 +112,7 @@ def balance(config: Mapping[str, Any]) -> None:
         with ThreadPoolExecutor(max_workers=len(backends) or 1) as side_by_side:
             while True:
                 began = time.monotonic()
-                for backend, well in zip(backends, side_by_side.map(answers, backends)):
+                for backend, well in zip(backends, side_by_side.map(answers, backends, repeat(config["path"]))):
                     health[backend].note(well)
                 healthy = [backend for backend in backends if health[backend].healthy]
                 if healthy != current:

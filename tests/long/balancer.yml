@@ -10,6 +10,8 @@
         lab_balancer:
           address: 198.18.64.30
           port: 6443
+          # A check by TCP would not notice an API server that is about to stop.
+          path: /readyz
           backends:
             - {name: cp1, address: 198.18.64.11, port: 6443}
             - {name: cp2, address: 198.18.64.12, port: 6443}
