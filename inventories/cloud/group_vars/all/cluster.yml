@@ -17,7 +17,8 @@ cluster_endpoint_type: load_balancer
 #
 #   listener       TCP on port 6443, passed through: the API servers terminate TLS and need the clients' certificates
 #   target group   the control planes, each with port 6443
-#   health check   TCP to port 6443, or HTTPS with the path /readyz if the provider supports it; plain HTTP fails
+#   health check   HTTPS to port 6443 with the path /readyz, as often as the provider allows; plain HTTP fails. TCP works, but loses requests whenever
+#                  an API server restarts: docs/endpoints.md, "The health check"
 #   idle timeout   as long as the provider allows: watches and `kubectl logs -f` are silent for minutes
 #   session        no stickiness is needed
 #
