@@ -13,3 +13,5 @@ bugfixes:
   - A restore with ``--limit`` could leave the old cluster running beside the new one.
   - A restore overwrote the files of control planes before it kept what they had.
   - drill - a request in flight when a fault was mended made all the time since the fault count as an outage.
+  - >-
+    A restore from the archive of another cluster advised only to reset the workers. It now says first to name the right snapshot.

@@ -709,10 +709,12 @@ def check_clusters(situation: Situation) -> Iterator[Problem]:
         if foreign and host not in control_planes:
             of = f"not to {shortened(course.ca_hash)}" if course.ca_hash else "and no control plane of it is in the inventory"
             left = "has begun to join" if host.state == "half_joined" else "belongs to"
+            # The wrong archive is more likely than a foreign worker, and the workers may be all that is left of the cluster.
+            first = "name a snapshot of that cluster in -e restore. Only if this snapshot is the right one: " if restoration else ""
             yield Problem(
                 host.host,
                 f"{left} another cluster ({shortened(host.ca_hash)}, {of})",
-                "remove it from the inventory, or run `kubeadm reset` on it if that cluster does not need it",
+                f"{first}remove it from the inventory, or run `kubeadm reset` on it if that cluster does not need it",
             )
         elif host.state == "control_plane" and not host.control_plane:
             yield Problem(

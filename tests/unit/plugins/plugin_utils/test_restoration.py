@@ -198,6 +198,7 @@ def test_a_snapshot_of_another_cluster_is_refused() -> None:
     other = Snapshot(**{**SNAPSHOT, "ca_hash": OTHERS})
     problems = refused({**DEAD, **WORKING}, other)
     assert len(problems) == 1 and "w1, w2 and w3: belongs to another cluster (CA sha256:aaaa" in problems[0]
+    assert "); name a snapshot of that cluster in -e restore" in problems[0]
     problems = refused({**living(), **{host: node(host) for host in WORKERS}}, other, cluster=CLUSTER)
     assert problems[0].startswith("- cp1, cp2 and cp3: belongs to another cluster (CA sha256:aaaa")
 
