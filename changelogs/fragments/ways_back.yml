@@ -15,3 +15,5 @@ bugfixes:
   - drill - a request in flight when a fault was mended made all the time since the fault count as an outage.
   - >-
     A restore from the archive of another cluster advised only to reset the workers. It now says first to name the right snapshot.
+  - >-
+    Behind a load balancer, procedures counted requests as lost that reached an API server which had announced its shutdown and still served.

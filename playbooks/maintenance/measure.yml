@@ -11,4 +11,7 @@
     measured_endpoint_name: "{{ plan.inputs.endpoint_name }}"
     measured_endpoint_port: "{{ plan.endpoint.port }}"
     measured_ca_certificate: "{{ plan.ca_certificate }}"
+    # Only the failing check `shutdown` tells a load balancer that an API server will stop, and that server answers all other requests meanwhile. Our own
+    # proxies are told before, so no request may get that far.
+    measured_readyz: "{{ plan.endpoint.balanced | ternary('/readyz?exclude=shutdown', '/readyz') }}"
   when: plan.inputs.measure and plan.clients | length > 0

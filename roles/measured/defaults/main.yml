@@ -8,6 +8,7 @@
 measured_endpoint_port: 16443
 measured_rate: 5
 measured_write_rate: 2
+measured_readyz: /readyz
 measured_service_port: 0
 # Seconds.
 measured_longest: 43200

@@ -37,6 +37,10 @@ argument_specs:
         description: Writes a second from each of them.
         type: int
         default: 2
+      measured_readyz:
+        description: The path that each request reads first. A request counts as lost if it fails.
+        type: str
+        default: /readyz
       measured_service_port:
         description: >-
           The node port of a Service that each client asks on its own host too, plain HTTP, for C(/), as often as the endpoint. 0 for none.
@@ -83,6 +87,10 @@ argument_specs:
         description: Writes a second from each of them.
         type: int
         default: 2
+      measured_readyz:
+        description: The path that each request reads first. A request counts as lost if it fails.
+        type: str
+        default: /readyz
       measured_service_port:
         description: >-
           The node port of a Service that each client asks on its own host too, plain HTTP, for C(/), as often as the endpoint. 0 for none.

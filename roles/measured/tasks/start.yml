@@ -23,6 +23,7 @@
         object: "{{ item.key | lower | regex_replace('[_:]+', '-') }}"
         rate: "{{ measured_rate }}"
         write_rate: "{{ measured_write_rate }}"
+        readyz: "{{ measured_readyz }}"
         service_port: "{{ measured_service_port }}"
         seconds: "{{ measured_longest }}"
         directory: "{{ __measured_directory }}"
