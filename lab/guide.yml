@@ -28,11 +28,12 @@
         mode: "0644"
       loop: [haproxy.cfg, keepalived.conf]
 
-    - name: Stop what tells keepalived of the proxy
+    - name: Stop the watcher and the health reporter
       ansible.builtin.systemd_service:
-        name: quorum-proxy-state.service
+        name: "{{ item }}"
         state: stopped
         daemon_reload: true
+      loop: [quorum-proxy-state.service, quorum-api-health.service]
 
     - name: Start again with that
       ansible.builtin.systemd_service:

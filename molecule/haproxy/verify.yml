@@ -335,11 +335,11 @@
       changed_when: true
       delegate_to: quorum-haproxy-api
 
-    - name: Wait until the proxy has found out
+    - name: Wait until the proxy has found out that it is more than slow
       quorum.kubeadm.proxy_info:
       register: look
       until: look.proxy.worth == -1
-      retries: 10
+      retries: 15
       delay: 1
 
     - name: Let the API server go on
@@ -369,8 +369,7 @@
       retries: 10
       delay: 1
 
-# The proxies are the control planes: each tells the others of its etcd.
-- name: Ask for the etcd beside the API server before anybody tells of it
+- name: Ask the health reporter beside the API server before there is one
   hosts: proxy
   gather_facts: false
   tasks:
@@ -379,12 +378,12 @@
         name: quorum.kubeadm.haproxy
       vars:
         haproxy_backends: [{name: api, address: 198.18.66.12}]
-        haproxy_etcd_address: 198.18.66.11
+        haproxy_health_port: 16445
 
-    - name: Wait until the proxy serves, and misses what is beside the server
+    - name: Wait until the proxy misses the reporter
       quorum.kubeadm.proxy_info:
       register: look
-      until: look.proxy.worth == 0 and look.proxy.haproxy.backends[0].check_status == 'L4CON'
+      until: look.proxy.worth == -1 and look.proxy.haproxy.backends[0].check_status == 'L4CON'
       retries: 15
       delay: 1
 
@@ -400,11 +399,11 @@
       ansible.builtin.assert:
         that: answer.status == 200 and not look.proxy.haproxy.backends[0].up
 
-- name: Tell of it
+- name: Report the health of the API server
   hosts: api
   gather_facts: false
   tasks:
-    - name: Configure a proxy beside the API server
+    - name: Configure a proxy beside the API server, by the older name of haproxy_health_address
       ansible.builtin.include_role:
         name: quorum.kubeadm.haproxy
       vars:
@@ -420,7 +419,7 @@
     - name: Wait until the server is ready with its etcd
       quorum.kubeadm.proxy_info:
       register: look
-      until: look.proxy.haproxy.backends[0].up
+      until: look.proxy.haproxy.backends[0].up and look.proxy.worth == 0
       retries: 15
       delay: 1
 
@@ -438,7 +437,7 @@
       retries: 2
       delay: 0
 
-    - name: Ask its own proxy
+    - name: Ask the reporter
       ansible.builtin.uri:
         url: http://198.18.66.12:16445/
         status_code: 503

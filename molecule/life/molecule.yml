@@ -13,7 +13,6 @@ provisioner:
   ansible_args:
     - --extra-vars=@${MOLECULE_PROJECT_DIRECTORY}/inventories/lab/group_vars/all/cluster.yml
     - --extra-vars=@${MOLECULE_PROJECT_DIRECTORY}/inventories/lab/group_vars/all/containers.yml
-    - --extra-vars=@${MOLECULE_PROJECT_DIRECTORY}/lab/busy.yml
     - --extra-vars=@${MOLECULE_PROJECT_DIRECTORY}/molecule/life/inputs/always.yml
     - --extra-vars=@${MOLECULE_PROJECT_DIRECTORY}/molecule/life/inputs/built.yml
     - --extra-vars=lab_state=${MOLECULE_PROJECT_DIRECTORY}/lab/.state

@@ -18,7 +18,6 @@
       - --inventory={{ lookup('env', 'MOLECULE_INVENTORY_FILE') }}
       - --extra-vars=@{{ playbook_dir }}/../../inventories/lab/group_vars/all/cluster.yml
       - --extra-vars=@{{ playbook_dir }}/../../inventories/lab/group_vars/all/containers.yml
-      - --extra-vars=@{{ playbook_dir }}/../../lab/busy.yml
       - --extra-vars=@{{ playbook_dir }}/inputs/always.yml
       - --extra-vars=@{{ playbook_dir }}/inputs/{{ age }}.yml
       - --extra-vars=lab_state={{ lab_state }}

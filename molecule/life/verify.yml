@@ -189,6 +189,7 @@
         words:
           - --extra-vars=drill_confirm=yes
           - '--extra-vars={"drill_repeats": 1, "drill_faults": ["haproxy_killed", "etcd_leader_frozen"], "drill_write_budget": 60}'
+          - --extra-vars=cluster_failover_budget=60
           - --extra-vars=drill_output={{ drilled }}
         expect: [true]
 

@@ -11,6 +11,20 @@
     - plan.initialise and plan.ca_certificate | length == 0
     - inventory_hostname == plan.primary
 
+- name: Report the health of each API server to the proxies
+  ansible.builtin.include_role:
+    name: quorum.kubeadm.haproxy
+    tasks_from: health
+  vars:
+    haproxy_health_address: "{{ plan.nodes[inventory_hostname].address }}"
+    haproxy_health_port: "{{ plan.proxy_ports.etcd }}"
+    haproxy_backends: "{{ plan.backends }}"
+    haproxy_ca_certificate: "{{ plan.ca_certificate or hostvars[plan.primary].kubeadm_init_authority.ca_certificate }}"
+    haproxy_check_interval: "{{ plan.proxy_timings.check_interval }}"
+    haproxy_check_timeout: "{{ plan.proxy_timings.check_timeout }}"
+    haproxy_check_certificate: "{{ cluster_proxy_check_certificate | default('', true) }}"
+  when: inventory_hostname in plan.nodes and plan.nodes[inventory_hostname].control_plane
+
 - name: Spread connections over the API servers
   ansible.builtin.include_role:
     name: quorum.kubeadm.haproxy
@@ -36,8 +50,7 @@
     haproxy_statistics_user: "{{ plan.inputs.statistics_user }}"
     haproxy_statistics_password: "{{ cluster_statistics_password }}"
     haproxy_statistics_certificate: "{{ cluster_statistics_certificate | default('', true) }}"
-    haproxy_etcd_address: "{{ proxy.etcd_address }}"
-    haproxy_etcd_port: "{{ plan.proxy_ports.etcd }}"
+    haproxy_health_port: "{{ plan.proxy_ports.etcd }}"
     haproxy_monitor_port: "{{ plan.proxy_ports.monitor }}"
     haproxy_state_file: "{{ plan.vrrp.state_file }}"
     haproxy_virtual_address: "{{ plan.endpoint.floating | ternary(plan.inputs.endpoint_address, '') }}"

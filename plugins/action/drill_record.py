@@ -14,6 +14,7 @@ from ansible.utils.display import Display
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils.controller_action import ControllerAction
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils.drill_analysis import analyse
 from ansible_collections.quorum.kubeadm.plugins.module_utils.drill_faults import FAULTS
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils.drill_overload import connections, summary
 
 
 class ActionModule(ControllerAction):
@@ -27,6 +28,7 @@ class ActionModule(ControllerAction):
         "scene": {"type": "dict", "required": True},
         "events": {"type": "list", "elements": "list", "default": []},
         "measured": {"type": "list", "elements": "dict", "required": True},
+        "load": {"type": "list", "elements": "list", "default": []},
         "problem": {"type": "str", "default": ""},
     }
 
@@ -35,6 +37,7 @@ class ActionModule(ControllerAction):
         records = {one["item"]: [json.loads(line) for line in one["records"].splitlines()] for one in arguments["measured"] if one.get("records")}
         events = [(str(one[0]), float(one[1])) for one in arguments["events"]]
         figures = {host: analyse(lines, events) for host, lines in records.items()}
+        loaded = connections(arguments["load"]) if fault.load else None
         kept = {
             "fault": fault.name,
             "repeat": repeat,
@@ -44,6 +47,7 @@ class ActionModule(ControllerAction):
             "problem": arguments["problem"],
             "figures": figures,
             "records": records,
+            **({"connections": loaded, "load": arguments["load"]} if loaded else {}),
         }
         Path(arguments["path"]).write_text(json.dumps(kept, separators=(",", ":")) + "\n", encoding="utf-8")
         for host, one in figures.items():
@@ -54,4 +58,6 @@ class ActionModule(ControllerAction):
                 f"watch stalled for {one['watch_stalled']:.2f} s, no write for {one['writes_stalled']:.2f} s, seen from {host}",
                 color=constants.COLOR_ERROR if bad else constants.COLOR_OK,
             )
+        if loaded:
+            Display().display(f"{fault.title}, {repeat}: {summary(loaded)}", color=constants.COLOR_ERROR if loaded["problems"] else constants.COLOR_OK)
         return {"changed": True, "figures": figures}

@@ -49,15 +49,15 @@ class ActionModule(ControllerAction):
                         fault=fault.name,
                         title=fault.title,
                         computed=round(case.milliseconds / 1000, 3) if case and bounded else None,
-                        limit=arguments["write_budget"] if fault.writes else arguments["budget"],
+                        limit=None if fault.load else arguments["write_budget"] if fault.writes else arguments["budget"],
                         writes=fault.writes,
                         planned=fault.planned,
                         undisturbed=fault.undisturbed,
                         rounds=[list(one["figures"].values()) for one in of_it],
-                        wrong=list(dict.fromkeys(one["problem"] for one in of_it if one["problem"])),
+                        wrong=list(dict.fromkeys(said for one in of_it for said in (one["problem"], *one.get("connections", {}).get("problems", ())) if said)),
                     )
                 )
-        doubted = doubt([list(one["figures"].values()) for one in rounds])
+        doubted = doubt([list(one["figures"].values()) for one in rounds if "load" not in one])
         summary = {"cluster": arguments["cluster"], "timings": timings.__dict__, "faults": rows, "doubt": doubted}
         (directory / "drill.json").write_text(json.dumps(summary, indent=2) + "\n", encoding="utf-8")
         computed_from = {name: case.computed_from for name, case in computed.items()}

@@ -21,7 +21,7 @@ description:
   - Each fault once, and then all of them again. Fails when it does not know one of them.
 options:
   _input:
-    description: What to break, in this order. Empty for every fault there is.
+    description: What to break, in this order. Empty for every fault but those of overload.
     type: list
     elements: str
     required: true

@@ -5,9 +5,9 @@
 
 from __future__ import annotations
 
-from typing import Any, Callable, Literal, Mapping, NamedTuple, Sequence, Tuple, Union
+from typing import Any, Callable, Literal, Mapping, NamedTuple, Optional, Sequence, Tuple, Union
 
-Target = Literal["active_router", "api_server", "etcd_leader", "etcd_majority"]
+Target = Literal["active_router", "api_server", "api_servers", "etcd_leader", "etcd_majority"]
 Notice = Literal["failed", "moves", "cut"]
 Step = Mapping[str, Any]
 
@@ -16,6 +16,7 @@ OF_THE_CLUSTER = (
     "haproxy",
     "keepalived",
     "proxy-state",
+    "api-health",
     "kube-apiserver",
     "etcd",
     "kube-controller-manager",
@@ -117,6 +118,19 @@ def _reload(unit: str, path: str, text: str) -> Recipe:
     return Recipe([{"append": path, "text": text}, _service("reload", unit)], [{"restore": path}, _service("reload", unit)])
 
 
+def _limited(resource: str, value: float, process: str) -> Recipe:
+    return Recipe([{"limit": resource, "to": value, "processes": [process]}], [{"lift": True}])
+
+
+class Load(NamedTuple):
+    """How many clients list large objects all the time (see drill_load)."""
+
+    lists: int
+    """Through the endpoint."""
+    direct_lists: int = 0
+    """On each host that the fault falls on: the endpoint itself would send them to the others."""
+
+
 class Fault(NamedTuple):
     """A fault by its name."""
 
@@ -141,6 +155,8 @@ class Fault(NamedTuple):
     """What the probe asks an API server for, beside an object that it has in its cache."""
     writes: bool = False
     """The limit is one for writes."""
+    load: Optional[Load] = None
+    """With load, requests may be as late as they like, and no connection may be cut. It burdens the whole cluster, so it runs only when it is named."""
 
 
 FAULTS = {
@@ -248,6 +264,34 @@ FAULTS = {
             Recipe([{"spin": 2}], [{"spin": 0}]),
             undisturbed=("failed", "moves", "cut"),
             hold=30,
+        ),
+        Fault(
+            "api_server_slow",
+            "one API server at a tenth of a processor",
+            "api_server",
+            _limited("processors", 0.1, "kube-apiserver"),
+            undisturbed=("moves",),
+            hold=60,
+            load=Load(lists=2, direct_lists=2),
+        ),
+        Fault(
+            "api_servers_overloaded",
+            "all API servers overloaded",
+            "api_servers",
+            # A limit, so that twelve clients overload machines of any size.
+            _limited("processors", 0.25, "kube-apiserver"),
+            undisturbed=("moves",),
+            hold=60,
+            load=Load(lists=12),
+        ),
+        Fault(
+            "etcd_disk_slow",
+            "etcd's leader on a slow disk",
+            "etcd_leader",
+            _limited("writes", 10, "etcd"),
+            undisturbed=("moves",),
+            hold=60,
+            load=Load(lists=2, direct_lists=1),
         ),
     )
 }

@@ -14,6 +14,7 @@ A step is one of
     {"write": path, "text": "..."}           write into a file of the kernel
     {"append": path, "text": "..."}          write at the end of a file; {"restore": path} makes it again what it was
     {"spin": 2}                              keep every processor busy with so many processes each, at normal priority; 0 ends them
+    {"limit": "processors", "to": 0.1, "processes": [...]}   limit their control groups to so many processors, or "writes" a second; {"lift": true} ends that
     any of them with "unless_running": name  leave it out when there is such a process
 
 It writes one JSON list a line: ["started", t], ["begin", t], ["broken", t], ["end", t], ["mended", t], and ["problem", t, what].
@@ -38,6 +39,9 @@ SPIN = "import os, time; os.nice(-os.nice(0)); end = time.monotonic() + {}\nwhil
 SPIN_GRACE = 10.0
 # The kernel's names of processes have no more.
 NAME_LENGTH = 15
+CGROUPS = "/sys/fs/cgroup"
+# Microseconds; the default of the kernel and of the kubelet.
+CPU_PERIOD = 100_000
 
 
 def processes(names: Iterable[str], proc: str = "/proc") -> list[int]:
@@ -52,6 +56,53 @@ def processes(names: Iterable[str], proc: str = "/proc") -> list[int]:
     return found
 
 
+def running(names: Sequence[str]) -> list[int]:
+    """As `processes`; it is an error if there is none."""
+    found = processes(names)
+    if not found:
+        raise OSError(f"there is no process {' or '.join(names)}")
+    return found
+
+
+def control_group(memberships: str, controller: str) -> tuple[str, bool]:
+    """The directory of a control group by /proc/PID/cgroup, and whether it is of cgroup v2. `controller` is the name in v1."""
+    groups = {names: path for _number, names, path in (line.split(":", 2) for line in memberships.splitlines())}
+    names = next((names for names in groups if controller in names.split(",")), "")
+    return os.path.normpath(f"{CGROUPS}/{names}/{groups[names]}"), not names
+
+
+def disk_of(process: int) -> str:
+    """The major and minor number of the whole disk on which etcd has its log."""
+    for entry in os.scandir(f"/proc/{process}/fd"):
+        with contextlib.suppress(FileNotFoundError):
+            if os.readlink(entry.path).endswith(".wal"):
+                number = os.stat(entry.path).st_dev
+                device = f"/sys/dev/block/{os.major(number)}:{os.minor(number)}"
+                return read(f"{device}/../dev" if os.path.exists(f"{device}/partition") else f"{device}/dev")
+    raise OSError("etcd has its log on no block device that can be limited")
+
+
+def processor_limit(memberships: str, share: float) -> tuple[str, str, str]:
+    """The file that limits a control group to a share of a processor, what to write, and what lifts the limit."""
+    directory, unified = control_group(memberships, "cpu")
+    path = f"{directory}/{'cpu.max' if unified else 'cpu.cfs_quota_us'}"
+    return path, f"{share * CPU_PERIOD:.0f}", read(path)
+
+
+def write_limit(memberships: str, disk: str, writes: int) -> tuple[str, str, str]:
+    """The same for writes a second."""
+    directory, unified = control_group(memberships, "blkio")
+    if unified:
+        return f"{directory}/io.max", f"{disk} wiops={writes}", f"{disk} wiops=max"
+    return f"{directory}/blkio.throttle.write_iops_device", f"{disk} {writes}", f"{disk} 0"
+
+
+def read(path: str) -> str:
+    """A file of the kernel."""
+    with open(path, encoding="utf-8") as file:
+        return file.read().strip()
+
+
 class Guard:
     """One fault."""
 
@@ -60,6 +111,7 @@ class Guard:
         self.told_to_end = threading.Event()
         self.kept: dict[str, bytes] = {}
         self.times: dict[str, int] = {}
+        self.lifts: dict[str, str] = {}
         self.busy: list[subprocess.Popen[bytes]] = []
         self._epoch = time.time() - time.monotonic()
 
@@ -72,13 +124,18 @@ class Guard:
         if "unless_running" in step and processes([step["unless_running"]]):
             return
         if "signal" in step:
-            found = processes(step["processes"])
-            if not found:
-                raise OSError(f"there is no process {' or '.join(step['processes'])}")
+            found = running(step["processes"])
             for one in found:
                 with contextlib.suppress(ProcessLookupError):
                     os.kill(one, getattr(signal, f"SIG{step['signal']}"))
             self.wait_gone(found, float(step.get("gone", 0)))
+        elif "limit" in step:
+            self.limit(running(step["processes"])[0], step["limit"], step["to"])
+        elif "lift" in step:
+            for path, text in self.lifts.items():
+                # The control group of a container that has ended is gone.
+                if os.path.exists(path):
+                    self.take({"write": path, "text": text})
         elif "spin" in step:
             self.spin(int(step["spin"]))
         elif "append" in step:
@@ -106,6 +163,13 @@ class Guard:
                 raise OSError(f"{' '.join(step['argv'])}: {said or f'exit status {done.returncode}'}")
             if "keep" in step:
                 self.kept[step["keep"]] = done.stdout
+
+    def limit(self, process: int, resource: str, value: float) -> None:
+        """Limit the control group of a process."""
+        memberships = read(f"/proc/{process}/cgroup")
+        path, text, lift = processor_limit(memberships, value) if resource == "processors" else write_limit(memberships, disk_of(process), int(value))
+        self.lifts[path] = lift
+        self.take({"write": path, "text": text})
 
     def spin(self, times: int) -> None:
         """Begin so many busy processes for each processor, which end by themselves too, or end those that there are."""

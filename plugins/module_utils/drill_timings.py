@@ -12,7 +12,9 @@ SECTIONS = ("global", "defaults", "frontend", "backend", "listen", "peers", "use
 UNITS = {"us": 0.001, "ms": 1.0, "s": 1000.0, "m": 60_000.0, "h": 3_600_000.0, "d": 86_400_000.0}
 # The backend of the role haproxy by which its watcher finds servers from which it takes all connections.
 USABLE = "usable_api_servers"
-# The one by which it learns whether the etcd of its host lives, and tells the others.
+# It has this one if it asks health reporters, which check etcd too.
+REACHABLE = "reachable_api_servers"
+# The one by which a HAProxy without them checks the etcd of its host, and tells the others.
 ETCD = "etcd"
 # HAProxy's own, where its configuration says nothing.
 CHECK_INTERVAL, CHECK_FALL = 2000, 3
@@ -74,7 +76,7 @@ def of_haproxy(text: str) -> dict[str, Any]:
         "connect_timeout": first.get("connect", checks["check_interval"]),
         "redispatch": bool(first.get("redispatch")),
         "reads_answers": bool(first["reads"]),
-        "etcd_asked": any(one["name"] == ETCD for one in found),
+        "etcd_asked": any(one["name"] in (ETCD, REACHABLE) for one in found),
         "shuts_sessions": usable is not None or bool(first["shuts"]),
     }
 

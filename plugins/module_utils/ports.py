@@ -14,11 +14,13 @@ ETCD_METRICS = 2381
 ENDPOINT = 16443
 """Our HAProxy's, where `cluster_endpoint_port` does not say otherwise."""
 MONITOR = 16444
-ETCD_HEALTH = 16445
+API_HEALTH = ETCD_HEALTH = 16445
 STATISTICS = 1080
+REPORTER = "api-health"
+"""The process that reports the health of an API server to the proxies."""
 
-On = Literal["node", "control_plane", "etcd_member", "proxy", "etcd_proxy"]
-"""The hosts that have a port. An `etcd_proxy` is one that tells the others whether the etcd beside it lives."""
+On = Literal["node", "control_plane", "etcd_member", "proxy", "proxied"]
+"""The hosts that have a port; `proxied` is a control plane behind HAProxy of this collection."""
 Peer = Literal["control planes", "every node", "proxies", "client", "monitoring", "metrics-server"]
 """Who connects to a port from another host; `client` stands for every client of the API."""
 
@@ -42,7 +44,7 @@ PORTS = (
     Port(ENDPOINT, "haproxy", "proxy", "the cluster's endpoint", ("every node", "client")),
     Port(STATISTICS, "haproxy", "proxy", "HAProxy's statistics page", ("monitoring",), "own"),
     Port(MONITOR, "haproxy", "proxy", "HAProxy's monitor", address="127.0.0.1"),
-    Port(ETCD_HEALTH, "haproxy", "etcd_proxy", "the state of the local etcd member", ("proxies",), "own"),
+    Port(API_HEALTH, REPORTER, "proxied", "the health of the API server", ("proxies",), "own"),
     # Pods reach it past every proxy, through the Service `kubernetes`.
     Port(API_SERVER, "kube-apiserver", "control_plane", "the API server", ("every node", "proxies")),
     Port(ETCD_CLIENTS, "etcd", "etcd_member", "etcd's clients", ("control planes",)),

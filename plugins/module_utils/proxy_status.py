@@ -44,6 +44,12 @@ def backends(statistics: str) -> list[ProxiedServer]:
     ]
 
 
+def with_paths(servers: list[ProxiedServer], paths: list[ProxiedServer]) -> list[ProxiedServer]:
+    """Return the servers; for one that its host reports as healthy while HAProxy cannot reach it over TLS, the result of that check."""
+    broken = {path["name"]: path for path in paths if not path["up"]}
+    return [broken.get(server["name"], server) if server["up"] else server for server in servers]
+
+
 def holds(ip_json: str, address: str) -> bool:
     """Tell whether one of the interfaces that ``ip -json address`` shows has the address."""
     return interface_of(parse_addresses(ip_json), str(ipaddress.ip_address(address))) is not None

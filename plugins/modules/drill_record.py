@@ -34,6 +34,12 @@ options:
     type: list
     elements: dict
     required: true
+  load:
+    description: The C(records) that M(quorum.kubeadm.drill_load) returned, for a fault of overload.
+    type: list
+    elements: list
+    default: []
+    version_added: 0.2.0
   problem:
     description: What went wrong in the round beside what was measured.
     type: str

@@ -93,6 +93,9 @@ scene:
     loses_host:
       description: Whether the target does not answer over SSH meanwhile.
       type: bool
+    load:
+      description: The options C(lists) and C(direct_lists) for M(quorum.kubeadm.drill_load); empty for a fault without load.
+      type: dict
     break_command:
       description: What the controller runs to break it; empty for the target's own means.
       type: list

@@ -37,7 +37,7 @@ options:
     default: /var/lib/haproxy/stats
   backend:
     description:
-      - The backend in HAProxy's configuration that has the API servers.
+      - The backend in HAProxy's configuration that has the API servers. A server that is down in C(reachable_api_servers) counts as down here too.
     type: str
     default: api_servers
 """
@@ -126,9 +126,10 @@ from ansible.module_utils.basic import AnsibleModule  # noqa: E402
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils import haproxy_socket, state_file  # noqa: E402
 from ansible_collections.quorum.kubeadm.plugins.module_utils.command import run  # noqa: E402
+from ansible_collections.quorum.kubeadm.plugins.module_utils.drill_timings import REACHABLE  # noqa: E402
 from ansible_collections.quorum.kubeadm.plugins.module_utils.unit_files import unit_properties  # noqa: E402
 from ansible_collections.quorum.kubeadm.plugins.module_utils.vrrp import hear  # noqa: E402
-from ansible_collections.quorum.kubeadm.plugins.module_utils.proxy_status import ProxiedServer, backends, holds, keepalived_state  # noqa: E402
+from ansible_collections.quorum.kubeadm.plugins.module_utils.proxy_status import ProxiedServer, backends, holds, keepalived_state, with_paths  # noqa: E402
 
 
 # The role keepalived sends ten a second. Seconds.
@@ -185,7 +186,7 @@ def main() -> None:
             "worth": worth,
             "haproxy": {
                 "active": "haproxy.service" in active,
-                "backends": read_statistics(module.params["socket"], module.params["backend"]),
+                "backends": with_paths(*(read_statistics(module.params["socket"], backend) for backend in (module.params["backend"], REACHABLE))),
             },
             "keepalived": {"active": keepalived, "state": keepalived_state(keepalived, bool(has_address), worth)},
         },

@@ -197,7 +197,8 @@ class Row(Cost):
     title: str
     computed: Optional[float]
     """Seconds; None for a planned move that has no row in the model, and for what lasts as long as its fault."""
-    limit: float
+    limit: Optional[float]
+    """None under overload, where requests are late whatever the endpoint does."""
     limit_of: str
     rounds: int
     median: float
@@ -211,7 +212,7 @@ def row(
     fault: str,
     title: str,
     computed: float | None,
-    limit: float,
+    limit: float | None,
     writes: bool,
     planned: bool,
     undisturbed: Sequence[Notice],
@@ -230,7 +231,7 @@ def row(
     if lost:
         problems.append(f"{lost} acknowledged writes are lost")
     over = worst_stall if writes else worst
-    if over > limit:
+    if limit is not None and over > limit:
         problems.append(f"{'nothing was written for' if writes else 'an outage of'} {over:.2f} s is more than {limit:g} s")
     zero: dict[Count, str] = {figure: UNNOTICED[figure] for figure in undisturbed}
     if planned:
@@ -284,7 +285,7 @@ def table(rows: Sequence[Row]) -> list[str]:
 
     def cells(one: Row) -> tuple[str, ...]:
         computed = "" if one["computed"] is None else f"{one['computed']:.2f}"
-        limit = f"{one['limit']:.2f}{' w' if one['limit_of'] == 'writes' else ''}"
+        limit = "" if one["limit"] is None else f"{one['limit']:.2f}{' w' if one['limit_of'] == 'writes' else ''}"
         return (
             "✓" if one["held"] else "✗",
             one["title"],

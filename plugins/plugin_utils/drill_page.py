@@ -10,6 +10,7 @@ from html import escape
 from typing import Any, Iterable, Mapping, NamedTuple, Sequence
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils.drill_analysis import Row, costs, outage_of, requests_of, windows
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils.drill_overload import summary
 
 WIDTH, LEFT, RIGHT = 1120, 96, 16
 TOP, PLOT, TRACK, GAP = 40, 150, 16, 8
@@ -169,10 +170,11 @@ def _bar(one: Row, scale: float) -> str:
         return min(seconds / scale, 1) * width
 
     computed = "" if one["computed"] is None else f'<path d="M{x(one["computed"]):.1f} 3v16" stroke="var(--ink)" stroke-width="2"/>'
+    limit = "" if one["limit"] is None else f'<path d="M{x(one["limit"]):.1f} 1v20" stroke="var(--soft)" stroke-dasharray="2 2"/>'
     colour = "good" if one["held"] else "bad"
     return (
         f'<svg width="{width}" height="{height}" viewBox="0 0 {width} {height}"><rect x="0" y="7" width="{max(x(worst), 1.5):.1f}" height="8" rx="2" '
-        f'fill="var(--{colour})"/><path d="M{x(one["limit"]):.1f} 1v20" stroke="var(--soft)" stroke-dasharray="2 2"/>{computed}</svg>'
+        f'fill="var(--{colour})"/>{limit}{computed}</svg>'
     )
 
 
@@ -210,7 +212,7 @@ def page(cluster: str, rows: Sequence[Row], rounds: Sequence[Mapping[str, Any]],
     held = [one for one in rows if one["held"]]
     title = f"{len(held)} of {len(rows)} faults held their budget"
     requests = sum(figures["requests"] for one in rounds for figures in one["figures"].values())
-    scale = max([1.0, *(max(one["limit"], one["computed"] or 0) for one in rows)]) * 1.15
+    scale = max([1.0, *(max(one["limit"] or 0, one["computed"] or 0) for one in rows)]) * 1.15
     hosts = sorted({one[2] for kept in rounds for lines in kept["records"].values() for one in lines if one[0] == "h" and one[2]})
     colours = {host: number for number, host in enumerate(hosts)}
     lost = sum(one["lost_writes"] for one in rows)
@@ -237,6 +239,7 @@ def page(cluster: str, rows: Sequence[Row], rounds: Sequence[Mapping[str, Any]],
         if of_it:
             outages = ", ".join(f"{max(figures['outage'] for figures in kept['figures'].values()):.2f}" for kept in of_it)
             parts.append(f'<p class="soft">Measured: {outages} s. The worst round:</p>')
+        parts += [f'<p class="soft">Round {kept["repeat"]}: {summary(kept["connections"])}.</p>' for kept in of_it if "connections" in kept]
         if one["problems"]:
             parts.append('<ul class="bad">' + "".join(f"<li>{escape(problem)}</li>" for problem in one["problems"]) + "</ul>")
         if of_it:

@@ -16,14 +16,15 @@ class UnknownFault(ValueError):
 
 
 def rounds_of(faults: Sequence[str], repeats: int) -> list[tuple[int, str]]:
-    """Each fault once, and then all of them again, each round with its number; without faults, all that there are.
+    """Each fault once, and then all of them again, each round with its number; without faults, all that need no load.
 
     Raises UnknownFault for a name that none of them has.
     """
     unknown = [fault for fault in faults if fault not in FAULTS]
     if unknown:
         raise UnknownFault(f"drill_faults: there is no fault {', '.join(unknown)}; there are {', '.join(FAULTS)}")
-    return [(repeat, fault) for repeat in range(1, repeats + 1) for fault in faults or FAULTS]
+    chosen = faults or [fault.name for fault in FAULTS.values() if fault.load is None]
+    return [(repeat, fault) for repeat in range(1, repeats + 1) for fault in chosen]
 
 
 class Scene(TypedDict):
@@ -38,6 +39,8 @@ class Scene(TypedDict):
     hold: float
     readyz: str
     loses_host: bool
+    load: dict[str, Any]
+    """Options of the module drill_load; empty for no load."""
     break_command: list[str]
     """What the controller runs; empty for the target's own means."""
     mend_command: list[str]
@@ -73,6 +76,8 @@ def targets_of(fault: Fault, repeat: int, active_router: str, etcd_leader: str, 
     if fault.target == "active_router":
         return [active_router] if active_router else []
     control_planes = [host for host, node in nodes.items() if node["control_plane"]]
+    if fault.target == "api_servers":
+        return control_planes
     if fault.target == "api_server":
         return [control_planes[(repeat - 1) % len(control_planes)]]
     leading = [host for host in control_planes if nodes[host]["name"] == etcd_leader]
@@ -132,6 +137,7 @@ def set_scene(
         readyz=what.readyz,
         probes=watching,
         loses_host=what.loses_host,
+        load={"lists": what.load.lists, "direct_lists": targets * what.load.direct_lists} if what.load else {},
         break_command=_command(commands, what.breaks, target),
         mend_command=_command(commands, what.mends, target) if commands.get(what.breaks) else [],
     )

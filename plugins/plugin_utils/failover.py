@@ -20,7 +20,8 @@ HAProxy
     refused fails a check at once. Connecting and the TLS handshake may take `min(inter, timeout connect)`, the answer after that
     `timeout check`. So a server that went silent right after a good check is out after `inter`, `fall` time-outs, and `fastinter` between
     them. The role asks each server in two ways: after one late answer it gets no new connections (`check_...`), which costs nobody
-    anything; after several it is of no use, and the connections that it has are shut (`dead_...`), so that watches go to another one. A connection
+    anything; after several (`dead_...`) the watcher examines it, and shuts its connections if it makes no progress at all, so that watches go to
+    another one. The health reporter beside a server holds a check while its own request is under way, and so adds no delay to the first. A connection
     that nobody takes goes to another server after `timeout connect` (`option redispatch 1`), and one that is refused goes there at once.
 The watcher of the role haproxy
     A proxy that dies is told to keepalived by systemd, an event (`told_late` is 0), and the active router lets go. One that hangs is asked every
@@ -31,7 +32,7 @@ etcd
     ticks of a heartbeat. Until then nothing is written, whatever the endpoint does: a row of its own, outside the budget. The API server beside
     the member that is gone has no other one, and goes on taking writes (each third one, as HAProxy takes servers in turn) until it says that it
     is not ready: what it says of etcd may be a second old, and a probe has two (newETCD3Check and etcd-readycheck-timeout of k8s.io/apiserver).
-    Where the proxies are the control planes each asks the etcd of its host, and the others ask it in the same check (`etcd_asked`).
+    The health reporter beside it checks etcd too, and the proxies learn of both in one check (`etcd_asked`).
 """
 
 from __future__ import annotations
@@ -75,11 +76,11 @@ class Timings:
     watch_pause: int = _set_by(100, "PAUSE of proxy-state")
     watch_timeout: int = _set_by(600, "TIMEOUT of proxy-state")
     watch_command: int = _set_by(100, "COMMAND_TIMEOUT of proxy-state")
-    watch_silent: int = _set_by(2000, "SILENT of proxy-state")
+    watch_silent: int = _set_by(8500, "SILENT of api-health, LOOK and SILENT of proxy-state")
     settling: int = _set_by(2000, "the settling time of proxy-state")
     etcd_heartbeat: int = _set_by(100, "heartbeat-interval of etcd")
     etcd_election: int = _set_by(1000, "election-timeout of etcd")
-    etcd_asked: bool = _set_by(True, "haproxy_etcd_address")
+    etcd_asked: bool = _set_by(True, "haproxy_health_port")
     etcd_said: int = _set_by(1000, "the age of what /readyz says of etcd")
     etcd_probe: int = _set_by(2000, "etcd-readycheck-timeout of kube-apiserver")
     reaction: int = _set_by(50, "what machines need to do anything at all")
@@ -274,7 +275,7 @@ def worst_cases(timings: Timings) -> list[WorstCase]:
         WorstCase("api_server_killed", "connections are refused and tried on another one", (_reaction(timings),)),
         WorstCase("api_server_hung", "a check times out", hung),
         WorstCase(
-            "api_server_hung_watches", f"{timings.dead_fall} checks time out, and its connections are shut", sessions, on_purpose=timings.watch_silent
+            "api_server_hung_watches", "it answers neither checks, nor a new connection, nor any client", sessions, on_purpose=timings.watch_silent
         ),
         WorstCase("active_router_powered_off", "its advertisements are missing", vanished),
         WorstCase("active_router_frozen", "its advertisements are missing; checks of its API server time out", frozen),

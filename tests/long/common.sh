@@ -9,8 +9,6 @@ export ANSIBLE_SSH_CONTROL_PATH_DIR=$HOME/.ansible/cp-lab
 ages=molecule/life/inputs
 logs=$PWD/lab/.state/long
 inventory=inventories/lab
-# Behind every command: nothing is measured here but what procedures cost.
-always=--extra-vars=@$PWD/lab/busy.yml
 control_planes=(cp1 cp2 cp3)
 nodes=("${control_planes[@]}" w1 w2 w3)
 failures=0
@@ -37,11 +35,11 @@ described() {  # described YAML: the inventory says this, too
 run() {  # run LOG PLAYBOOK WORD...: a user's command, its output into a log
     local log=$logs/$1.log playbook=$2
     shift 2
-    ansible-playbook "$playbook" -i "$inventory" "$always" "$@" > "$log" 2>&1 < /dev/null
+    ansible-playbook "$playbook" -i "$inventory" "$@" > "$log" 2>&1 < /dev/null
 }
 
 started() {  # started LOG PLAYBOOK WORD...: the same, going on; sets `run`
-    ansible-playbook "$2" -i "$inventory" "$always" "${@:3}" > "$logs/$1.log" 2>&1 < /dev/null &
+    ansible-playbook "$2" -i "$inventory" "${@:3}" > "$logs/$1.log" 2>&1 < /dev/null &
     run=$!
 }
 
@@ -233,9 +231,7 @@ costs_nothing() {  # costs_nothing WHAT LOG PLAYBOOK WORD...: the procedure ends
     grep -E '^ +node  |^[✓✗]  |requests failed twice|requests to the Service' "$logs/$log.log"
 }
 
-drilled() {  # the endpoint holds its bounds, with the timings that users have
-    local always=--extra-vars={}
-    expect "the endpoint's usual timings" run usual site.yml
+drilled() {  # the endpoint holds its bounds
     expect "the drill holds all bounds, two rounds of each fault" run drill playbooks/drill.yml --extra-vars=drill_confirm=yes '--extra-vars={drill_repeats: 2}'
     grep -E '^ *[✓✗]' "$logs/drill.log"
 }

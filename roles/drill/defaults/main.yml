@@ -13,7 +13,7 @@ drill_endpoint_port: 16443
 drill_state_file: /run/quorum-kubeadm/proxy
 drill_timings: {}
 
-# Empty for all.
+# Empty for all but those of overload.
 drill_faults: []
 drill_repeats: 3
 # Seconds.

@@ -20,6 +20,21 @@
       become: true
       loop: "{{ __drill_scene.probes }}"
 
+    - name: Round | Start the load
+      quorum.kubeadm.drill_load:
+        address: "{{ drill_endpoint_address }}"
+        port: "{{ drill_endpoint_port }}"
+        server_name: "{{ drill_endpoint_name }}"
+        ca_certificate: "{{ drill_ca_certificate }}"
+        token: "{{ __drill_access.token }}"
+        api_servers: "{{ dict(__drill_control_planes | zip(__drill_control_planes | map('extract', drill_nodes, 'address'))) }}"
+        lists: "{{ __drill_scene.load.lists }}"
+        direct_lists: "{{ __drill_scene.load.direct_lists }}"
+        seconds: "{{ drill_lead + [drill_hold, __drill_scene.hold] | max + 60 }}"
+      delegate_to: "{{ __drill_scene.probes | first }}"
+      become: true
+      when: __drill_scene.load | length > 0
+
     - name: Round | Break it
       quorum.kubeadm.drill_fault:
         fault: "{{ drill_fault }}"
@@ -69,6 +84,14 @@
       loop: "{{ __drill_where }}"
       register: __drill_mended
 
+    - name: Round | End the load
+      quorum.kubeadm.drill_load:
+        state: absent
+      delegate_to: "{{ __drill_scene.probes | first }}"
+      become: true
+      when: __drill_scene.load | length > 0
+      register: __drill_loaded
+
     - name: Round | End the measurement
       quorum.kubeadm.drill_probe:
         state: absent
@@ -86,6 +109,7 @@
         scene: "{{ __drill_scene }}"
         events: "{{ __drill_mended.results[0].events or __drill_broken.results[0].events }}"
         measured: "{{ __drill_measured.results }}"
+        load: "{{ __drill_loaded.records | default([]) }}"
         problem: "{{ __drill_problem | default('') }}"
 
 - name: Round | Stop where the cluster did not get well

@@ -24,7 +24,11 @@ haproxy_statistics_user: admin
 haproxy_statistics_password: ""
 haproxy_statistics_certificate: ""
 
-# Where the proxies are the control planes: the host's own address.
+# The port of the health reporters on the API servers' hosts; 0: HAProxy checks the API servers itself.
+haproxy_health_port: 0
+# On the host of an API server: its own address.
+haproxy_health_address: ""
+# Older names of the two, for proxies that are the control planes.
 haproxy_etcd_address: ""
 haproxy_etcd_port: 16445
 

@@ -3,14 +3,14 @@
 
 usage: proxy-state SOCKET MONITOR_PORT [FILE SETTLING_SECONDS [ADDRESS]]
 
-SOCKET is HAProxy's. It finds out itself which servers are not usable (usable_api_servers in haproxy.cfg), but can shut only connections that
-came by the same backend, and does not see whether there is another server for them. FILE is the one that keepalived watches:
+SOCKET is HAProxy's. It finds out itself which servers are not usable (usable_api_servers in haproxy.cfg), but cannot tell a slow server from one that
+has stopped, and does not see whether there is another server for its clients. FILE is the one that keepalived watches:
 
    1   serves, this host has ADDRESS, and has reached most API servers for SETTLING_SECONDS: nobody else is to take it, whatever its priority. An
        active router that was cut off, and reached its own server alone, does not say so, and leaves the address to the new one when it is back
    0   serves: has had a healthy API server for SETTLING_SECONDS
-  -1   runs, but has no healthy API server, or not for long: any proxy that serves is better. Where most hosts answer, it said 0 or 1 for two seconds
-       more: while another host booted, all checks of an active router were late for half a second, and to move the address cost more than to wait
+  -1   runs, but has no healthy API server, or not for long: any proxy that serves is better. Where most hosts answer, it says 0 or 1 for two seconds
+       more, and for as long as an API server is only slow: other proxies have the same servers, and to move the address cuts every connection
 -254   does not answer: the address must go
 
 Others may write there too (proxy-leaves does when HAProxy stops); what they wrote stands until HAProxy has shown for SETTLING_SECONDS
@@ -21,11 +21,16 @@ from __future__ import annotations
 
 import contextlib
 import csv
+import math
 import os
+import re
 import select
 import socket
+import ssl
 import struct
+import subprocess
 import sys
+import threading
 import time
 from typing import Iterator, NamedTuple
 
@@ -37,15 +42,24 @@ PAUSE = 0.1
 TIMEOUT = 0.6
 # HAProxy's socket answers as quickly, or HAProxy hangs, which its monitor tells.
 COMMAND_TIMEOUT = 0.1
-# An API server that does not answer may only be busy, and what is cut off then was not lost: with every processor kept busy for ten minutes, 41 of 44
-# that HAProxy found dead answered again within a second, and requests failed since the connections of one that did not were shut.
-SILENT = 2.0
+# Seconds between two looks at HAProxy's servers, which cost several times what a request to its monitor does.
+LOOK = 0.5
+# Seconds for which a proxy whose checks all fail keeps the address.
+GRACE = 2.0
+# A server that has sent something within so many seconds is not probed: it needs no further load.
+RECENT = 1.0
+# Seconds in which its host has to accept a connection, which the kernel does under any load; TCP repeats the first packet after one.
+GONE = 1.5
+# Seconds in which it has to send anything at all, on that connection or on another one.
+SILENT = 5.5
 # An API server that says it is not ready may only lack an etcd with a leader, like all the others: they say so within a second of each other.
 UNREADY = 3.0
 # The results of HAProxy's checks that begin so are of hosts that did not answer, or refused (check_status in its management guide, chapter 9.1).
 UNREACHED = "L4"
+# These are of a server that has accepted the connection and is late; 504 is how a health reporter says so.
+LATE = ("L6TOUT", "L7TOUT", "504")
 USABLE, LIVING = "usable_api_servers", "living_api_servers"
-BACKENDS = ("api_servers", USABLE, LIVING, "unchecked_api_servers")
+BACKENDS = ("api_servers", USABLE, LIVING, "reachable_api_servers", "unchecked_api_servers")
 # RTMGRP_IPV4_IFADDR and RTMGRP_IPV6_IFADDR of linux/rtnetlink.h: the kernel tells of every address that comes or goes.
 ADDRESSES = 0x10 | 0x100
 
@@ -83,6 +97,11 @@ class Server(NamedTuple):
     """It is usable, be it slow or about to stop."""
     says_no: bool
     """It answered that it is not ready: it is not dead."""
+    late: bool = False
+    """Its check timed out after the connection was accepted: it is slow, or hangs."""
+    address: str = ""
+    """With its port."""
+    sessions: int = 0
 
 
 def servers(statistics: str) -> dict[str, Server]:
@@ -92,9 +111,12 @@ def servers(statistics: str) -> dict[str, Server]:
     rows = {(row["pxname"], row["svname"]): row for row in csv.DictReader(statistics.removeprefix("# ").splitlines())}
     return {
         name: Server(
-            reached=(LIVING, name) in rows and (is_up(rows[LIVING, name]) or not result(rows[LIVING, name]).startswith(UNREACHED)),
+            reached=(LIVING, name) in rows and (is_up(rows[LIVING, name]) or not is_unreached(rows[LIVING, name])),
             useful=is_up(row),
-            says_no=result(row) == "L7STS",
+            says_no=result(row) == "500",
+            late=result(row) in LATE,
+            address=row.get("addr", ""),
+            sessions=sum(int(other.get("scur") or 0) for (_backend, same), other in rows.items() if same == name),
         )
         for (backend, name), row in rows.items()
         if backend == USABLE
@@ -107,21 +129,101 @@ def is_up(row: dict[str, str]) -> bool:
 
 
 def result(row: dict[str, str]) -> str:
-    """Return what the last check of a server came to. HAProxy puts a star before it while the next one is on its way."""
-    return row["check_status"].lstrip("* ")
+    """Return what the last check of a server came to, or its HTTP status if that was wrong. HAProxy puts a star before it while the next one is on its way."""
+    status = row["check_status"].lstrip("* ")
+    return row.get("check_code", "") if status == "L7STS" else status
+
+
+def is_unreached(row: dict[str, str]) -> bool:
+    """Return whether the host of a server did not answer the last check. One that refuses a connection has answered."""
+    return result(row).startswith(UNREACHED) and "refused" not in row.get("last_chk", "")
+
+
+def silence_in(sockets: str) -> float:
+    """Return the seconds since any of the sockets that `ss --info` shows has received data. ss omits figures that are 0."""
+    lines = (line for line in sockets.splitlines() if "bytes_received:" in line)
+    return min((int(found[1]) / 1000 if (found := re.search(r"lastrcv:(\d+)", line)) else 0.0 for line in lines), default=math.inf)
+
+
+def silence(address: str) -> float:
+    """Return the seconds since this host has received data from a server, on any connection."""
+    try:
+        shown = subprocess.run(["ss", "-Htin", "state", "established", "dst", address], capture_output=True, text=True, check=False, timeout=SILENT)
+    except (OSError, subprocess.TimeoutExpired):
+        return math.inf
+    return silence_in(shown.stdout)
+
+
+def probe(address: str) -> float:
+    """Begin a TLS handshake with a server, and return for how many seconds it has shown no sign of life; 0 if it has."""
+    host, _colon, port = address.rpartition(":")
+    # Nothing is sent or believed: whoever answers is alive.
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
+    began, patience = time.monotonic(), GONE
+    try:
+        with socket.create_connection((host.strip("[]"), int(port)), timeout=GONE) as connection:
+            patience = SILENT
+            connection.settimeout(SILENT)
+            context.wrap_socket(connection).close()
+        return 0.0
+    except ssl.SSLError:
+        return 0.0
+    except OSError as error:
+        # A server that shuts down closes its port first, and then completes its requests.
+        patience = SILENT if isinstance(error, ConnectionRefusedError) else patience
+    time.sleep(max(0.0, began + patience - time.monotonic()))
+    return patience
+
+
+def has_stopped(address: str) -> bool:
+    """Return whether a server makes no progress at all. It takes a second or more, so that asking again and again is no load."""
+    quiet = silence(address)
+    if quiet < RECENT:
+        time.sleep(RECENT - quiet)
+        return False
+    waited = probe(address)
+    if not waited:
+        time.sleep(RECENT)
+    return waited > 0 and silence(address) >= waited
+
+
+class Examination(threading.Thread):
+    """`has_stopped` of one server, over and over in the background, until it is ended."""
+
+    def __init__(self, address: str) -> None:
+        super().__init__(daemon=True)
+        self.address, self.stopped, self.ended = address, False, False
+        self.start()
+
+    def run(self) -> None:
+        while not self.ended:
+            self.stopped = has_stopped(self.address)
 
 
 class Useless:
-    """Which servers nobody should stay connected to, since they are not usable while another one is."""
+    """Which servers nobody should stay connected to. To be late is no reason: every client that is cut off lists everything again, on servers as busy."""
 
-    def __init__(self) -> None:
+    def __init__(self, every: bool) -> None:
+        """`every`: also examine servers to which this proxy has no connection."""
+        self._every = every
         self._since: dict[str, float] = {}
+        self._examined: dict[str, Examination] = {}
+
+    def has_stopped(self, name: str) -> bool:
+        """Return whether a server was found to make no progress at all."""
+        return name in self._examined and self._examined[name].stopped
 
     def look(self, known: dict[str, Server], now: float) -> set[str]:
-        """Return those servers. Where none is usable, as without etcd's quorum, connections are well where they are."""
-        useless = {name for name, server in known.items() if not server.useful} if any(server.useful for server in known.values()) else set()
-        self._since = {name: self._since.get(name, now) for name in useless}
-        return {name for name, since in self._since.items() if now - since >= (UNREADY if known[name].says_no else SILENT)}
+        """Return those that have stopped or say that they are not ready. Where none is usable, as without etcd's quorum, connections are well where they are."""
+        doubted = {name for name, server in known.items() if not server.useful and not server.says_no and (self._every or server.sessions)}
+        for name in set(self._examined) - doubted:
+            self._examined.pop(name).ended = True
+        self._examined.update({name: Examination(known[name].address) for name in doubted - set(self._examined)})
+        others = any(server.useful for server in known.values())
+        self._since = {name: self._since.get(name, now) for name, server in known.items() if others and not server.useful and server.says_no}
+        unready = {name for name, since in self._since.items() if now - since >= UNREADY}
+        return unready | {name for name in doubted if others and self.has_stopped(name)}
 
 
 def messages(dump: bytes) -> Iterator[tuple[int, bytes]]:
@@ -211,25 +313,27 @@ def wait(link: socket.socket, seconds: float) -> None:
 
 def main(path: str, port: int, file: str = "", settling: float = 0, address: bytes = b"") -> None:
     """Watch HAProxy for ever."""
-    link, dead = news(), Useless()
+    link, dead = news(), Useless(every=bool(file))
     told: int | None = None
     shut: set[str] = set()
     known_servers: dict[str, Server] = {}
     healthy_since = most_since = served = time.monotonic()
+    looked = -math.inf
     while True:
         # In this order: what HAProxy says is newer than what somebody wrote when it died.
         known = read(file) if file else None
         healthy = ask(port)
-        if healthy is not None:
-            # One that did not answer in time has the servers that it had.
-            known_servers = servers(command(path, "show stat -1 4 -1")) or known_servers
         now = time.monotonic()
+        if healthy is False or (healthy and now - looked >= LOOK):
+            # One that did not answer in time has the servers that it had.
+            known_servers, looked = servers(command(path, "show stat -1 4 -1")) or known_servers, now
         most = 2 * sum(server.reached for server in known_servers.values()) > len(known_servers)
         if not most:
             most_since = now
+        slow = any(server.late and not dead.has_stopped(name) for name, server in known_servers.items())
         if healthy is not False:
             served = now
-        elif most and known in (ACTIVE, SERVES) and now - served < SILENT:
+        elif most and known in (ACTIVE, SERVES) and (slow or now - served < GRACE):
             # Hosts that answer while none of their API servers does: every check may be late, for all that this host had to do.
             healthy = True
         if not healthy or known != told:
@@ -242,7 +346,7 @@ def main(path: str, port: int, file: str = "", settling: float = 0, address: byt
             tell(file, told)
         useless = dead.look(known_servers, now) if healthy is not None else shut
         for server in useless - shut:
-            print(f"{server} is not usable: its connections are shut", flush=True)
+            print(f"{server} {'reports that it is not ready' if known_servers[server].says_no else 'has stopped answering'}: its connections are shut", flush=True)
             for backend in BACKENDS:
                 command(path, "shutdown sessions server", f"{backend}/{server}")
         shut = useless

@@ -58,7 +58,7 @@ argument_specs:
         type: int
         default: 250
       haproxy_dead_fall:
-        description: Number of such checks in a row that it may miss before its connections are shut, if another API server is usable.
+        description: Number of such checks in a row that it may miss. It is then examined, and loses its connections only if it has stopped.
         type: int
         default: 2
       haproxy_connect_timeout:
@@ -94,15 +94,22 @@ argument_specs:
         type: str
         default: ""
         no_log: true
-      haproxy_etcd_address:
+      haproxy_health_port:
         description:
-          - This host's address at which the other proxies learn whether its etcd lives, a member that kubeadm made. Empty for none, and none is asked.
-          - For proxies that are the control planes, each of them. An API server whose etcd is gone gets no new connections at once, and not only when it
-            notices itself.
+          - The port of the health reporters on the hosts of the API servers, the same on all of them. HAProxy then asks these, and rarely an API server.
+          - With C(0), HAProxy checks the API servers itself.
+        type: int
+        default: 0
+      haproxy_health_address:
+        description: This host's address, if it has an API server and an etcd member that kubeadm made. A health reporter runs there.
+        type: str
+        default: ""
+      haproxy_etcd_address:
+        description: Older name of O(haproxy_health_address).
         type: str
         default: ""
       haproxy_etcd_port:
-        description: The port for that, the same on all of them.
+        description: The port of the health reporters if this host has one and O(haproxy_health_port) is C(0).
         type: int
         default: 16445
       haproxy_monitor_port:

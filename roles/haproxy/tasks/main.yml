@@ -11,6 +11,11 @@
       haproxy_state_file must be a file in a directory of its own below /run.
     quiet: true
 
+# Before HAProxy, which asks it.
+- name: Report the health of this host's API server
+  ansible.builtin.include_tasks: health.yml
+  when: __haproxy_health_address | length > 0
+
 # Before HAProxy is reloaded with an address or a port that is new to it.
 - name: Let SELinux permit what HAProxy is to do
   ansible.builtin.include_tasks: selinux.yml

@@ -4,7 +4,7 @@ __haproxy_packages: "{{ (haproxy_node | default(__haproxy_found.node | default({
 
 __haproxy_programs: /usr/local/libexec/quorum-kubeadm
 # Plain HTTP, for this host alone (listen-metrics-urls in cmd/kubeadm/app/phases/etcd/local.go).
-__haproxy_etcd: 127.0.0.1:2381
+__haproxy_etcd_metrics_port: 2381
 __haproxy_socket: /var/lib/haproxy/stats
 __haproxy_ca_file: /etc/haproxy/kubernetes-ca.crt
 __haproxy_state_unit: quorum-proxy-state.service
@@ -18,17 +18,18 @@ __haproxy_tiers:
     description: Ready now, with etcd. New connections go here.
     comment: Which servers are ready at once? To pass one over costs nothing, so one late answer is enough.
     uri: /readyz
+    report: /
     interval: "{{ haproxy_check_interval }}"
     fast_interval: 25
     timeout: "{{ haproxy_check_timeout }}"
     fall: 1
-    asks_etcd: true
   - name: usable_api_servers
-    description: Usable, though slow or about to stop. New connections go here while no server is ready; those of a server that is DOWN here are shut.
+    description: Usable, though slow or about to stop. New connections go here while no server is ready; those of a server that has stopped are shut.
     comment: >-
-      Which are usable at all, be they slow or about to stop? They do when none is ready at once; and from one that is not usable while another is,
-      the watcher takes all connections, for whoever holds a watch there would wait for ever.
+      Which are usable at all, be they slow or about to stop? They do when none is ready at once. The watcher examines the others, and
+      shuts the connections of one that has stopped, for whoever holds a watch there would wait for ever.
     uri: /readyz?exclude=shutdown
+    report: /usable
     interval: "{{ haproxy_dead_interval }}"
     fast_interval: 25
     timeout: "{{ haproxy_dead_timeout }}"
@@ -37,10 +38,17 @@ __haproxy_tiers:
     description: Alive, etcd aside. New connections go here while no server is usable.
     comment: Which are there? Without etcd's quorum none is usable, and all of them still answer what they have in their caches.
     uri: /readyz?exclude=shutdown&exclude=etcd&exclude=etcd-readiness
+    report: /living
     interval: "{{ [1000, haproxy_dead_interval] | max }}"
     fast_interval: 200
     timeout: 500
     fall: 2
+# The only check that reaches an API server where its host reports on it. It is rare, since every node may be a proxy.
+__haproxy_path_check:
+  uri: "{{ __haproxy_tiers[-1].uri }}"
+  interval: "{{ 300 * haproxy_check_interval | int }}"
+  down_interval: "{{ [1000, 10 * haproxy_check_interval | int] | max }}"
+  timeout: 5000
 __haproxy_check_certificate_file: /etc/haproxy/kubernetes-check.pem
 __haproxy_check: >-
   check check-ssl check-sni kubernetes verify required ca-file {{ __haproxy_ca_file }} verifyhost kubernetes
@@ -48,6 +56,28 @@ __haproxy_check: >-
 __haproxy_statistics_certificate_file: /etc/haproxy/kubernetes-statistics.pem
 __haproxy_statistics_tls: >-
   {{ ' ssl crt ' ~ __haproxy_statistics_certificate_file ~ ' ssl-min-ver TLSv1.2' if haproxy_statistics_certificate | length > 0 else '' }}
+
+__haproxy_health_address: "{{ haproxy_health_address or haproxy_etcd_address }}"
+__haproxy_health_port: "{{ haproxy_health_port | int or (haproxy_etcd_port | int if __haproxy_health_address else 0) }}"
+__haproxy_health_api_port: "{{ (haproxy_backends | selectattr('address', 'eq', __haproxy_health_address) | first | default({})).port | default(6443) }}"
+# No longer than either, so that a proxy learns of a hang as early as by checks of its own.
+__haproxy_health_interval: "{{ [100, haproxy_check_interval | int, haproxy_check_timeout | int] | min }}"
+__haproxy_health_unit: quorum-api-health.service
+__haproxy_health_ca_file: /var/lib/quorum-kubeadm/api-health/ca.crt
+__haproxy_health_certificate_file: /var/lib/quorum-kubeadm/api-health/client.pem
+
+__haproxy_health_files:
+  - path: "{{ __haproxy_health_ca_file }}"
+    content: "{{ haproxy_ca_certificate }}"
+  - path: "{{ __haproxy_health_certificate_file }}"
+    secret_content: "{{ haproxy_check_certificate }}"
+    mode: "0600"
+    hidden: (?s).+
+  - path: "{{ __haproxy_programs }}/api-health"
+    content: "#!/usr/bin/python3\n{{ lookup('ansible.builtin.file', 'api_health.py', rstrip=false) }}"
+    mode: "0755"
+  - path: "/etc/systemd/system/{{ __haproxy_health_unit }}"
+    content: "{{ lookup('ansible.builtin.template', 'api-health.service.j2') }}"
 
 __haproxy_files:
   - path: "{{ __haproxy_ca_file }}"

@@ -33,3 +33,21 @@ def test_the_watcher_runs_whoever_has_installed_haproxy(missing: list[str], idle
     (started,) = [task["loop"] for task in tasks if task["name"] == "Run HAProxy"]
     variables = {"__haproxy_configured": {"missing_units": missing, "idle_units": idle}}
     assert list(Templar(loader=loader, variables=variables).template(started)) == [unit for unit in (HAPROXY, WATCHER) if unit in missing + idle]
+
+
+def test_with_health_reporters_one_rare_check_reaches_the_api_servers() -> None:
+    text = configured("haproxy", "haproxy.cfg.j2", haproxy_health_port=16445, haproxy_check_interval=1000)
+    (over_tls,) = [section for section in text.split("\nbackend ") if "check-ssl" in section]
+    assert over_tls.startswith("reachable_api_servers") and "inter 300000ms" in over_tls
+    assert text.count("check port 16445") == 3 and "\n    default_backend unchecked_api_servers\n" in text
+
+
+def test_without_them_haproxy_checks_the_api_servers_itself() -> None:
+    text = configured("haproxy", "haproxy.cfg.j2")
+    assert text.count("check-ssl") == 3 and "check port" not in text and "reachable_api_servers" not in text
+
+
+def test_the_address_for_etcd_of_earlier_releases_means_a_health_reporter() -> None:
+    older = {"haproxy_etcd_address": "192.0.2.11", "haproxy_etcd_port": 7000}
+    assert configured("haproxy", "haproxy.cfg.j2", **older).count("check port 7000") == 3
+    assert "/api-health 192.0.2.11 7000 6443 2381 100 120 /var/lib/" in configured("haproxy", "api-health.service.j2", **older)

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import importlib.util
+import math
 import socket
 import threading
 import time
@@ -114,22 +115,34 @@ def test_over_time(watch: Watch, steps: list[tuple[bool | None, int | None]], ex
 
 
 READY, USABLE, LIVING = "api_servers", "usable_api_servers", "living_api_servers"
-DEAD_CHECK, SAYS_NO, LATE = "* L4TOUT", "L7STS", "* L6TOUT"
+# check_status, check_code, last_chk
+DEAD_CHECK, SAYS_NO, LATE, REPORTED_LATE = "* L4TOUT,,", "L7STS,500,", "* L6TOUT,,", "L7STS,504,"
+REFUSED, UNKNOWN_PATH = "L4CON,,Connection refused", "L7STS,503,"
 
 
 def rows(ready: Sequence[str] = (), usable: Sequence[str] = (), living: Sequence[str] = (), check: str = DEAD_CHECK) -> str:
     """What HAProxy shows of cp1, cp2, ...: their statuses in each backend, among the columns that others read; `check` is said of those that are down."""
-    lines = ["# pxname,svname,qcur,status,lastchg,check_status"]
+    lines = ["# pxname,svname,scur,status,addr,check_status,check_code,last_chk"]
     for backend, statuses in ((READY, ready), (USABLE, usable), (LIVING, living)):
         for number, status in enumerate(statuses, 1):
-            lines.append(f"{backend},cp{number},0,{status},60,{check if status.startswith('DOWN') else 'L7OK'}")
+            lines.append(f"{backend},cp{number},1,{status},192.0.2.1{number}:6443,{check if status.startswith('DOWN') else 'L7OK,200,'}")
     return "\n".join(lines) + "\n\n"
 
 
 def watched(
-    path: Path, monkeypatch: pytest.MonkeyPatch, shown: Sequence[str], has_it: Sequence[bool], known: int = 0, step: float = 0.5, healthy: Sequence[bool] = ()
+    path: Path,
+    monkeypatch: pytest.MonkeyPatch,
+    shown: Sequence[str],
+    has_it: Sequence[bool],
+    known: int = 0,
+    step: float = 0.5,
+    healthy: Sequence[bool] = (),
+    stops_after: float = 2.0,
 ) -> tuple[list[int | None], list[tuple[str, ...]]]:
-    """What the watcher told of steps in which HAProxy showed its servers and this host had the address or not, and the commands that it gave."""
+    """What the watcher told of steps in which HAProxy showed its servers and this host had the address or not, and the commands that it gave.
+
+    A server that is examined is found to have stopped after `stops_after` seconds.
+    """
     path.write_text(f"{known}\n")
     told: list[int | None] = []
     given: list[tuple[str, ...]] = []
@@ -153,6 +166,15 @@ def watched(
         assert address == ADDRESS
         return has_it[len(told)]
 
+    class Examination:
+        def __init__(self, _address: str) -> None:
+            self.began = clock
+
+        @property
+        def stopped(self) -> bool:
+            return clock - self.began >= stops_after
+
+    monkeypatch.setattr(watcher, "Examination", Examination)
     monkeypatch.setattr(watcher, "ask", lambda _port: healthy[len(told)] if healthy else True)
     monkeypatch.setattr(watcher, "command", command)
     monkeypatch.setattr(watcher, "holds", holds)
@@ -205,7 +227,8 @@ NONE = ("DOWN", "DOWN", "DOWN")
     ("check", "healthy", "expected"),
     [
         pytest.param(LATE, [True, False, False, False, True], [ACTIVE] * 5, id="all of them late, for a moment"),
-        pytest.param(LATE, [True, *[False] * 5], [*[ACTIVE] * 4, *[EMPTY] * 2], id="and for two seconds"),
+        pytest.param(LATE, [True, *[False] * 5], [*[ACTIVE] * 4, *[EMPTY] * 2], id="all of them have stopped"),
+        pytest.param(REFUSED, [True, False, False, False, True], [ACTIVE] * 5, id="the health reporters restart"),
         pytest.param(LATE, [*[True, False, False, False] * 3], [ACTIVE] * 12, id="each time anew"),
         pytest.param(DEAD_CHECK, [True, False, False], [SERVES, EMPTY, EMPTY], id="cut off: nothing to wait for"),
     ],
@@ -213,6 +236,18 @@ NONE = ("DOWN", "DOWN", "DOWN")
 def test_late_checks_move_nothing(check: str, healthy: list[bool], expected: list[int], tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     shown = [rows(usable=NONE, living=NONE, check=check)] * len(healthy)
     assert watched(tmp_path / "state", monkeypatch, shown, [True] * len(healthy), ACTIVE, healthy=healthy)[0] == expected
+
+
+@pytest.mark.parametrize("check", [LATE, REPORTED_LATE])
+def test_the_address_stays_while_all_servers_are_only_slow(check: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    shown = [rows(usable=NONE, living=NONE, check=check)] * 100
+    assert watched(tmp_path / "state", monkeypatch, shown, [True] * 100, ACTIVE, healthy=[False] * 100, stops_after=math.inf) == ([ACTIVE] * 100, [])
+
+
+@pytest.mark.parametrize("check", [LATE, REPORTED_LATE, REFUSED, UNKNOWN_PATH, DEAD_CHECK])
+def test_a_server_that_makes_progress_keeps_its_connections_whatever_its_checks_say(check: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    shown = [rows(usable=MOST, living=MOST, check=check)] * 100
+    assert watched(tmp_path / "state", monkeypatch, shown, [False] * 100, stops_after=math.inf)[1] == []
 
 
 @pytest.mark.parametrize(
@@ -232,24 +267,25 @@ def test_late_checks_move_nothing(check: str, healthy: list[bool], expected: lis
     ],
 )
 def test_servers(shown: str, expected: dict[str, tuple[bool, bool, bool]]) -> None:
-    assert watcher.servers(shown) == expected
+    assert {name: server[:3] for name, server in watcher.servers(shown).items()} == expected
 
 
 def test_servers_are_read_from_what_haproxy_shows() -> None:
     shown = (Path(__file__).parents[1] / "fixtures" / "proxy" / "show_stat_haproxy_2_6.csv").read_text()
     found = watcher.servers(shown.replace("\napi_servers,", "\nusable_api_servers,"))
     assert {name: server.useful for name, server in found.items()} == {"api": True, "closed": False, "nobody": False}
+    assert found["api"].address == "198.18.66.12:6443"
     assert watcher.servers(shown) == {}
 
 
-SHUT_CP2 = [("shutdown sessions server", f"{backend}/cp2") for backend in (READY, USABLE, LIVING, "unchecked_api_servers")]
+SHUT_CP2 = [("shutdown sessions server", f"{backend}/cp2") for backend in (READY, USABLE, LIVING, "reachable_api_servers", "unchecked_api_servers")]
 
 
 @pytest.mark.parametrize(
     ("shown", "expected"),
     [
         pytest.param([lives(*MOST)] * 4, [], id="a silent one: not yet"),
-        pytest.param([lives(*MOST)] * 7, SHUT_CP2, id="one that is silent for two seconds, and once"),
+        pytest.param([lives(*MOST)] * 7, SHUT_CP2, id="one that has stopped, and once"),
         pytest.param([*[lives(*MOST)] * 4, lives(*ALL)] * 2, [], id="one that is only busy"),
         pytest.param([*[lives(*MOST)] * 5, lives(*ALL), *[lives(*MOST)] * 5], SHUT_CP2 * 2, id="each time"),
         pytest.param([rows(usable=MOST, living=ALL, check=SAYS_NO)] * 6, [], id="one that says it is not ready: not yet"),
@@ -267,6 +303,53 @@ def test_connections_of_useless_servers_are_shut(
     shown: list[str], expected: list[tuple[str, str]], tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     assert watched(tmp_path / "state", monkeypatch, shown, [False] * len(shown))[1] == expected
+
+
+@pytest.fixture(name="impatient")
+def short_waits(monkeypatch: pytest.MonkeyPatch) -> None:
+    for name, seconds in (("RECENT", 0.2), ("GONE", 0.2), ("SILENT", 0.6)):
+        monkeypatch.setattr(watcher, name, seconds)
+
+
+@pytest.mark.usefixtures("impatient")
+def test_a_server_whose_kernel_alone_accepts_has_stopped(listener: socket.socket) -> None:
+    assert watcher.has_stopped(f"127.0.0.1:{listener.getsockname()[1]}")
+
+
+def test_any_answer_to_a_handshake_is_a_sign_of_life(listener: socket.socket) -> None:
+    def reply() -> None:
+        connection, _peer = listener.accept()
+        with connection:
+            connection.recv(4096)
+            connection.sendall(b"\x15\x03\x03\x00\x02\x02\x28")  # a TLS alert
+
+    threading.Thread(target=reply, daemon=True).start()
+    assert watcher.probe(f"127.0.0.1:{listener.getsockname()[1]}") == 0
+
+
+def test_a_server_that_answers_a_client_and_no_handshake_has_not_stopped(listener: socket.socket, monkeypatch: pytest.MonkeyPatch) -> None:
+    with socket.create_connection(listener.getsockname()), listener.accept()[0] as served:
+
+        def unanswered(_address: str) -> float:
+            served.sendall(b"an event")
+            return 30.0
+
+        monkeypatch.setattr(watcher, "probe", unanswered)
+        assert not watcher.has_stopped(f"127.0.0.1:{listener.getsockname()[1]}")
+
+
+@pytest.mark.parametrize(
+    ("sockets", "expected"),
+    [
+        ("", math.inf),
+        ("\t cubic bytes_received:2520 lastsnd:7008 lastrcv:7004\n\t cubic bytes_received:90 lastrcv:1250 lastack:4\n", 1.25),
+        ("\t cubic bytes_received:2520 lastsnd:8\n", 0),
+        # The kernel has accepted it, and the server has never written to it.
+        ("\t cubic bytes_sent:517 lastsnd:40 lastrcv:40\n", math.inf),
+    ],
+)
+def test_silence(sockets: str, expected: float) -> None:
+    assert watcher.silence_in(sockets) == expected
 
 
 def test_command(tmp_path: Path) -> None:

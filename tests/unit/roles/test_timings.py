@@ -34,8 +34,8 @@ def configured(role: str, template: str, **given: Any) -> str:
     return str(Templar(loader=loader, variables=variables).template(trust_as_template(text)))
 
 
-def watcher() -> Any:
-    spec = importlib.util.spec_from_file_location("proxy_state_timings", ROLES / "haproxy" / "files" / "proxy_state.py")
+def program_of(name: str) -> Any:
+    spec = importlib.util.spec_from_file_location(f"{name}_timings", ROLES / "haproxy" / "files" / f"{name}.py")
     assert spec is not None and spec.loader is not None
     module = importlib.util.module_from_spec(spec)
     spec.loader.exec_module(module)
@@ -43,7 +43,7 @@ def watcher() -> Any:
 
 
 def test_haproxy() -> None:
-    found = drill_timings.of_haproxy(configured("haproxy", "haproxy.cfg.j2", haproxy_etcd_address="192.0.2.11"))
+    found = drill_timings.of_haproxy(configured("haproxy", "haproxy.cfg.j2", haproxy_health_port=16445))
     assert found == {name: MODEL[name] for name in found} and len(found) == 12
 
 
@@ -58,8 +58,9 @@ def test_keepalived() -> None:
 
 
 def test_the_watcher() -> None:
-    program = watcher()
-    seconds = {"watch_pause": program.PAUSE, "watch_timeout": program.TIMEOUT, "watch_command": program.COMMAND_TIMEOUT, "watch_silent": program.SILENT}
+    program = program_of("proxy_state")
+    silent = program_of("api_health").SILENT + program.LOOK + program.SILENT
+    seconds = {"watch_pause": program.PAUSE, "watch_timeout": program.TIMEOUT, "watch_command": program.COMMAND_TIMEOUT, "watch_silent": silent}
     assert {name: round(1000 * value) for name, value in seconds.items()} == {name: MODEL[name] for name in seconds}
     (settling,) = re.findall(rf"{re.escape(state_file.PATH)} (\S+)", configured("haproxy", "proxy-state.service.j2", haproxy_state_file=state_file.PATH))
     assert 1000 * float(settling) == MODEL["settling"]
@@ -71,7 +72,7 @@ def test_variables_that_set_them_are_of_the_roles() -> None:
         for role in ("haproxy", "keepalived")
         for name, value in DataLoader().load_from_file(str(ROLES / role / "defaults" / "main.yml")).items()
     }
-    defaults = {name: known[variable] for name, variable in SET_BY.items() if variable in known and variable != "haproxy_etcd_address"}
+    defaults = {name: known[variable] for name, variable in SET_BY.items() if variable in known and variable != "haproxy_health_port"}
     assert defaults == {name: MODEL[name] for name in defaults} and len(defaults) == 7
 
 

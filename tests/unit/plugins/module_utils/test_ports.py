@@ -16,7 +16,7 @@ ROOT = Path(__file__).parents[4]
 README = (ROOT / "README.md").read_text(encoding="utf-8")
 ON = {
     "proxy": "proxies",
-    "etcd_proxy": "control planes that are also proxies",
+    "proxied": "control planes",
     "control_plane": "control planes",
     "etcd_member": "control planes",
     "node": "every node",
@@ -38,7 +38,7 @@ def test_the_readme_says_who_has_it_and_who_must_reach_it(port: ports.Port) -> N
     on, reached_from = rows()[port.number]
     assert on.partition(";")[0] == ON[port.on]
     for peer in port.reached_from:
-        assert peer in reached_from or (peer == "proxies" and "each other" in reached_from)
+        assert peer in reached_from
 
 
 @pytest.mark.parametrize(
@@ -64,7 +64,7 @@ def test_the_timer_asks_etcd_where_it_listens() -> None:
 
 def test_haproxy_asks_etcd_where_its_metrics_are() -> None:
     given = yaml.safe_load((ROOT / "roles/haproxy/vars/main.yml").read_text(encoding="utf-8"))
-    assert given["__haproxy_etcd"] == f"127.0.0.1:{ports.ETCD_METRICS}"
+    assert given["__haproxy_etcd_metrics_port"] == ports.ETCD_METRICS
     backends = yaml.safe_load((ROOT / "roles/haproxy/meta/argument_specs.yml").read_text(encoding="utf-8"))["argument_specs"]["main"]["options"]
     assert backends["haproxy_backends"]["options"]["port"]["default"] == ports.API_SERVER
     template = (ROOT / "roles/haproxy/templates/haproxy.cfg.j2").read_text(encoding="utf-8")

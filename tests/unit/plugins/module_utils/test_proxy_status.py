@@ -78,3 +78,13 @@ def test_holds_an_address_however_it_is_written() -> None:
 )
 def test_keepalived_state(active: bool, has_address: bool, worth: int | None, state: str) -> None:
     assert proxy_status.keepalived_state(active, has_address, worth) == state
+
+
+def test_a_server_that_reports_itself_healthy_is_down_where_haproxy_cannot_reach_it() -> None:
+    def server(name: str, up: bool, check: str) -> ProxiedServer:
+        return ProxiedServer(name=name, address="", up=up, check_status=check, check_result="", last_change=9)
+
+    reported = [server("cp1", True, "L7OK"), server("cp2", True, "L7OK"), server("cp3", False, "L7STS")]
+    paths = [server("cp1", True, "L7OK"), server("cp2", False, "L6RSP"), server("cp3", False, "L4CON")]
+    assert [one["check_status"] for one in proxy_status.with_paths(reported, paths)] == ["L7OK", "L6RSP", "L7STS"]
+    assert proxy_status.with_paths(reported, []) == reported

@@ -82,7 +82,7 @@ def test_the_inputs_table_names_timings_and_inputs() -> None:
         (dataclasses.replace(GUIDE, reads_answers=True), "api_server_hung", 2000 + 3 * 2000 + 2 * 2000 + 50),
         (GUIDE, "api_server_hung", math.inf),
         (GUIDE, "active_router_frozen", math.inf),
-        (SOUND, "api_server_hung_watches", 300 + 2 * 250 + 25 + 50 + 2000 + 100),
+        (SOUND, "api_server_hung_watches", 300 + 2 * 250 + 25 + 50 + 8500 + 100),
         (GUIDE, "api_server_hung_watches", math.inf),
         (SOUND, "active_router_powered_off", 300 + 47 + 50),
         (dataclasses.replace(SOUND, redispatch=False, check_fall=3), "active_router_powered_off", 100 + 3 * 100 + 2 * 25 + 50),
@@ -166,7 +166,7 @@ def test_over_budget(timings: Timings, refused: dict[str, str]) -> None:
         ("keepalived_killed", 397),
         ("api_server_killed", 50),
         ("api_server_hung", 270),
-        # 2975 ms, 2000 of which the watcher waits on purpose.
+        # 9475 ms, 8500 of which the watcher waits on purpose.
         ("api_server_hung_watches", 975),
     ],
 )
@@ -267,3 +267,8 @@ def test_version_2_is_never_quicker(timings: Timings) -> None:
     if timings.advertisement <= 1000:
         version_2 = costs(dataclasses.replace(timings, vrrp_version=2))
         assert all(version_2[fault] >= cost for fault, cost in costs(dataclasses.replace(timings, vrrp_version=3)).items())
+
+
+def test_the_watches_of_a_hung_server_are_shut_within_ten_seconds() -> None:
+    (case,) = [case for case in worst_cases(Timings()) if case.fault == "api_server_hung_watches"]
+    assert case.milliseconds <= 10_000

@@ -1,0 +1,127 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The health reporter beside an API server."""
+
+from __future__ import annotations
+
+import http.client
+import http.server
+import socket
+import threading
+import time
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from .test_timings import program_of
+
+reporter = program_of("api_health")
+FIXTURES = Path(__file__).parents[1] / "fixtures" / "proxy"
+
+
+def state(status: int = 200, *failed: str, waiting: float = 0, age: float = 0) -> Any:
+    return reporter.State(reporter.Answer(status, frozenset(failed), "" if status else "Connection refused", age), waiting)
+
+
+@pytest.mark.parametrize(
+    ("api", "etcd_has_leader", "expected"),
+    [
+        pytest.param(state(), True, (200, 200, 200), id="healthy"),
+        pytest.param(state(waiting=2), True, (504, 200, 200), id="slow"),
+        pytest.param(state(waiting=3), True, (504, 504, 200), id="very slow, or hung"),
+        pytest.param(state(waiting=11), True, (504, 504, 504), id="hung"),
+        pytest.param(state(500, "shutdown"), True, (500, 200, 200), id="about to stop"),
+        pytest.param(state(500, "etcd", "etcd-readiness"), True, (500, 200, 200), id="its check of etcd times out under load"),
+        pytest.param(state(500, "etcd", "etcd-readiness"), False, (500, 500, 200), id="its etcd has failed"),
+        pytest.param(state(500, "informer-sync"), True, (500, 500, 500), id="starting"),
+        pytest.param(state(401), True, (503, 503, 503), id="it refuses anonymous clients"),
+        pytest.param(state(0), True, (503, 503, 503), id="not running"),
+    ],
+)
+def test_ready_usable_and_living(api: Any, etcd_has_leader: bool, expected: tuple[int, int, int]) -> None:
+    assert (reporter.ready(api, state(), 0.12).status, reporter.usable(api, etcd_has_leader).status, reporter.living(api).status) == expected
+
+
+@pytest.mark.parametrize(
+    ("etcd", "expected"),
+    [(state(waiting=0.2), 503), (state(0, age=1), 503), (state(503), 503), (state(0, age=6), 200)],
+    ids=["late", "killed", "failing", "its metrics are on another address"],
+)
+def test_a_server_is_not_ready_before_it_notices_its_etcd(etcd: Any, expected: int) -> None:
+    assert reporter.ready(state(), etcd, 0.12).status == expected
+
+
+def test_failed_checks_are_read_from_the_answer() -> None:
+    assert reporter.failed_checks((FIXTURES / "readyz_without_etcd.txt").read_bytes()) == {"etcd", "etcd-readiness"}
+
+
+class Server(http.server.ThreadingHTTPServer):
+    """Answers 200 while `answers` is set, and counts connections."""
+
+    connections = 0
+
+    def __init__(self) -> None:
+        self.answers = threading.Event()
+        self.answers.set()
+        server = self
+
+        class Handler(http.server.BaseHTTPRequestHandler):
+            protocol_version = "HTTP/1.1"
+
+            def setup(self) -> None:
+                server.connections += 1
+                super().setup()
+
+            def do_GET(self) -> None:
+                server.answers.wait(30)
+                self.send_response_only(200)
+                self.send_header("Content-Length", "0")
+                self.end_headers()
+
+        super().__init__(("127.0.0.1", 0), Handler)
+
+
+@pytest.fixture(name="server")
+def a_server() -> Iterator[Server]:
+    with Server() as server:
+        threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
+        yield server
+        server.answers.set()
+        server.shutdown()
+
+
+def check_of(server: Server) -> Any:
+    check = reporter.Check(http.client.HTTPConnection("127.0.0.1", server.server_port, timeout=30), "/readyz")
+    check.ask()
+    return check
+
+
+def asked(health: Any, request: bytes) -> bytes:
+    with reporter.listen("127.0.0.1", 0) as listener, socket.create_connection(listener.getsockname(), 30) as client:
+        client.sendall(request)
+        health.serve(listener)
+        return client.recv(1024).split(b"\r\n")[0]
+
+
+def test_a_check_keeps_its_connection(server: Server) -> None:
+    check = check_of(server)
+    check.ask()
+    assert (check.state().answer.status, server.connections) == (200, 1)
+
+
+def test_a_proxy_waits_for_the_request_that_is_under_way(server: Server) -> None:
+    health = reporter.Health(check_of(server), check_of(server), 0, 0.5)
+    assert asked(health, b"GET / HTTP/1.0\r\n\r\n") == b"HTTP/1.0 200 OK"
+    server.answers.clear()
+    threading.Thread(target=health.api.ask, daemon=True).start()
+    while not health.api.state().waiting:
+        time.sleep(0.001)
+    assert asked(health, b"GET / HTTP/1.0\r\n\r\n") == b"HTTP/1.0 504 the API server is late"
+
+
+@pytest.mark.parametrize(("sent", "expected"), [(b"GET /metrics HTTP/1.0\r\n\r\n", b"HTTP/1.0 404 Not Found"), (b"\x16\x03\x01", b"")])
+def test_other_requests_learn_nothing(server: Server, sent: bytes, expected: bytes) -> None:
+    assert asked(reporter.Health(check_of(server), check_of(server), 0, 0.5), sent) == expected
