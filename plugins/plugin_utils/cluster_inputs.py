@@ -32,7 +32,8 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils.component_fields im
     kube_proxy_faults,
     kubelet_faults,
 )
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.input_kinds import KINDS, PORT_TEXT, Fault, Kind, shown, texts
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils.input_conversion import CONVERSIONS, from_pairs, to_choice, without_v
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils.input_kinds import KINDS, PORT_TEXT, Fault, Kind, field_advice, shown, texts
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils.kubeadm_fields import (
     CLUSTER_CONFIGURATION,
     NODE_CONFIGURATION,
@@ -522,7 +523,7 @@ def _endpoint(endpoint: dict[str, Any]) -> Iterator[Fault]:
         yield "override_path beside a url without a path", "leave it out, or write the whole path into url, such as https://registry.example.org/v2/k8s"
     for name in ("override_path", "skip_verify"):
         if not isinstance(endpoint.get(name, False), bool):
-            yield f"{name}, which is {shown(endpoint[name])}", KINDS["bool"].wording
+            yield f"{name}, which is {shown(endpoint[name])}", field_advice("bool", endpoint[name])
     if "-----BEGIN CERTIFICATE-----" not in str(endpoint.get("ca", "-----BEGIN CERTIFICATE-----")):
         yield "ca, which is no certificate", "write it in PEM, such as ca: \"{{ lookup('ansible.builtin.file', inventory_dir ~ '/registry-ca.pem') }}\""
     if "client_certificate" in endpoint:
@@ -582,7 +583,7 @@ def _files(value: list[dict[str, Any]]) -> Iterator[Fault]:
         if not isinstance(file.get("mode", "0600"), str) or not re.fullmatch("0?[0-7]{3}", file.get("mode", "0600")):
             yield f"{path} has the mode {file['mode']!r}", 'write three octal digits in quotes, such as "0600"'
         if not isinstance(file.get("secret", False), bool):
-            yield f"{path} has the secret {file['secret']!r}", "write true or false without quotes"
+            yield f"{path} has the secret {file['secret']!r}", field_advice("bool", file["secret"])
     paths = [file.get("path") for file in value]
     for path in dict.fromkeys(path for path in paths if path and paths.count(path) > 1):
         yield f"{path} is listed more than once", "write it once"
@@ -742,12 +743,14 @@ def option(
     choices: Sequence[str] = (),
     check: Check | None = None,
     required: bool = False,
+    spelling: Callable[[Any], Any] | None = None,
     convert: Callable[[Any], Any] | None = None,
     effective: str = "",
     example: str = "",
 ) -> Any:
     """One input: what it is when not set, what it means, and what its values must look like.
 
+    `spelling` accepts a further way to write a value, before it is checked.
     `convert` makes of a value what is used. `effective` says when an input takes effect, for those that the next run does not apply.
     `example` is a value for whoever writes one of another kind.
     """
@@ -757,6 +760,7 @@ def option(
         "choices": choices,
         "check": check,
         "required": required,
+        "spelling": spelling,
         "convert": convert,
         "effective": effective,
         "example": example,
@@ -770,10 +774,7 @@ def _expanded(value: Any) -> Any:
     return [os.path.expanduser(text) for text in value] if isinstance(value, list) else os.path.expanduser(value)
 
 
-# What is switched on the command line, where `-e name=false` is a text.
-SWITCHES = ("measure",)
-
-# No message shows their values, and no plan holds them.
+# No message shows their values, and no plan holds them. Playbooks pass them to roles as they are written, so they are never converted.
 SECRETS = tuple(
     "statistics_password statistics_certificate proxy_check_certificate files registry_mirrors http_proxy https_proxy encryption_keys".split()
 )
@@ -824,13 +825,14 @@ class ClusterInputs:
 
     name: str = option("kubernetes", "Name of the cluster in kubeconfigs.", check=_word, effective=ONCE)
     kubernetes_version: str = option(
-        DEFAULT_KUBERNETES_VERSION, "Exact version of Kubernetes, without `v`.", check=_kubernetes_version, effective=UPGRADED
+        DEFAULT_KUBERNETES_VERSION, "Exact version of Kubernetes.", check=_kubernetes_version, spelling=without_v, effective=UPGRADED
     )
     upgrade_path: list[str] = option(
         [],
         "The versions that an upgrade installs one after the other, `cluster_kubernetes_version` as the last one. Needed for more than one minor version, "
         "because none can be skipped.",
         check=_kubernetes_versions,
+        spelling=without_v,
         example="[1.36.5, 1.37.2]",
     )
     pod_subnets: list[str] = option(
@@ -888,6 +890,7 @@ class ClusterInputs:
         "",
         "Exact version of containerd, to install and hold. Not set: the newest that the source has at the first installation.",
         check=_containerd_version,
+        spelling=without_v,
         example="2.3.7",
     )
     containerd_repository_url: str = option(
@@ -961,7 +964,9 @@ class ClusterInputs:
         "kube-proxy with new settings has as many on each node.",
         check=_positive,
     )
-    calico_version: str = option("3.33.0", "Release of upstream's manifest, if `cluster_calico_manifest` is not set.", check=_calico_version)
+    calico_version: str = option(
+        "3.33.0", "Release of upstream's manifest, if `cluster_calico_manifest` is not set.", check=_calico_version, spelling=without_v
+    )
     calico_manifest: str = option(
         "",
         "Calico's manifest, a path on the controller or a URL. Not set: the bundle's `manifests/calico.yaml`, else upstream's.",
@@ -1149,7 +1154,11 @@ class HostInputs:
     """The inputs that each host may have its own value of; `cluster_` stands before every name."""
 
     node_address: str = option(
-        "", "Address of the host in the cluster. Not set: the one its default route uses.", check=_host_address, effective=JOINED, example="192.0.2.11"
+        "",
+        "Address of the host in the cluster. Not set: a member keeps its address, and that of a new node is [chosen](inventory.md#the-address-of-a-node).",
+        check=_host_address,
+        effective=JOINED,
+        example="192.0.2.11",
     )
     vrrp_interface: str = option("", "Interface of the virtual IP. Not set: the one whose network contains the address.")
     statistics_address: str = option("", "Address on which HAProxy's statistics page listens. Not set: the host's address in the cluster.", check=_address)
@@ -1164,11 +1173,12 @@ class HostInputs:
     kernel_modules: list[str] = option(
         ["overlay", "br_netfilter"], "Kernel modules to load; empty for containers and for kernels that have them built in.", check=_kernel_modules
     )
-    sysctls: dict[str, Any] = option({}, "Additional kernel parameters.", check=_sysctls)
+    sysctls: dict[str, Any] = option({}, "Additional kernel parameters.", check=_sysctls, spelling=from_pairs)
     node_labels: dict[str, str] = option(
         {},
         "Labels of the node, also those that no kubelet may set, such as `node-role.kubernetes.io/worker`. Labels that others set stay.",
         check=label_faults,
+        spelling=from_pairs,
         example='{rack: "5"}',
         effective=RECONFIGURED_NODE,
     )
@@ -1196,7 +1206,22 @@ class HostInputs:
     )
 
 
-INPUT_NAMES = tuple(PREFIX + definition.name for kind in (ClusterInputs, HostInputs) for definition in fields(kind))
+DEFINITIONS = {PREFIX + definition.name: definition for kind in (ClusterInputs, HostInputs) for definition in fields(kind)}
+INPUT_NAMES = tuple(DEFINITIONS)
+
+
+def normalized(definition: Field[Any], value: Any) -> Any:
+    """A value in the type and spelling of its input, where that is unambiguous; any other value as it is."""
+    if definition.name in SECRETS or any(text.startswith("$ANSIBLE_VAULT;") for text in texts(value)):
+        return value
+    choices, spelling = definition.metadata["choices"], definition.metadata["spelling"]
+    converted = to_choice(value, choices) if choices else CONVERSIONS[str(definition.type)](value)
+    converted = spelling(converted) if spelling else converted
+    # YAML reads 10:30 as 630. Where a number makes no valid text, the refusal has to say that it was read as a number.
+    check, has_number = definition.metadata["check"], any(isinstance(item, int) for item in (value if isinstance(value, list) else [value]))
+    if check and has_number and definition.type in ("str", "list[str]") and KINDS[str(definition.type)].accepts(converted) and list(check(converted)):
+        return value
+    return converted
 
 
 def _read_yaml(text: str) -> Any:
@@ -1243,6 +1268,25 @@ def _members(kind: Kind, value: Any) -> str:
     return f"has {', and '.join(wrong)}" if wrong else ""
 
 
+def _type_fault(definition: Field[Any], kind: Kind, value: Any) -> Fault:
+    """Why a value could not be converted to the type of its input, and what to write."""
+    secret = definition.name in SECRETS
+    seen = f"is not a {kind.name}" if secret else _members(kind, value) or f"is {shown(value)}"
+    example = definition.metadata["example"] if secret else _instead(definition, value)
+    if isinstance(value, str) and value.startswith(("/", "~")) and kind.name.startswith("mapping"):
+        return seen, f"write what is in that file: \"{{{{ lookup('ansible.builtin.file', '{value}') | from_yaml }}}}\""
+    fraction = next((item for item in (value if isinstance(value, list) else [value]) if isinstance(item, float)), None)
+    if fraction is not None and not secret and definition.type in ("str", "list[str]"):
+        seen += f", which is ambiguous: Ansible reads {fraction} and {fraction}0 as the same number"
+        if definition.metadata["spelling"] is without_v:
+            return seen, f"write major.minor.patch, such as {example}"
+    what = "write a list" if kind.name == "list of mappings" else kind.wording.partition(", such as ")[0]
+    wording = f"{what}, such as {example}" if example else kind.wording
+    if secret and isinstance(value, str):
+        wording += "; write it in a YAML file, or as JSON after -e"
+    return seen, wording
+
+
 def _faults(definition: Field[Any], value: Any) -> Iterator[Fault]:
     kind = KINDS[str(definition.type)]
     choices: Sequence[str] = definition.metadata["choices"]
@@ -1251,21 +1295,7 @@ def _faults(definition: Field[Any], value: Any) -> Iterator[Fault]:
     if any(text.startswith("$ANSIBLE_VAULT;") for text in texts(value)):
         yield "is encrypted, and Ansible takes it for a text", "write `!vault |` before the encrypted lines, as `ansible-vault encrypt_string` prints it"
     elif not kind.accepts(value):
-        secret = definition.name in SECRETS
-        seen = f"is not a {kind.name}" if secret else _members(kind, value) or f"is {shown(value)}"
-        elsewhere = "" if kind.name in ("text", "mapping") else "; on the command line, -e takes types only as JSON"
-        # What YAML would understand, an INI inventory has as a text: it reads values as Python does.
-        meant = _read_yaml(value) if isinstance(value, str) else value
-        if meant != value and kind.accepts(meant) and repr(meant) != value and definition.name not in SECRETS:
-            elsewhere = f"; in an INI inventory, write {meant!r}{elsewhere}"
-        # YAML reads off, on, yes and no as booleans.
-        example = definition.metadata["example"] if secret or choices else _instead(definition, value)
-        if isinstance(value, str) and value.startswith(("/", "~")) and kind.name.startswith("mapping"):
-            yield seen, f"write what is in that file: \"{{{{ lookup('ansible.builtin.file', '{value}') | from_yaml }}}}\""
-            return
-        what = "write a list" if kind.name == "list of mappings" else kind.wording.partition(", such as ")[0]
-        wording = f"{what}, such as {example}" if example else kind.wording
-        yield seen, f"{one_of}, in quotes" if choices else wording + (elsewhere if isinstance(value, str) else "")
+        yield (f"is {shown(value)}", one_of) if choices else _type_fault(definition, kind, value)
     elif value == definition.metadata["default"]:
         return
     elif choices and value not in choices:
@@ -1293,8 +1323,7 @@ def read(definition: Field[Any], value: Any) -> tuple[Any, list[Fault]]:
         return definition.metadata["default"], []
     if isinstance(value, Untemplated):
         return definition.metadata["default"], [(f"cannot be resolved: {value.error.rstrip('.')}", _template_advice(value.error))]
-    if definition.name in SWITCHES and value in ("true", "false"):
-        value = value == "true"
+    value = normalized(definition, value)
     faults = list(_faults(definition, value))
     if faults:
         return definition.metadata["default"], faults
@@ -1372,12 +1401,12 @@ def read_inputs(variables: Mapping[str, Mapping[str, Any]]) -> Inputs:
     cluster: dict[str, Any] = {}
     for definition in fields(ClusterInputs):
         name = PREFIX + definition.name
-        given = {host: values[name] for host, values in variables.items() if values.get(name) is not None}
+        given = {host: normalized(definition, values[name]) for host, values in variables.items() if values.get(name) is not None}
         # A template that fails tells each host something else.
         failed = {host: value for host, value in given.items() if isinstance(value, Untemplated)}
         given = dict(list(failed.items())[:1]) or given
         hosts, values = list(given), list(given.values())
-        other = next((index for index, value in enumerate(values) if value != values[0] or type(value) is not type(values[0])), None)
+        other = next((index for index, value in enumerate(values) if value != values[0] or isinstance(value, bool) != isinstance(values[0], bool)), None)
         if other is not None:
             differ = f"differs between {hosts[0]} and {hosts[other]}"
             problems.append(Problem(name, differ, "it applies to the whole cluster: set it once, for all hosts"))
@@ -1449,7 +1478,7 @@ def markdown() -> str:
             "# Inputs",
             "",
             "Set them in the inventory, in `group_vars/all/`. Those of [single hosts](#inputs-of-single-hosts) may differ between hosts; the others must not.",
-            "Any other name that begins with `cluster_` is refused.",
+            "Any other name that begins with `cluster_` is refused. [How values are read](inventory.md#how-values-are-read) lists the accepted spellings.",
             "[Change an input](operations.md#change-an-input) says how a change reaches an existing cluster.",
             *_table(ClusterInputs),
             *_table(HostInputs),

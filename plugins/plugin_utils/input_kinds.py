@@ -10,6 +10,7 @@ from collections.abc import Callable, Iterator, Mapping
 from typing import Any, NamedTuple
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils.kubeadm_config import without_secrets
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils.input_conversion import to_bool, to_float, to_int
 
 Fault = tuple[str, str]
 """What is wrong with a value, and what to write."""
@@ -41,11 +42,11 @@ def _is_mapping_of(value: object, kind: type) -> bool:
 # By the annotation of the field, which the postponed evaluation of annotations keeps as text.
 KINDS: dict[str, Kind] = {
     "str": Kind(lambda value: isinstance(value, str), "write a text, in quotes if it looks like a number", "text"),
-    "bool": Kind(lambda value: isinstance(value, bool), "write true or false without quotes", "boolean"),
-    "int": Kind(_is_int, "write a whole number without quotes", "whole number"),
-    "int | None": Kind(_is_int, "write a whole number without quotes", "whole number"),
+    "bool": Kind(lambda value: isinstance(value, bool), "write true or false", "boolean"),
+    "int": Kind(_is_int, "write a whole number", "whole number"),
+    "int | None": Kind(_is_int, "write a whole number", "whole number"),
     "int | str": Kind(lambda value: _is_int(value) or isinstance(value, str), "write a whole number or a percentage", "whole number or percentage"),
-    "float": Kind(lambda value: _is_int(value) or isinstance(value, float), "write a number without quotes", "number"),
+    "float": Kind(lambda value: _is_int(value) or isinstance(value, float), "write a number", "number"),
     "list[str]": Kind(lambda value: _is_list_of(value, str), "write a list of texts, such as [a, b]", "list of texts"),
     "list[dict[str, str]]": Kind(lambda value: _is_list_of(value, dict), "write a list of mappings", "list of mappings"),
     "list[dict[str, Any]]": Kind(lambda value: _is_list_of(value, dict), "write a list of mappings", "list of mappings"),
@@ -56,6 +57,13 @@ KINDS: dict[str, Kind] = {
     "dict[str, bool]": Kind(lambda value: _is_mapping_of(value, bool), "write a mapping of true and false, such as {name: true}", "mapping of booleans"),
     "dict[str, Any]": Kind(lambda value: isinstance(value, dict), "write a mapping, such as {name: value}", "mapping"),
 }
+
+
+def field_advice(kind: str, value: object) -> str:
+    """What to write for a field inside an input. Those are not converted: text there was put in quotes, or comes from a template."""
+    convert = {"bool": to_bool, "int": to_int, "float": to_float}.get(kind)
+    is_quoted = convert is not None and isinstance(value, str) and not isinstance(convert(value), str)
+    return KINDS[kind].wording + (f" without quotes, or end its template with `| {kind}`" if is_quoted else "")
 
 
 def shown(value: object) -> str:
