@@ -15,16 +15,17 @@ from ansible.utils.display import Display
 from ansible.utils.vars import load_extra_vars
 from ansible.vars.hostvars import HostVarsVars
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils import vault
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils import inventory_groups, vault
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils.ansible_values import plain, resolved
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils.cluster_endpoint import Groups
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils.cluster_inputs import PREFIX, Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils.cluster_model import Request, is_restored, restoring
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils.cluster_plan import Refused, make_plan
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils.controller_action import ControllerAction
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils.input_conversion import to_bool, to_int
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils.other_variables import unread
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils.procedure_run import judge, this_run
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.procedures import PROCEDURES, RESTORE
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils.procedures import NUMBER_WORDS, PROCEDURES, RESTORE, SWITCHED_WORDS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils.restoration import Snapshot, from_archive, from_host, lacking_keys, place
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils.secret_modules import hidden
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils.snapshot_archive import ArchiveError
@@ -37,6 +38,13 @@ def _differ(value: Any, other: Any) -> bool:
         return bool(value != other)
     except AnsibleError:  # they are encrypted, and there is no password; the plan says so
         return False
+
+
+def _word(name: str, value: Any) -> Any:
+    """The value of a procedure's variable, converted like that of an input."""
+    if name in SWITCHED_WORDS:
+        return False if value == "" else to_bool(value)
+    return to_int(value) if name in NUMBER_WORDS else value
 
 
 class ActionModule(ControllerAction):
@@ -74,7 +82,7 @@ class ActionModule(ControllerAction):
             procedure=procedure,
             said=on_command_line,
             words={
-                word: plain(value)
+                word: _word(word, plain(value))
                 for word, value in resolved(task_vars, (word for word in procedure.words if word in task_vars), self._templar.template).items()
             },
             own_run=own,
@@ -91,6 +99,8 @@ class ActionModule(ControllerAction):
             Display().display(str(refused), color=constants.COLOR_ERROR)
             count = len(refused.problems)
             return {"failed": True, "msg": f"{count} problem{'s' if count > 1 else ''}; the lines above say what to write or do"}
+        if procedure.gives_steps:
+            plan["summary"] += inventory_groups.outside(task_vars["groups"], set(hosts))
         for line in plan["summary"]:
             Display().display(line)
         return hidden({"changed": False, "plan": dict(plan), "warnings": plan["warnings"]})
@@ -129,5 +139,6 @@ class ActionModule(ControllerAction):
         by_play = resolved(task_vars, set_by_play, self._templar.template)
         # A value may be that of another host, such as "{{ hostvars['lb1'].ansible_host }}", which Ansible's own view of a host does not know.
         seen = {host: HostVarsVars({**hostvars.raw_get(host), "hostvars": hostvars}, loader=self._loader, host=host) for host in hosts}
-        read = {host: [name for name in own if name.startswith(PREFIX) or name in ("ansible_host", "ansible_port", *others)] for host, own in seen.items()}
+        further = ("ansible_host", "ansible_port", "ip", *others)
+        read = {host: [name for name in own if name.startswith(PREFIX) or name in further] for host, own in seen.items()}
         return {host: {**resolved(own, read[host]), **by_play} for host, own in seen.items()}

@@ -42,6 +42,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils import (
     kubeconfig,
     machine_checks,
     manifest_source,
+    new_nodes,
     node_files,
     node_marks,
     package_checks,
@@ -52,6 +53,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils import (
 )
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils.calico_manifest import ENCAPSULATIONS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils.cluster_inputs import (
+    DEFINITIONS,
     PREFIX,
     ClusterInputs,
     HostInputs,
@@ -59,6 +61,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils.cluster_inputs impo
     Problem,
     as_address,
     is_dns_name,
+    normalized,
     release,
 )
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils.cluster_model import Host, Situation, grouped, what_is_lost
@@ -96,14 +99,6 @@ OLDEST_CONTAINERD = {36: (2, 0, 0), 37: (2, 0, 0)}
 
 
 # Who takes part.
-
-
-def check_groups(situation: Situation) -> Iterator[Problem]:
-    both = [host for host in situation.request.groups.control_planes if host in situation.request.groups.workers]
-    if both:
-        yield Problem(
-            listed(both), "is in both groups, control planes and workers", "leave it in one of them; a control plane can be a proxy too, and so can a worker"
-        )
 
 
 def _unreached(situation: Situation, hosts: list[str]) -> Iterator[Problem]:
@@ -964,7 +959,6 @@ def _changed_documents(situation: Situation, documents: Documents) -> Iterator[P
 
 # In the order of a message that has several.
 CHECKS: tuple[tuple[Aspect, Callable[[Situation], Iterator[Problem]]], ...] = (
-    ("description", check_groups),
     ("reached", check_reached),
     ("description", check_variables),
     ("machines", check_systems),
@@ -976,6 +970,7 @@ CHECKS: tuple[tuple[Aspect, Callable[[Situation], Iterator[Problem]]], ...] = (
     ("removing", endpoint_checks.check_statistics_password),
     ("machines", machine_checks.check_own_names),
     ("description", check_addresses),
+    ("machines", new_nodes.check_ambiguous_addresses),
     ("description", check_families),
     ("description", check_networks),
     ("machines", machine_checks.check_same_network),
@@ -1127,7 +1122,6 @@ OF_OTHERS: dict[str, tuple[Callable[[Situation], bool], str]] = {
 }
 DEFAULTS = {definition.name: definition.metadata["default"] for definition in fields(ClusterInputs)}
 HOST_DEFAULTS = {definition.name: definition.metadata["default"] for definition in fields(HostInputs)}
-CHOICES = {PREFIX + definition.name: definition.metadata["choices"] for kind in (ClusterInputs, HostInputs) for definition in fields(kind)}
 
 
 def _is_set(situation: Situation, name: str) -> bool:
@@ -1148,10 +1142,7 @@ def _room_for_pods(situation: Situation) -> Iterator[str]:
         if workers:
             yield f"cluster_node_taints: every node has a taint, and pods that tolerate none run nowhere. Leave a node without, such as {workers[0]}."
         else:
-            yield (
-                "workers: is empty, and control planes take no pods but those of Kubernetes. Add workers, or write cluster_kubeadm_node_config: "
-                "{nodeRegistration: {taints: []}}, which lets pods onto control planes."
-            )
+            yield "workers: is empty, and control planes take no pods but those of Kubernetes. Add workers, or list the control planes in workers too."
 
 
 def _partly_set(situation: Situation) -> Iterator[str]:
@@ -1170,7 +1161,11 @@ def _partly_set(situation: Situation) -> Iterator[str]:
 def _overruled(situation: Situation) -> Iterator[str]:
     """Variables that stand for an input in their user's mind, beside that input; their values may be secrets."""
     for name, meant in situation.request.unread.items():
-        if any(differs(values.get(name), values.get(meant), CHOICES.get(meant, ())) for values in situation.request.variables.values()):
+        # A word of a procedure has no definition.
+        definition = DEFINITIONS.get(meant)
+        pairs = [(values.get(name), values.get(meant)) for values in situation.request.variables.values()]
+        read = [(normalized(definition, other), normalized(definition, value)) for other, value in pairs] if definition else pairs
+        if any(differs(other, value, definition.metadata["choices"] if definition else ()) for other, value in read):
             yield f"{name}: says something else than {meant}, which alone counts here. Write into {meant} what is meant."
 
 
@@ -1317,6 +1312,7 @@ def warnings_of(situation: Situation) -> list[str]:
     if dead:
         warnings.append(f"etcd counts on {listed(dead)}, which does not answer: if the machine is gone, run `{remove_command(dead)}`.")
     warnings += procedure_checks.warn_of_nodes_left(situation)
+    warnings += new_nodes.warn_of_addresses(situation)
     warnings += endpoint_checks.warn_of_clouds(situation)
     warnings += endpoint_checks.warn_of_proxies(situation)
     warnings += _eviction_warnings(situation) if situation.request.procedure is RECONFIGURE else []

@@ -16,12 +16,13 @@ from pathlib import Path
 from typing import Any, Literal, NotRequired, TypedDict, TypeVar, cast
 from urllib.parse import urlsplit
 
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils.address_choice import Candidate, Choice, Machine
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils.cluster_endpoint import ENDPOINT_TYPES, EndpointType, Groups
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils.cluster_inputs import Address, ClusterInputs, HostInputs, Inputs, Network, Problem, as_address
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils.etcd_topology import ETCD_TOPOLOGIES, EtcdTopology
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils.other_variables import GIVEN_TO_ROLES, MEANT
 from ansible_collections.quorum.kubeadm.plugins.module_utils import ports
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils import calico_manifest, cluster_bundle, upgrade
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils import address_choice, calico_manifest, cluster_bundle, upgrade
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils.procedure_run import Run, Verdict, this_run
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils.procedures import REMOVE_NODE, RESTORE, SITE, UPGRADE, YES, Procedure
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils.restoration import Restoration, Snapshot, restored_from, revision_bump, taken_out
@@ -34,6 +35,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils.machine import Inte
 from ansible_collections.quorum.kubeadm.plugins.module_utils.machine_condition import Condition
 from ansible_collections.quorum.kubeadm.plugins.module_utils.node_certificates import Certificate, has_expired
 from ansible_collections.quorum.kubeadm.plugins.module_utils.node_state import MEMBER_STATES, UNFINISHED_STATES, Membership, State
+from ansible_collections.quorum.kubeadm.plugins.module_utils.pod_interfaces import is_pod_interface
 from ansible_collections.quorum.kubeadm.plugins.module_utils.ports import On, Port
 from ansible_collections.quorum.kubeadm.plugins.module_utils.restored_node import FoundSnapshot
 from ansible_collections.quorum.kubeadm.plugins.module_utils.scheduled_snapshots import ScheduledSnapshots
@@ -100,6 +102,7 @@ class Node(Membership):
     """By how many seconds the host's clock is ahead of the controller's, at least and at most."""
     default_address: str | None
     default_interface: str | None
+    node_ip: NotRequired[str | None]
     network_driver: str | None
     busy: list[str]
     listening: list[Listener]
@@ -136,7 +139,7 @@ class Request:
     run: frozenset[str]
     """The hosts that this run is for."""
     variables: Mapping[str, Mapping[str, Any]]
-    """The variables of each host of the cluster; only `cluster_*`, `ansible_host`, `ansible_port` and those in `unread` are read."""
+    """The variables of each host of the cluster; only `cluster_*`, `ansible_host`, `ansible_port`, `ip` and those in `unread` are read."""
     found: Mapping[str, Node]
     """What the hosts that could be reached were found to be."""
     silent: Mapping[str, str] = field(default_factory=dict)
@@ -210,6 +213,13 @@ def restoring(request: Request, snapshot: Snapshot | None, problem: Problem | No
     )
 
 
+def _networks(found: Node | None) -> Iterator[tuple[str, Address, Network]]:
+    for interface in found["interfaces"] if found else []:
+        for entry in interface["addresses"]:
+            address = ipaddress.ip_interface(f"{entry['address'].partition('%')[0]}/{entry['prefix']}")
+            yield interface["name"], address.ip, address.network
+
+
 @dataclass(frozen=True)
 class Host:
     """One host of the cluster."""
@@ -225,6 +235,11 @@ class Host:
     address: Address | None
     address_source: str
     """Where the address comes from, as a message about it says it."""
+    other_addresses: tuple[Candidate, ...] = ()
+    """Of a new node, the addresses that the inventory points to and that it does not get."""
+    address_is_ambiguous: bool = False
+    also_worker: bool = False
+    """Whether it is a control plane that has no taint because it is in the group workers too."""
 
     @property
     def state(self) -> State | None:
@@ -251,10 +266,7 @@ class Host:
 
     def networks(self) -> Iterator[tuple[str, Address, Network]]:
         """Each address on the host's interfaces, with the interface and the network it is in."""
-        for interface in self.found["interfaces"] if self.found else []:
-            for entry in interface["addresses"]:
-                address = ipaddress.ip_interface(f"{entry['address'].partition('%')[0]}/{entry['prefix']}")
-                yield interface["name"], address.ip, address.network
+        return _networks(self.found)
 
     @property
     def interface(self) -> str:
@@ -289,46 +301,90 @@ def _outward(found: Node, vip: Address | None) -> str | None:
     return next((text for text in beside for address in [as_address(text)] if address and address != vip and address.version == vip.version), str(vip))
 
 
-def _resolve_address(
-    host: str, inputs: HostInputs, found: Node | None, variables: Mapping[str, Any], cluster: Cluster | None, vip: Address | None
-) -> tuple[Address | None, str]:
-    sources = [
-        (inputs.node_address, "cluster_node_address"),
-        (_outward(found, vip) if found else None, "the address of the default route"),
-        # Of a host that this run does not reach, the cluster knows the address.
-        *(
-            (address, "the cluster's own record")
-            for member in (cluster["nodes"] if cluster else [])
-            if member["name"] == host
-            for address in member["addresses"]
+def _candidates(*sources: tuple[Any, str]) -> list[Candidate]:
+    """Those of some values that are addresses, each with its source."""
+    return [Candidate(address, source) for text, source in sources for address in [as_address(str(text).strip())] if address]
+
+
+def _machine(host: str, request: Request, vip: Address | None) -> Machine:
+    found, variables = request.found.get(host), request.variables.get(host, {})
+    return Machine(
+        networks={address: network for name, address, network in _networks(found) if address != vip and not (address.is_loopback or is_pod_interface(name))},
+        default=as_address(_outward(found, vip) or "") if found else None,
+        named=_candidates(
+            (variables.get("ip"), address_choice.IP), (variables.get("ansible_host"), address_choice.ANSIBLE_HOST), (host, address_choice.NAME)
         ),
-        (variables.get("ansible_host"), "ansible_host"),
-        (host, "the name in the inventory"),
-    ]
-    for text, source in sources:
-        address = as_address(str(text)) if text else None
-        if address is not None:
-            return address, source
-    return None, ""
+    )
+
+
+def _recorded(name: str, cluster: Cluster | None) -> list[Candidate]:
+    nodes = [node for node in cluster["nodes"] if node["name"] == name] if cluster else []
+    return _candidates(*((address, address_choice.RECORD) for node in nodes for address in node["addresses"]))
+
+
+def _kept_address(host: str, request: Request, machine: Machine) -> Choice | None:
+    """The address that a host has in the cluster already, whatever the inventory points to; None for a new one."""
+    found = request.found.get(host)
+    recorded = _recorded(_node_name(host, found, request.cluster), request.cluster)
+    if found is None:
+        return Choice(*recorded[0]) if recorded else None
+    # A restore plans the control planes that it replaces as clean machines.
+    before = request.restoration.replaced.get(host, found) if request.restoration else found
+    is_member = before["state"] in MEMBER_STATES
+    joined = _candidates((found.get("node_ip"), address_choice.JOINED)) if is_member else []
+    known = [one for one in (*recorded, *joined) if one.address in machine.networks]
+    if known and all(one.address != machine.default for one in known):
+        return Choice(*known[0])
+    return Choice(machine.default, address_choice.DEFAULT_ROUTE) if known or is_member else None
+
+
+def _addresses(request: Request, inputs: Mapping[str, HostInputs], vip: Address | None) -> dict[str, Choice]:
+    """The address of every host: the one that is set, else the one that it has in the cluster, else the one that is chosen for it."""
+    machines = {host: _machine(host, request, vip) for host in request.hosts}
+    nodes = dict.fromkeys([*request.groups.control_planes, *request.groups.workers])
+    given = {host: Choice(as_address(inputs[host].node_address), address_choice.INPUT) for host in machines if inputs[host].node_address}
+    kept = {host: given.get(host, choice) for host in nodes for choice in [_kept_address(host, request, machines[host])] if choice}
+    members = [choice.address for choice in kept.values() if choice.address]
+    on_default_route = all(choice.address == machines[host].default for host, choice in kept.items() if host in request.found)
+    chosen = {host: given.get(host) or kept.get(host) or address_choice.choose(machines[host], vip, members, on_default_route) for host in nodes}
+    # Where the user sets the nodes' addresses, the proxies' are the user's to set too.
+    automatic = {host: choice.address for host, choice in chosen.items() if host in request.found and host not in given}
+    moved = [address for host, address in automatic.items() if address and address != machines[host].default]
+    chosen |= {host: given.get(host) or address_choice.choose_for_proxy(machines[host], moved) for host in machines if host not in nodes}
+    for host in [host for host, choice in chosen.items() if choice.address is None]:
+        unverified = [*_recorded(host, request.cluster), *(one for one in machines[host].named if one.source != address_choice.IP)]
+        chosen[host] = Choice(*unverified[0]) if unverified else Choice(None, "")
+    return chosen
+
+
+def _without_taint(inputs: HostInputs) -> HostInputs:
+    """kubeadm leaves its taint out where it is given a list of taints, even an empty one."""
+    config = inputs.kubeadm_node_config
+    return replace(inputs, kubeadm_node_config={**config, "nodeRegistration": {**config.get("nodeRegistration", {}), "taints": []}})
 
 
 def resolve_hosts(request: Request, inputs: Mapping[str, HostInputs], vip: Address | None) -> list[Host]:
     """The hosts of the cluster with their names and addresses, in the inventory's order; `vip` is on one of them, and no host's own."""
     hosts = []
+    addresses = _addresses(request, inputs, vip)
     for host in request.hosts:
-        found = request.found.get(host)
-        address, source = _resolve_address(host, inputs[host], found, request.variables.get(host, {}), request.cluster, vip)
+        found, choice = request.found.get(host), addresses[host]
+        control_plane, worker = host in request.groups.control_planes, host in request.groups.workers
+        also_worker = control_plane and worker and "taints" not in inputs[host].kubeadm_node_config.get("nodeRegistration", {})
         hosts.append(
             Host(
                 host=host,
-                control_plane=host in request.groups.control_planes,
-                node=host in request.groups.control_planes or host in request.groups.workers,
+                control_plane=control_plane,
+                node=control_plane or worker,
                 in_run=host in request.run,
-                inputs=inputs[host],
+                inputs=_without_taint(inputs[host]) if also_worker else inputs[host],
                 found=found,
                 name=_node_name(host, found, request.cluster),
-                address=address,
-                address_source=source,
+                address=choice.address,
+                address_source=choice.source,
+                other_addresses=choice.others,
+                address_is_ambiguous=choice.ambiguous,
+                also_worker=also_worker,
             )
         )
     return hosts
@@ -797,7 +853,7 @@ def _stranger(name: str, cluster: Cluster) -> Host | None:
         found=None,
         name=name,
         address=as_address((node["addresses"] if node else [peers[name]])[0]),
-        address_source="the cluster's own record",
+        address_source=address_choice.RECORD,
     )
 
 
@@ -829,7 +885,9 @@ def look(request: Request, inputs: Inputs) -> Situation:
     """Bring together what is wanted and what there is; takes at least one control plane."""
     floating = ENDPOINT_TYPES[inputs.cluster.endpoint_type].floating
     hosts = resolve_hosts(request, inputs.hosts, as_address(inputs.cluster.endpoint_address) if floating else None)
-    inventory = request.groups
+    # From here on, a host of both groups is a control plane only.
+    inventory = request.groups._replace(workers=[host for host in request.groups.workers if host not in request.groups.control_planes])
+    request = replace(request, groups=inventory)
     leaving = _leaving(request, hosts)
     gone = {host.host for host in leaving}
     if request.procedure.walks and request.cluster:

@@ -107,6 +107,22 @@ def warn_of_proxies(situation: Situation) -> Iterator[str]:
         yield f"{listed(down)}: does not answer, so its HAProxy keeps the API servers that it has. Run `ansible-playbook {SITE.playbook}` when it is back."
 
 
+def _virtual_ip_advice(situation: Situation) -> str:
+    """Name a network in which the address can move; if there is none, the endpoint types that need none."""
+    proxies = [proxy for proxy in situation.proxies if proxy.found]
+    # Clouds give each machine a network of one address.
+    own = [{network: address for _name, address, network in proxy.networks() if network.num_addresses > 1 and not address.is_loopback} for proxy in proxies]
+    # A bridge such as docker0 has the same address on every host.
+    shared = [network for network in own[0] if all(network in one for one in own) and len({one[network] for one in own}) == len(own)]
+    if shared:
+        return f"write an unused address of a network that all proxies share: {' or '.join(map(str, shared))}"
+    group = " and the group proxies" if situation.request.groups.proxies else ""
+    return (
+        f"the proxies share no network in which an address could move: write cluster_endpoint_type: node_local and remove cluster_endpoint_address{group}, "
+        "or use a load balancer with cluster_endpoint_type: load_balancer"
+    )
+
+
 def check_virtual_ip(situation: Situation) -> Iterator[Problem]:
     vip, proxies = situation.endpoint_address, situation.proxies
     if not situation.endpoint_type.floating or vip is None:
@@ -131,16 +147,8 @@ def check_virtual_ip(situation: Situation) -> Iterator[Problem]:
     without = [proxy for proxy in outside if not proxy.inputs.vrrp_interface]
     if without:
         there = [network for proxy in without for _name, address, network in proxy.networks() if not address.is_loopback and not address.is_link_local]
-        networks = listed(map(str, there))
-        # Clouds give each machine a network of its own, and packets only to whom they know.
-        alone = all(network.num_addresses == 1 for network in there)
-        yield Problem(
-            subject,
-            f"{vip} is outside every network of {listed(proxy.host for proxy in without)} ({networks})",
-            "write cluster_endpoint_type: load_balancer or node_local: there is no network in which an address could move"
-            if alone
-            else "write an unused address of a network that all proxies share",
-        )
+        wrong = f"{vip} is outside every network of {listed(proxy.host for proxy in without)} ({listed(map(str, there))})"
+        yield Problem(subject, wrong, _virtual_ip_advice(situation))
     for network in {carrier[2] for proxy in proxies for carrier in [situation.carrier(proxy)] if carrier}:
         if vip.version == 4 and network.prefixlen < 31 and vip in (network.network_address, network.broadcast_address):
             yield Problem(subject, f"{vip} is the first or last address of {network}, which no host can use", "write one between them")

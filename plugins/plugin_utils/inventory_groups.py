@@ -8,7 +8,7 @@ from __future__ import annotations
 import difflib
 import os
 import re
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import NamedTuple
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils.cluster_endpoint import Groups
@@ -21,6 +21,8 @@ OTHER_NAMES = {
     "proxies": "proxy haproxy keepalived lb lbs loadbalancer loadbalancers load_balancers",
 }
 _MEANT = {name: group for group, names in OTHER_NAMES.items() for name in names.split()}
+# Words around such a name that do not change its meaning: worker_nodes, k8s-masters.
+_AFFIXES = re.compile("^(k8s|k3s|rke2?|kube|kubernetes|cluster)_|_(nodes?|hosts?|servers?|machines?|group)$")
 WANTED = "put the hosts into the groups control_planes and workers"
 
 
@@ -43,7 +45,9 @@ def meant(name: str) -> str | None:
     plain = re.sub("[^a-z0-9]+", "_", name.lower())
     if name in Groups._fields:
         return None
-    return _MEANT.get(plain) or next(iter(difflib.get_close_matches(plain, Groups._fields, n=1, cutoff=0.8)), None)
+    core = _AFFIXES.sub("", plain)
+    nearest = difflib.get_close_matches(core, Groups._fields, n=1, cutoff=0.8) or (["workers"] if {"worker", "workers"} & set(plain.split("_")) else [])
+    return _MEANT.get(plain) or _MEANT.get(core) or next(iter(nearest), None)
 
 
 def _shown(hosts: Sequence[str]) -> str:
@@ -91,6 +95,14 @@ def problems(groups: Mapping[str, Sequence[str]], started: Started) -> Iterator[
             "would pass over the plan, which every later task needs",
             "leave it out; a run that was interrupted is completed by the next",
         )
+
+
+def outside(groups: Mapping[str, Sequence[str]], planned: Collection[str]) -> list[str]:
+    """The line of the plan that names the inventory's other hosts, by group. It is no warning: many inventories have machines for other purposes."""
+    others = {name: [host for host in hosts if host not in planned and host != "localhost"] for name, hosts in groups.items() if name != "all"}
+    # Groups that look like ours come first, so that a long list does not hide them.
+    named = [f"{name} ({_shown(others[name])})" for name in sorted(others, key=lambda name: meant(name) is None) if others[name]]
+    return [f"Plan: hosts of other groups are not part of the cluster: {_shown(named)}."] if named else []
 
 
 def warnings(groups: Mapping[str, Sequence[str]]) -> Iterator[str]:
