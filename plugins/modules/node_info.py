@@ -163,6 +163,9 @@ node:
       description: The kernel's driver of that interface, or None where it has none of its own.
       type: str
       sample: vmxnet3
+    node_ip:
+      description: The address with which the node joined, from the flags of its kubelet or API server, or None.
+      type: str
     listening:
       description: Every TCP port that is listened on, with the name of the C(process), None where the kernel itself listens.
       type: list
@@ -367,6 +370,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils.machine_condition i
 from ansible_collections.quorum.kubeadm.plugins.module_utils.membership import actual_membership
 from ansible_collections.quorum.kubeadm.plugins.module_utils.neighbour import who_has
 from ansible_collections.quorum.kubeadm.plugins.module_utils.node_certificates import read_certificates
+from ansible_collections.quorum.kubeadm.plugins.module_utils.node_ip import read_node_ip
 from ansible_collections.quorum.kubeadm.plugins.module_utils.node_remains import own_proxies
 from ansible_collections.quorum.kubeadm.plugins.module_utils.node_state import PATCHES, UNFINISHED_MARK, ApiServer, read_api_server, read_images
 from ansible_collections.quorum.kubeadm.plugins.module_utils.pod_interfaces import is_pod_interface
@@ -590,6 +594,7 @@ def node(
         "taken_by": taken.result() if taken else None,
         "default_address": outward,
         "default_interface": default_interface,
+        "node_ip": read_node_ip(root),
         "network_driver": network_driver(default_interface, root),
         "listening": sockets,
         "containerd": {

@@ -16,6 +16,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils import (
     http_proxy,
     kubeadm_documents,
     kubeadm_patches,
+    new_nodes,
     node_marks,
     reboot,
     removal,
@@ -532,7 +533,7 @@ def _summary(situation: Situation) -> list[str]:
         rows.append((kept, f"{_verb(kept, 'stops', 'stop')} first; what {_verb(kept, 'it has', 'they have')} is kept in {KEPT}"))
         rows.append((["lost"], restoration.lost(restored.snapshot, situation.request.now)))
         heading = f"Plan: restore {cluster} from {restored.snapshot['path']}."
-    return [heading, *aligned([*rows, (["endpoint"], endpoint)])]
+    return [heading, *aligned([*rows, *new_nodes.summary_rows(situation), (["endpoint"], endpoint)])]
 
 
 def _beside_profile(situation: Situation) -> list[str]:

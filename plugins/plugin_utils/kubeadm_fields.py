@@ -16,7 +16,7 @@ from typing import Any, NamedTuple, Union
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils import component_flags
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils.component_flags import FLAGS
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.input_kinds import KINDS, PORT_TEXT, Fault, shown
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils.input_kinds import KINDS, PORT_TEXT, Fault, field_advice, shown
 
 
 class Elsewhere(NamedTuple):
@@ -312,13 +312,14 @@ def _seen(where: str, value: Any) -> str:
 
 def _wording(value: Any, expected: str | OneOf | Number | Pattern | Names) -> str:
     """What to write in the place of a value; empty where it is right."""
-    kind = KINDS[expected if isinstance(expected, str) else {Number: "int", Names: "list[str]"}.get(type(expected), "str")]
+    name = expected if isinstance(expected, str) else {Number: "int", Names: "list[str]"}.get(type(expected), "str")
+    kind = KINDS[name]
     if isinstance(expected, OneOf):
         return "" if value in expected.choices else f"write one of {', '.join(choice or 'an empty text' for choice in expected.choices)}"
     if isinstance(expected, Pattern):
         return "" if isinstance(value, str) and re.fullmatch(expected.expression, value) else expected.wording
     if not kind.accepts(value):
-        return kind.wording.replace("[a, b]", f"[{value}]") if isinstance(value, str) and value else kind.wording
+        return field_advice(name, value).replace("[a, b]", f"[{value}]") if isinstance(value, str) and value else kind.wording
     if isinstance(expected, Number) and not expected.lowest <= value <= expected.highest:
         return f"write a number from {expected.lowest} to {expected.highest}"
     return ""

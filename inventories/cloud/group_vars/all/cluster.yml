@@ -127,7 +127,7 @@ cluster_calico_encapsulation: vxlan
 
 # Per host: write this into hosts.yml or host_vars.
 
-# The node's address in the cluster, if its default route uses another network. A public address that the provider translates is not an address of the
+# The node's address in the cluster, to override the one that the plan prints. A public address that the provider translates is not an address of the
 # machine: write it into ansible_host only.
 # cluster_node_address: 10.0.1.11
 

@@ -113,7 +113,7 @@ cluster_swap: "off"
 
 # Per host: write these into hosts.yml or host_vars.
 
-# The node's address in the cluster, if its default route uses another network.
+# The node's address in the cluster, to override the one that the plan prints.
 # cluster_node_address: 198.51.100.11
 # The interface for the VIP, if several are in its network.
 # cluster_vrrp_interface: eth1

@@ -122,6 +122,7 @@ def test_control_plane(node: Node, monkeypatch: pytest.MonkeyPatch) -> None:
         "default_address": "198.18.79.11",
         "default_interface": "eth0",
         "network_driver": "vmxnet3",
+        "node_ip": "198.18.79.11",
         "containerd": {"version": "2.3.7", "package": None, "docker": None, "candidate": "2.1.5", "registries": [], "imports": True, "proxied": False},
         "kubelet": {"version": "1.37.2"},
         "kubeadm": {"version": "1.37.2", "package": None},

@@ -38,7 +38,7 @@ def interfaces(host: str, *more: tuple[str, str, int]) -> list[dict[str, Any]]:
 
 def managed(host: str) -> dict[str, Any]:
     """A machine whose default route goes through a management network."""
-    return {host: node(host, interfaces=interfaces(host, ("eth1", "203.0.113.12", 24)), default_address="203.0.113.12")}
+    return {host: node(host, interfaces=interfaces(host, ("eth1", "192.168.9.12", 24)), default_address="192.168.9.12")}
 
 
 def isolated(*hosts: str, **differs: Any) -> dict[str, Any]:
@@ -188,8 +188,8 @@ REFUSED = [
         "a default route through a management network",
         {"found": managed("cp2")},
         (
-            "cluster_node_address of cp2: is not set, and the address of the default route is 203.0.113.12, while the other nodes are in 198.18.64.0/24; write "
-            "198.18.64.12, or 203.0.113.12 if that is meant"
+            "cluster_node_address of cp2: is not set, and the address of the default route is 192.168.9.12, while the other nodes are in 198.18.64.0/24; write "
+            "198.18.64.12, or 192.168.9.12 if that is meant"
         ),
     ),
 ]
@@ -228,7 +228,7 @@ ACCEPTED = [
     ("a route for Services alone", isolated("w1", routes=[{"network": "10.96.0.0/12", "interface": "eth0", "gateway": ""}])),
     ("a default route in another table than the main one", {"found": {"w1": node("w1", routes=[])}}),
     ("a tunnel of the host's own", {"found": {"w1": node("w1", interfaces=interfaces("w1", ("tunl0", "203.0.113.80", 32)))}}),
-    ("a management network that is meant", {"found": managed("w2"), "hosts": {"w2": {"cluster_node_address": "203.0.113.12"}}}),
+    ("a management network that is meant", {"found": managed("w2"), "hosts": {"w2": {"cluster_node_address": "192.168.9.12"}}}),
     (
         "a virtual IP that a run has left when it was cut short",
         {
