@@ -989,7 +989,7 @@ class ClusterInputs:
         None,
         "Milliseconds between two checks of an API server by HAProxy. Not set: "
         + ", ".join(f"{row.check_interval} for `{name}`" for name, row in ENDPOINT_TYPES.items() if row.check_interval)
-        + ". Connection and TLS handshake of a check have the same limit.",
+        + ". It asks the health reporter beside the server.",
         check=_check_interval,
     )
     proxy_check_timeout: int = option(
@@ -1000,7 +1000,7 @@ class ClusterInputs:
     )
     proxy_dead_timeout: int = option(250, "Milliseconds within which it must answer such a check.", check=_answer_time)
     proxy_dead_fall: int = option(
-        2, "Number of such checks in a row that it may miss before its connections are shut, if another API server is usable.", check=_positive
+        2, "Number of such checks in a row that it may miss. It is then examined, and loses its connections only if it has stopped.", check=_positive
     )
     proxy_connect_timeout: int = option(
         200, "Milliseconds within which an API server must accept a connection before HAProxy tries another one.", check=_answer_time

@@ -583,7 +583,7 @@ class Situation:
             "control_plane": host.control_plane,
             "etcd_member": host in self.etcd_members,
             "proxy": proxy,
-            "etcd_proxy": proxy and self.proxies_have_etcd,
+            "proxied": host.control_plane and bool(self.proxies),
         }
         given: dict[int, dict[str, Any]] = {
             ports.ENDPOINT: {"number": self.endpoint_port, "address": self.endpoint_type.proxy_address},

@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import fields
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils.ports import NODE_PORTS, Port
+from ansible_collections.quorum.kubeadm.plugins.module_utils.ports import NODE_PORTS, REPORTER, Port
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils.cluster_inputs import PREFIX, ClusterInputs, Problem, as_address
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils.cluster_model import Host, Listener, Situation, grouped
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils.failover import Timings, over_budget, priorities
@@ -249,6 +249,9 @@ def _is_strange(listener: Listener, port: Port, host: Host) -> bool:
     if port.process == PROXY:
         # Ours may be there before the cluster is; of another one, check_other_proxies knows what to do.
         return listener["process"] != PROXY
+    if port.process == REPORTER:
+        # It too comes before the cluster, and takes the port over from a HAProxy that reports on etcd itself.
+        return listener["process"] not in (REPORTER, PROXY)
     if listener["process"] == BALANCER_TEST:
         return False
     # On a machine that has nothing of Kubernetes, nobody has business there; of another kubelet, machine_checks knows what to do.
