@@ -10,7 +10,8 @@
     plan: "{{ planned.plan }}"
     failed: "{{ walk.visits.nodes | quorum.kubeadm.failed_visits(hostvars, at_end=true) + outside_visits }}"
     outside_visits: "{{ (dropped_out | length > 0) | ternary([dropped_out | join(', ') ~ ': dropped out of the run after an error'], []) }}"
-    serving: "{{ plan.order.control_planes | select('in', plan.nodes) | quorum.kubeadm.standing(hostvars) | first }}"
+    control_planes_up: "{{ plan.order.control_planes | select('in', plan.nodes) | reject('in', plan.left_behind.hosts) }}"
+    serving: "{{ control_planes_up | default([plan.primary], true) | quorum.kubeadm.standing(hostvars) | first }}"
   tasks:
     - name: End here where nothing was to be done
       ansible.builtin.meta: end_play
@@ -52,6 +53,11 @@
                 visited: "{{ walk.visits.nodes }}"
                 clients: "{{ plan.inputs.measure | ternary(plan.clients.keys(), []) }}"
                 measured: "{{ measured_records.results | default([]) }}"
+
+            - name: Name the nodes that are left behind
+              ansible.builtin.debug:
+                msg: "{{ plan.left_behind.notice }}"
+              when: plan.left_behind.notice | length > 0
 
             - name: Stop where a visit did not end as it should
               ansible.builtin.assert:

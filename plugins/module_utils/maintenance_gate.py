@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from typing import Iterable, Mapping, NamedTuple, Sequence
+from typing import Collection, Iterable, Mapping, NamedTuple, Sequence
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils.cluster_state import Node
 from ansible_collections.quorum.kubeadm.plugins.module_utils.etcd import Member
@@ -28,13 +28,14 @@ def api_server_problems(not_ready: Mapping[str, str | None]) -> list[str]:
     return [f"the API server of {name} is not ready: {reason}" for name, reason in not_ready.items() if reason]
 
 
-def etcd_verdict(members: Sequence[Member], without: str) -> Verdict:
+def etcd_verdict(members: Sequence[Member], without: str, absent: Collection[str] = ()) -> Verdict:
     """Judge etcd without the member of that name, or with all of them where it has none of that name.
 
     An etcd of one or two members loses its quorum with either: that is no reason to leave such a cluster alone for ever, so it is said, and not refused.
+    The members in `absent` are known to be down: they count for the quorum alone.
     """
     names = {member["id"]: member["name"] or member["id"] for member in members}
-    others = [member for member in members if member["name"] != without]
+    others = [member for member in members if member["name"] != without and member["name"] not in absent]
     problems = [f"etcd's member {names[member['id']]} is not healthy" for member in others if not member["healthy"]]
     problems += [f"etcd's member {names[member['id']]} is still a learner" for member in others if member["learner"]]
     problems += [f"etcd's member {names[member['id']]} has the alarm {alarm}" for member in members for alarm in member["alarms"]]
@@ -60,6 +61,6 @@ def leaderless(before: Mapping[str, str], now: Mapping[str, str]) -> list[str]:
     return [f"nobody leads {name} at the moment" for name, renewed in now.items() if before.get(name) == renewed]
 
 
-def others_serve(nodes: Iterable[Node], without: str) -> list[Node]:
+def others_serve(nodes: Iterable[Node], without: str, absent: Collection[str] = ()) -> list[Node]:
     """The control planes that have to serve while a node is worked on: all others, or the node itself where there is no other."""
-    return [node for node in nodes if node["control_plane"] and node["name"] != without]
+    return [node for node in nodes if node["control_plane"] and node["name"] != without and node["name"] not in absent]

@@ -57,8 +57,13 @@ def leaves(pod: Mapping[str, Any]) -> bool:
 
 
 def lost_for_ever(pods: Iterable[KubernetesObject]) -> list[str]:
-    """Return the pods that nobody would create anew."""
-    return [str(identity(pod)) for pod in pods if controller(pod) is None]
+    """Return the pods that nobody would create anew, except those that are being deleted already."""
+    return [str(identity(pod)) for pod in pods if controller(pod) is None and not pod["metadata"].get("deletionTimestamp")]
+
+
+def is_ready(pod: Mapping[str, Any]) -> bool:
+    """Tell whether a pod has the condition Ready."""
+    return any(one["type"] == "Ready" and one["status"] == "True" for one in pod.get("status", {}).get("conditions", []))
 
 
 def selects(selector: Mapping[str, Any] | None, labels: Mapping[str, str]) -> bool:

@@ -21,6 +21,12 @@ extends_documentation_fragment:
   - quorum.kubeadm.attributes.reads
   - quorum.kubeadm.cluster.node
   - quorum.kubeadm.cluster.timeout
+options:
+  absent:
+    description: Nodes that are known to be down. They need not be ready, but etcd must keep its quorum without them and O(node).
+    type: list
+    elements: str
+    default: []
 """
 
 EXAMPLES = r"""
@@ -47,7 +53,7 @@ quorum:
 import time
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
-from typing import Callable, Mapping
+from typing import Callable, Collection, Mapping
 
 from ansible.module_utils.basic import AnsibleModule
 
@@ -78,9 +84,17 @@ def renewals(kubectl: Kubectl, root: Path = ROOT) -> dict[str, str]:
     return {lease["metadata"]["name"]: lease["spec"].get("renewTime", "") for lease in found}
 
 
-def look(node: str, kubectl: Kubectl, ask: Ask | None, port: int, root: Path = ROOT, not_ready: Callable[..., str | None] = why_not_ready) -> Verdict:
+def look(
+    node: str,
+    kubectl: Kubectl,
+    ask: Ask | None,
+    port: int,
+    root: Path = ROOT,
+    not_ready: Callable[..., str | None] = why_not_ready,
+    absent: Collection[str] = (),
+) -> Verdict:
     """Look once."""
-    others = others_serve(map(parse_node, kubectl.objects("get", "nodes")), node)
+    others = others_serve(map(parse_node, kubectl.objects("get", "nodes")), node, absent)
     with ThreadPoolExecutor() as side_by_side:
         asked = {one["name"]: side_by_side.submit(not_ready, root, ApiServer(one["addresses"][0], port)) for one in others if one["addresses"]}
         problems = api_server_problems({name: reason.result() for name, reason in asked.items()})
@@ -88,14 +102,18 @@ def look(node: str, kubectl: Kubectl, ask: Ask | None, port: int, root: Path = R
     if ask is None:
         return Verdict(problems, "")
     endpoints = local_endpoints(root)
-    etcd = etcd_verdict(with_status(ask, endpoints, list_members(ask, endpoints)), node)
+    etcd = etcd_verdict(with_status(ask, endpoints, list_members(ask, endpoints)), node, absent)
     return Verdict(problems + etcd.problems, etcd.quorum)
 
 
 def main() -> None:
     """Entry point."""
     module = AnsibleModule(
-        argument_spec={"node": {"type": "str", "required": True}, "timeout": {"type": "float", "default": 60}},
+        argument_spec={
+            "node": {"type": "str", "required": True},
+            "absent": {"type": "list", "elements": "str", "default": []},
+            "timeout": {"type": "float", "default": 60},
+        },
         supports_check_mode=True,
     )
     node, deadline = module.params["node"], Deadline(module.params["timeout"])
@@ -108,7 +126,7 @@ def main() -> None:
     while True:
         try:
             before = renewals(kubectl) if before is None else before
-            verdict = look(node, kubectl, ask, port)
+            verdict = look(node, kubectl, ask, port, absent=module.params["absent"])
             verdict.problems.extend(leaderless(before, renewals(kubectl)))
         except (EtcdError, KubectlError) as error:
             verdict = Verdict([str(error)], "")

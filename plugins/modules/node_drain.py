@@ -14,7 +14,7 @@ author: Quorum contributors (@quorum)
 description:
   - Marks a node as being worked on, cordons it, and evicts its pods by the eviction API, which honours PodDisruptionBudgets. Pods of DaemonSets and the
     kubelet's static pods stay, and so does what comes back in spite of the cordon. When something does not go within O(timeout), the
-    module fails and names it, with the budget that keeps it. Nothing is ever forced; a pod that nobody would create anew is refused before anything is done.
+    module fails and names it, with the budget that keeps it. A pod without a controller is refused before anything is done, unless O(evict_unmanaged) is set.
   - An annotation remembers that it was this collection which cordoned the node, so that the next run takes back the cordon of one that was killed. A
     cordon without it is an administrator's, and stays.
   - Afterwards it waits until what was evicted runs again, there or elsewhere, with as many ready pods as before.
@@ -40,6 +40,10 @@ options:
     description: A name for who does so, which the mark contains. An older module of another run that still evicts ends when it sees it.
     type: str
     default: by hand
+  evict_unmanaged:
+    description: Whether pods without a controller are evicted too. Nothing recreates them.
+    type: bool
+    default: false
   timeout:
     default: 600
 """
@@ -198,14 +202,14 @@ class Drain:
             "changing it, allow more time, work on fewer nodes at the same time, or end these pods yourself"
         )
 
-    def enter(self, drain: bool, check_mode: bool) -> dict[str, Any]:
+    def enter(self, drain: bool, check_mode: bool, evict_unmanaged: bool = False) -> dict[str, Any]:
         """Mark the node, and drain it if so wanted."""
         node = self.look()
         annotations = self.annotations(node)
         others = bool(node["spec"].get("unschedulable")) and CORDONED_BY not in annotations
         pods = self.pods() if drain else []
         bare = lost_for_ever(pods)
-        if bare:
+        if bare and not evict_unmanaged:
             raise DrainError(
                 f"{self.node}: nobody would create {', '.join(bare)} anew, so nothing is evicted. Delete what is not needed, or let a Deployment or another "
                 "workload have it"
@@ -277,6 +281,7 @@ def main() -> None:
             "node": {"type": "str", "required": True},
             "state": {"type": "str", "choices": ["entered", "drained", "left", "moved"], "required": True},
             "run": {"type": "str", "default": "by hand"},
+            "evict_unmanaged": {"type": "bool", "default": False},
             "timeout": {"type": "float", "default": 600},
         },
         supports_check_mode=True,
@@ -287,7 +292,7 @@ def main() -> None:
         if given["state"] in ("left", "moved"):
             result = (drain.leave if given["state"] == "left" else drain.moved)(module.check_mode)
         else:
-            result = drain.enter(given["state"] == "drained", module.check_mode)
+            result = drain.enter(given["state"] == "drained", module.check_mode, given["evict_unmanaged"])
     except (DrainError, KubectlError, NoControlPlane, OSError) as error:
         module.fail_json(msg=str(error))
     module.exit_json(**result)

@@ -12,6 +12,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils.cluster_state impor
 from ansible_collections.quorum.kubeadm.plugins.module_utils.node_certificates import AUTHORITIES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils.cluster_inputs import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils.cluster_model import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils.left_behind import limit_without
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils.phrases import listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils.procedures import (
     ETCD_DEFRAGMENT,
@@ -78,25 +79,31 @@ def check_words(situation: Situation) -> Iterator[Problem]:
 
 
 def check_nodes_serve(situation: Situation) -> Iterator[Problem]:
-    """Nodes that are not Ready, and that this run does not put back into service: work on another one would make it two."""
+    """Nodes that are not Ready, unless this run puts them back into service or excludes them; left_behind.py judges whether it can do without those."""
     living, now = situation.request.cluster, situation.request.now
     leaving = [host.name for host in situation.leaving]
     # Who does not answer is not put back.
     put_back = [host.name for host in map(situation.hosts.__getitem__, situation.left_in_maintenance) if host.found]
     if _only_forgets(situation):
         return
+    in_run = {host.name: host for host in situation.nodes if host.in_run}
+    described = {host.name for host in situation.nodes}
     silent = [
         node["name"]
         for node in (living["nodes"] if living else [])
         if not node["ready"] and node["name"] not in (*put_back, *leaving)
+        # A worker that the inventory lacks is in no run, and --limit cannot exclude it.
+        if node["name"] in in_run or (node["control_plane"] and node["name"] not in described)
     ]
     expired = {host.name: host.expired(now) for host in situation.nodes if host.name in silent and host.expired(now)}
     others = [name for name in silent if name not in expired]
+    workers = [in_run[name].host for name in others if name in in_run and not in_run[name].control_plane]
     if others:
+        without = f"; to go on without {listed(workers)}, use {limit_without(situation, workers)}" if workers else ""
         yield Problem(
             listed(others),
             "is not Ready" if len(others) == 1 else "are not Ready",
-            f"see `journalctl -u kubelet` there; if the machine is gone, run `{remove_command([*leaving, *others])}`",
+            f"see `journalctl -u kubelet` there; if the machine is gone, run `{remove_command([*leaving, *others])}`{without}",
         )
     for name, certificates in expired.items() if situation.request.procedure is not RENEW_CERTIFICATES else ():
         yield Problem(name, f"is not Ready, since {listed(certificates)} has expired", f"run `ansible-playbook {RENEW_CERTIFICATES.playbook}`")

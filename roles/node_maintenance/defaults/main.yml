@@ -3,7 +3,10 @@
 # node_maintenance_control_plane: true
 # node_maintenance_serving: cp1
 
+node_maintenance_absent: []
+
 node_maintenance_drain: true
+node_maintenance_evict_unmanaged: false
 # Seconds.
 node_maintenance_drain_timeout: 600
 node_maintenance_timeout: 300

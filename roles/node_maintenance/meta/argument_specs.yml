@@ -20,10 +20,19 @@ argument_specs:
           A control plane whose API server answers while the node is worked on, by its name in the inventory. The node itself where it is the only one.
         type: str
         required: true
+      node_maintenance_absent:
+        description: The names of nodes that are known to be down. They need not be ready, but etcd must keep its quorum without them.
+        type: list
+        elements: str
+        default: []
       node_maintenance_drain:
         description: Whether its pods are moved away and kept away meanwhile.
         type: bool
         default: true
+      node_maintenance_evict_unmanaged:
+        description: Whether pods without a controller are evicted too. Nothing recreates them.
+        type: bool
+        default: false
       node_maintenance_drain_timeout:
         description: Seconds within which its pods have to be gone, and afterwards have to run again.
         type: int

@@ -2,6 +2,7 @@
 - name: Enter | Require that the others do without it
   quorum.kubeadm.maintenance_gate:
     node: "{{ node_maintenance_node }}"
+    absent: "{{ node_maintenance_absent }}"
   delegate_to: "{{ node_maintenance_serving }}"
   become: true
   register: __node_maintenance_gate
@@ -20,6 +21,7 @@
     state: "{{ node_maintenance_drain | ternary('drained', 'entered') }}"
     run: "{{ node_maintenance_run }}"
     timeout: "{{ node_maintenance_drain_timeout }}"
+    evict_unmanaged: "{{ node_maintenance_evict_unmanaged }}"
   delegate_to: "{{ node_maintenance_serving }}"
   become: true
   register: __node_maintenance_drained
@@ -56,6 +58,7 @@
 - name: Enter | Require that the others still do without it
   quorum.kubeadm.maintenance_gate:
     node: "{{ node_maintenance_node }}"
+    absent: "{{ node_maintenance_absent }}"
   delegate_to: "{{ node_maintenance_serving }}"
   become: true
   when: node_maintenance_control_plane

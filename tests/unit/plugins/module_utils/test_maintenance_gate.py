@@ -124,3 +124,12 @@ def test_a_member_that_has_caught_up() -> None:
     assert Etcd(1, 1, 1).behind("cp9") == ["etcd has no member cp9"]
     assert Etcd(1, 1, 1).behind("cp2", healthy=False) == ["etcd's member cp2 is not healthy"]
     assert Etcd(1, 1, 1).behind("cp2", learner=True) == ["etcd's member cp2 is a learner"]
+
+
+def test_a_member_that_is_known_to_be_down_counts_for_the_quorum_alone() -> None:
+    three = [member(1), member(2), member(3, healthy=False)]
+    assert etcd_verdict(three, "w1").problems == ["etcd's member cp3 is not healthy"]
+    assert etcd_verdict(three, "w1", ["cp3"]).problems == []
+    assert etcd_verdict(three, "cp2", ["cp3"]).problems == ["etcd has 1 healthy of 3 voters without cp2, and needs 2"]
+    assert etcd_verdict([*three, member(4), member(5)], "cp2", ["cp3"]).problems == []
+    assert [[node["name"] for node in others_serve(map(parse_node, NODES), "w3", absent)] for absent in ([], ["cp1"])] == [["cp1"], []]

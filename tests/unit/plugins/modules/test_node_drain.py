@@ -274,3 +274,8 @@ def test_a_node_that_there_is_not() -> None:
 
     with pytest.raises(KubectlError, match="w9"):
         Drain("w9", "this", Kubectl("admin.conf", Deadline(1), runner=nothing)).enter(True, False)
+
+
+def test_a_pod_without_a_controller_is_evicted_with_consent() -> None:
+    world = World(pods=lambda name: name == "bare")
+    assert world.drain().enter(True, False, evict_unmanaged=True)["evicted"] == ["shop/bare"] and world.pods == []
