@@ -58,6 +58,8 @@ class Condition(TypedDict):
     nameservers: list[str] | None
     machine_id: str
     product_uuid: str
+    boot_id: str
+    pid_namespace: str
     leftovers: Leftovers
 
 
@@ -133,6 +135,11 @@ def nameservers(root: Path) -> list[str]:
     return re.findall(r"^nameserver\s+(\S+)", next(texts, ""), re.MULTILINE)
 
 
+def _pid_namespace(root: Path) -> str:
+    link = root / "proc/self/ns/pid"
+    return re.sub(r"\D", "", os.readlink(link)) if link.is_symlink() else ""
+
+
 def read_condition(kernel_modules: Iterable[str], hostname: str, runner: Runner, root: Path) -> Condition:
     """Read a machine."""
     in_container = (root / "run/systemd/container").exists()
@@ -155,6 +162,8 @@ def read_condition(kernel_modules: Iterable[str], hostname: str, runner: Runner,
         machine_id=_text(root / "etc/machine-id"),
         # A container shows that of its host.
         product_uuid="" if in_container else _text(root / "sys/class/dmi/id/product_uuid").lower(),
+        boot_id=_text(root / "proc/sys/kernel/random/boot_id"),
+        pid_namespace=_pid_namespace(root),
         leftovers=Leftovers(
             cni=[name for name in _listed(root / CNI_CONFIGURATION) if re.search(r"\.(conf|conflist|json)$", name)],
             static_pods=[name for name in _listed(root / MANIFESTS) if not name.startswith(".")],

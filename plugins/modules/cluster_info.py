@@ -24,6 +24,11 @@ options:
     description: Whether a cluster that does not answer is an error. When it is not, C(reachable) is false and C(reason) says why.
     type: bool
     default: true
+  drain_facts:
+    description: Whether to read the pods of all namespaces as well, and return what would stop the drain of a node.
+    type: bool
+    default: false
+    version_added: 0.2.0
   timeout:
     default: 15
 """
@@ -150,6 +155,14 @@ cluster:
       type: list
       elements: dict
       sample: [{namespace: shop, name: web, pods: 2, healthy: 2, required: 2}]
+    drain_facts:
+      description:
+        - C(unmanaged) has the pods without a controller, by node.
+        - C(protected) has an entry for each C(budget) and C(node) with pods of it - how many of them are C(ready), how many the budget can C(spare), and
+          the C(destinations), the nodes whose taints and labels admit their replacements.
+      returned: with O(drain_facts)
+      type: dict
+      sample: {unmanaged: {w1: [shop/debug]}, protected: [{budget: shop/web, node: w1, ready: 2, spare: 1, destinations: [w2]}]}
     bootstrap_tokens:
       description: The bootstrap tokens. C(ours) are those of M(quorum.kubeadm.join_credentials) and M(quorum.kubeadm.kubeadm_init).
       type: list
@@ -169,9 +182,12 @@ from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.quorum.kubeadm.plugins.module_utils import etcd
 from ansible_collections.quorum.kubeadm.plugins.module_utils.cluster_state import Cluster, Pool, parse_cluster, parse_pools, strict_budgets, unreachable
 from ansible_collections.quorum.kubeadm.plugins.module_utils.control_plane import NoControlPlane, local_kubectl
+from ansible_collections.quorum.kubeadm.plugins.module_utils.drain_facts import DrainFacts, read_drain_facts
 from ansible_collections.quorum.kubeadm.plugins.module_utils.kubectl import Deadline, Kubectl, KubectlError, parse_objects
 
 ROOT = Path("/")
+# Seconds. A large cluster has tens of thousands of pods.
+PODS_TIMEOUT = 120
 
 
 def etcd_members(root: Path = ROOT, asker: Callable[[Path], etcd.Ask] = etcd.asker) -> list[etcd.Member]:
@@ -207,15 +223,28 @@ def cluster(kubectl: Kubectl, root: Path = ROOT, asker: Callable[[Path], etcd.As
     return found
 
 
+def drain_facts(kubectl: Kubectl) -> DrainFacts:
+    """Read what would stop the drain of a node."""
+    with ThreadPoolExecutor() as side_by_side:
+        nodes, pods, budgets = side_by_side.map(lambda kind: kubectl.objects("get", kind, "--all-namespaces"), ("nodes", "pods", "poddisruptionbudgets"))
+    return read_drain_facts(nodes, pods, budgets)
+
+
 def main() -> None:
     """Entry point."""
     module = AnsibleModule(
-        argument_spec={"must_answer": {"type": "bool", "default": True}, "timeout": {"type": "float", "default": 15}},
+        argument_spec={
+            "must_answer": {"type": "bool", "default": True},
+            "drain_facts": {"type": "bool", "default": False},
+            "timeout": {"type": "float", "default": 15},
+        },
         supports_check_mode=True,
     )
     answer: dict[str, Any] = {"changed": False}
     try:
         answer["cluster"] = cluster(local_kubectl(Deadline(module.params["timeout"])))
+        if module.params["drain_facts"]:
+            answer["cluster"]["drain_facts"] = drain_facts(local_kubectl(Deadline(PODS_TIMEOUT)))
     except (KubectlError, NoControlPlane, OSError) as error:
         if module.params["must_answer"]:
             module.fail_json(msg=f"the cluster cannot be read: {error}")

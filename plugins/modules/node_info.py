@@ -124,7 +124,7 @@ node:
       description:
         - What can keep the host from becoming a node.
         - C(processors); C(systemd), whether it runs; C(cgroup_v2), whether control groups are of version 2 alone; C(machine_id) and C(product_uuid), the
-          latter empty in a container.
+          latter empty in a container; C(boot_id) and C(pid_namespace), by which a controller recognises the host that it runs on.
         - C(names), those that the host has for itself; C(hosts_file_problem), why C(/etc/hosts) cannot be written, or None; C(read_only), the directories
           that cannot; C(missing_modules), those of O(kernel_modules) that its kernel lacks.
         - C(barred), what a container keeps from a kubelet, which does not start without it.
@@ -148,6 +148,8 @@ node:
         nameservers: [192.0.2.53]
         machine_id: 2b6b5c1d0a5f4e0f9f0a7c3e5d1b8a90
         product_uuid: ""
+        boot_id: 6b1e0c4e-2f6d-4a53-9d0e-4f3c5a1f7a52
+        pid_namespace: "4026531836"
         leftovers: {cni: [], static_pods: [], etcd: []}
     taken_by:
       description: The hardware address of the neighbour that has O(unused_address), or None.

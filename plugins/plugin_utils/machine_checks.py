@@ -120,7 +120,7 @@ def _threshold(host: Host, signal: str, size_mb: int, default: str = "0%") -> in
     return int(size_mb * float(text[:-1]) / 100 if text.endswith("%") else _amount(text) / 2**20)
 
 
-def _kept_free(host: Host, place: Space) -> int:
+def kept_free_mb(host: Host, place: Space) -> int:
     """What the kubelet wants to stay free in a place, MiB."""
     signal, default = KEPT_FREE.get(place["path"], ("", "0%"))
     return _threshold(host, signal, place["size_mb"], default)
@@ -131,7 +131,7 @@ def _space(_situation: Situation, host: Host, found: Node) -> Iterator[Finding]:
     takes = 0 if found["kubelet"]["version"] else 1
     for disk in disks(host):
         needed = takes * sum(upgrade.room_mb(place["path"], host.control_plane, 0) for place in disk)
-        kept_free = max(_kept_free(host, place) for place in disk)
+        kept_free = max(kept_free_mb(host, place) for place in disk)
         if disk[0]["free_mb"] < needed + kept_free:
             yield Finding(
                 f"{listed(place['path'] for place in disk)} has {disk[0]['free_mb']} MB left; a node takes {needed} MB"
@@ -213,7 +213,7 @@ def check_machines(situation: Situation) -> Iterator[Problem]:
 # What shows when machines are compared with each other, or with the inputs.
 
 
-def _clocks(situation: Situation) -> Iterator[tuple[str, float]]:
+def clocks(situation: Situation) -> Iterator[tuple[str, float]]:
     """By how many seconds, at the least, a host's clock is ahead of that of most; what may be due to the time that reading it took, is nothing."""
     read = {host.host: host.found["clock_ahead"] for host in situation.nodes if host.found}
     middle = median_low([sum(bounds) / 2 for bounds in read.values()]) if read else 0
@@ -221,14 +221,14 @@ def _clocks(situation: Situation) -> Iterator[tuple[str, float]]:
         yield host, max(0.0, least - middle) or min(0.0, most - middle)
 
 
-def _apart(seconds: float) -> str:
+def apart(seconds: float) -> str:
     return f"its clock is {abs(seconds):.0f} s {'ahead of' if seconds > 0 else 'behind'} the others"
 
 
 def check_clocks(situation: Situation) -> Iterator[Problem]:
-    for host, ahead in _clocks(situation) if _newcomers(situation) else ():
+    for host, ahead in clocks(situation) if _newcomers(situation) else ():
         if abs(ahead) > APART:
-            yield Problem(host, _apart(ahead), "let chrony or systemd-timesyncd set it: see `timedatectl` there")
+            yield Problem(host, apart(ahead), "let chrony or systemd-timesyncd set it: see `timedatectl` there")
 
 
 def check_own_names(situation: Situation) -> Iterator[Problem]:
@@ -417,9 +417,9 @@ def warnings_of_machines(situation: Situation) -> Iterator[str]:
     small = [host.host for host, found in new if not host.control_plane and found["memory_mb"] < WORKER_MEMORY_MB]
     if small:
         yield f"{listed(small)}: less than {WORKER_MEMORY_MB} MiB of memory leave next to nothing for pods."
-    for name, ahead in _clocks(situation):
+    for name, ahead in clocks(situation):
         if abs(ahead) > NOTABLY_APART:
-            yield f"{name}: {_apart(ahead)}. Let chrony or systemd-timesyncd set it; etcd warns of more than one."
+            yield f"{name}: {apart(ahead)}. Let chrony or systemd-timesyncd set it; etcd warns of more than one."
     ahead_of_us = [found["clock_ahead"] for _host, found in new]
     if ahead_of_us and all(least > APART or most < -APART for least, most in ahead_of_us):
         yield (

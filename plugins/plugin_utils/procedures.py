@@ -81,9 +81,10 @@ DRILL_WORDS = (
 WALKS: frozenset[Aspect] = frozenset({"description", "reached", "one cluster", "registered", "serving", "existing", "unchanged", "alone", "walking"})
 TAKEOVER = "procedure_takeover"
 DESPITE_BUDGETS = "upgrade_despite_budgets"
+DRAIN_WORDS = EVICT_UNMANAGED, SKIP_DRAIN = "evict_unmanaged_pods", "skip_drain"
 REWRITE = "encryption_rewrite"
 # Words that are switched on or off, as Ansible understands them.
-SWITCHED_WORDS = (TAKEOVER, DESPITE_BUDGETS, "reboot_all", "reboot_update", "renew_all", "remove_packages", "snapshot_encrypt", REWRITE)
+SWITCHED_WORDS = (TAKEOVER, DESPITE_BUDGETS, *DRAIN_WORDS, "reboot_all", "reboot_update", "renew_all", "remove_packages", "snapshot_encrypt", REWRITE)
 # Words that are whole numbers.
 NUMBER_WORDS = ("etcd_defragment_above", "reboot_timeout")
 YES, NO = (True, "yes", "true"), (False, "no", "false", "")
@@ -114,7 +115,7 @@ REBOOT = Procedure(
     aspects=WALKS,
     walks=True,
     drains=True,
-    words=(TAKEOVER, "reboot_all", "reboot_update", "reboot_command", "reboot_boot_id_command", "reboot_timeout"),
+    words=(TAKEOVER, *DRAIN_WORDS, "reboot_all", "reboot_update", "reboot_command", "reboot_boot_id_command", "reboot_timeout"),
 )
 ETCD_DEFRAGMENT = Procedure(
     name="etcd_defragment",
@@ -129,7 +130,7 @@ UPGRADE = Procedure(
     aspects=WALKS | {"machines", "upgrading"},
     walks=True,
     drains=True,
-    words=(TAKEOVER, DESPITE_BUDGETS),
+    words=(TAKEOVER, DESPITE_BUDGETS, *DRAIN_WORDS),
 )
 RECONFIGURE = Procedure(
     name="reconfigure", playbook="quorum.kubeadm.reconfigure", aspects=WALKS | {"building", "encrypting"}, walks=True, words=(TAKEOVER,)
@@ -155,7 +156,7 @@ REMOVE_NODE = Procedure(
     aspects=WALKS | {"removing"},
     walks=True,
     drains=True,
-    words=(TAKEOVER, "remove", "remove_packages"),
+    words=(TAKEOVER, *DRAIN_WORDS, "remove", "remove_packages"),
 )
 RESET = Procedure(
     name="reset",

@@ -51,6 +51,9 @@ def a_machine(tmp_path: Path) -> Path:
 
 
 def test_a_machine_that_somebody_has_had_before(machine: Path) -> None:
+    lay_out(machine, {"proc/sys/kernel/random/boot_id": "6b1e0c4e-2f6d-4a53-9d0e-4f3c5a1f7a52\n"})
+    (machine / "proc/self/ns").mkdir(parents=True)
+    (machine / "proc/self/ns/pid").symlink_to("pid:[4026531836]")
     found = read(machine)
     space = found.pop("space")  # type: ignore[misc]
     assert found == {
@@ -68,6 +71,8 @@ def test_a_machine_that_somebody_has_had_before(machine: Path) -> None:
         "nameservers": ["127.0.0.1", "192.0.2.53"],
         "machine_id": "3d1219c7c4c5404aaa1f6d2a48adfda4",
         "product_uuid": "4c4c4544-0037",
+        "boot_id": "6b1e0c4e-2f6d-4a53-9d0e-4f3c5a1f7a52",
+        "pid_namespace": "4026531836",
         "leftovers": {"cni": ["10-flannel.conflist"], "static_pods": ["etcd.yaml"], "etcd": ["lost+found"]},
     }
     # Also of directories that are still to be made.
