@@ -21,6 +21,8 @@
       quorum.kubeadm.cluster_info:
         # The plan says what it means when it does not.
         must_answer: false
+        # For the procedures that drain nodes.
+        drain_facts: "{{ procedure in ['reboot', 'upgrade', 'remove_node'] }}"
       delegate_to: "{{ serving | first | default(inventory_hostname) }}"
       run_once: true
       when: serving | length > 0
@@ -36,3 +38,7 @@
         online: true
       run_once: true
       register: planned
+
+    - name: Test the package repositories from the hosts that install from them
+      ansible.builtin.include_tasks: nodes/repository_test.yml
+      when: planned.plan.repository_tests | length > 0

@@ -64,6 +64,12 @@ closed:
   type: list
   elements: str
   sample: ["cp2 port 2380 (etcd's members): no answer"]
+blocked:
+  description: The same for M(quorum.kubeadm.network_report), with the C(host), the C(target) there, the C(reason) and the C(advice).
+  returned: success
+  type: list
+  elements: dict
+  sample: [{host: cp2, target: "port 2380 (etcd's members)", reason: no answer, advice: open it in the firewalls on and between these hosts}]
 tried:
   description: How many places were tried.
   returned: success
@@ -95,12 +101,14 @@ def main() -> None:
     found = closed_ports([(one["address"], one["port"]) for one in places], module.params["timeout"])
     reasons = [(one, found.get((one["address"], one["port"]))) for one in places]
     closed = [f"{one['host']} port {one['port']} ({one['purpose']}): {reason}" for one, reason in reasons if reason]
+    advice = "open it in the firewalls on and between these hosts"
+    blocked = [{"host": one["host"], "target": f"port {one['port']} ({one['purpose']})", "reason": why, "advice": advice} for one, why in reasons if why]
     if closed and react != "report":
         message = f"Ports that the cluster needs cannot be reached from here: {'; '.join(closed)}. Open them in the firewalls on and between these hosts"
         if react == "fail":
             module.fail_json(msg=message, closed=closed, tried=len(places))
         module.warn(message)
-    module.exit_json(changed=False, closed=closed, tried=len(places))
+    module.exit_json(changed=False, closed=closed, blocked=blocked, tried=len(places))
 
 
 if __name__ == "__main__":

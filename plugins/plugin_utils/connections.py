@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from typing import Any, NamedTuple
 
 
@@ -18,6 +18,11 @@ class Reason(NamedTuple):
 
 
 UNKNOWN = "repair the connection, or exclude the host with --limit"
+BECOME_TIMEOUT = "waiting for privilege escalation prompt|Timed out waiting for become"
+# As sudo says it, if it gets that far.
+UNRESOLVED = "sudo: unable to resolve host"
+# Resolves the host's own name as sudo does; timeout(1) ends with 124 where that is slow.
+RESOLVE_OWN_NAME, TIMED_OUT = 'timeout 3 getent ahosts "$(uname -n)"', 124
 # What is looked for, in this order, and what helps. Of a longer text, the line that has it is shown.
 ADVICE = (
     ("REMOTE HOST IDENTIFICATION HAS CHANGED", "if the machine was installed anew, remove its old key with `ssh-keygen -R` and connect once with `ssh`"),
@@ -64,6 +69,8 @@ _PREFIXES = re.compile(
 
 def explain(text: str) -> Reason:
     """The reason out of everything that was said."""
+    if UNRESOLVED in text and re.search(BECOME_TIMEOUT, text):
+        return Reason("sudo is slow, because the host's own name does not resolve", "add the name that `hostname` prints to /etc/hosts there, or repair DNS")
     lines = [line for line in (_PREFIXES.sub("", line.strip(" @\r")) for line in text.splitlines()) if line]
     for expression, write in ADVICE:
         line = next((line for line in lines if re.search(expression, line)), None)
@@ -71,6 +78,12 @@ def explain(text: str) -> Reason:
             # What a module advises for a play is written into an inventory here.
             return Reason(line.partition(": write ")[0].rstrip(".!"), write)
     return Reason(lines[-1].rstrip(".") if lines else "no reason given", UNKNOWN)
+
+
+def diagnosed(problem: str, exit_status: Callable[[str], int]) -> str:
+    """Add the cause where sudo timed out because it waits for DNS. `exit_status` runs a command on the host, without sudo."""
+    slow = re.search(BECOME_TIMEOUT, problem) and exit_status(RESOLVE_OWN_NAME) == TIMED_OUT
+    return f"{problem}\n{UNRESOLVED}" if slow else problem
 
 
 def said(result: Mapping[str, Any]) -> str:

@@ -26,7 +26,7 @@ class Wanted(NamedTuple):
     url_input: str
 
 
-def _wanted(situation: Situation, host: Host) -> Iterator[Wanted]:
+def wanted_packages(situation: Situation, host: Host) -> Iterator[Wanted]:
     inputs, found = situation.inputs, host.found
     form = found["system"]["packages"] if found and host.in_run else ""
     if found is None or not form:
@@ -34,7 +34,7 @@ def _wanted(situation: Situation, host: Host) -> Iterator[Wanted]:
     if inputs.install_source == "packages" and found["kubelet"]["version"] != situation.version:
         url = inputs.repository_url.replace("{minor}", f"1.{situation.kubernetes_minor}")
         yield Wanted("kubeadm", situation.version, form, f"{url}/{form}", "cluster_kubernetes_version", "cluster_repository_url")
-    if situation.containerd_source == "repository" and not found["containerd"]["version"]:
+    if situation.containerd_source == "repository" and (not found["containerd"]["version"] or host.host in situation.containerd_todo):
         url = f"{inputs.containerd_repository_url}/{package_repository.place_of_docker(found['system'])}"
         yield Wanted("containerd.io", inputs.containerd_version, form, url, "cluster_containerd_version", "cluster_containerd_repository_url")
 
@@ -43,7 +43,7 @@ def check_packages(situation: Situation) -> Iterator[Problem]:
     """For new clusters and upgrades. What joins later gets what was there before, and may have it already."""
     if not situation.request.online or not (situation.course.initialise or situation.request.procedure is UPGRADE):
         return
-    for wanted in dict.fromkeys(one for host in situation.nodes for one in _wanted(situation, host)):
+    for wanted in dict.fromkeys(one for host in situation.nodes for one in wanted_packages(situation, host)):
         if {wanted.version_input, wanted.url_input} & situation.refused_inputs:
             continue
         there = package_repository.versions(wanted.url, wanted.form, wanted.package)

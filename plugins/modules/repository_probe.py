@@ -1,0 +1,131 @@
+#!/usr/bin/python
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Test whether a host reaches its package repositories."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: repository_probe
+short_description: Test whether a host reaches its package repositories
+version_added: 0.2.0
+author: Quorum contributors (@quorum)
+description:
+  - Sends a request to each repository, through the HTTP proxy that is given, or else the one that apt or the environment has.
+  - Any answer of the server counts. A repository is not tested if apt has the package in its cache, or if the package manager's proxy cannot be determined.
+extends_documentation_fragment: quorum.kubeadm.attributes.reads
+options:
+  repositories:
+    description: The repositories, each with the package that is to be installed from it.
+    type: list
+    elements: dict
+    default: []
+    suboptions:
+      url:
+        description: Its URL.
+        type: str
+        required: true
+      package:
+        description: The package.
+        type: str
+        required: true
+      version:
+        description: Its version; empty for any.
+        type: str
+        default: ""
+      input:
+        description: The variable that has the URL, for the message.
+        type: str
+        required: true
+  packages:
+    description: Packages of the distribution. The repositories from which apt would download them are tested too; those of dnf are not.
+    type: list
+    elements: str
+    default: []
+  http:
+    description: The URL of the HTTP proxy, as for M(quorum.kubeadm.package_proxy).
+    type: str
+    default: ""
+  https:
+    description: The proxy for URLs that begin with https. The same when it is empty.
+    type: str
+    default: ""
+  exceptions:
+    description: Names, domains, addresses and networks that are asked without that proxy.
+    type: list
+    elements: str
+    default: []
+  timeout:
+    description: Seconds within which all repositories have to answer.
+    type: float
+    default: 20
+"""
+
+EXAMPLES = r"""
+- name: Test the repository of Kubernetes
+  quorum.kubeadm.repository_probe:
+    repositories:
+      - {url: "https://pkgs.k8s.io/core:/stable:/v1.37/deb", package: kubeadm, version: 1.37.2, input: cluster_repository_url}
+"""
+
+RETURN = r"""
+blocked:
+  description: The repositories that did not answer, for M(quorum.kubeadm.network_report) - the C(host), the C(target) there, the C(reason) and the C(advice).
+  returned: success
+  type: list
+  elements: dict
+  sample: [{host: "https://mirror.example.org/deb", target: (package repository), reason: Connection refused, advice: repair it}]
+"""
+
+import os
+from pathlib import Path
+
+from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.quorum.kubeadm.plugins.module_utils.command import run
+from ansible_collections.quorum.kubeadm.plugins.module_utils.package_proxy import Proxies
+from ansible_collections.quorum.kubeadm.plugins.module_utils.repository_probe import distribution_urls, is_cached, routes, unreachable, without_login
+
+ROOT = Path("/")
+
+
+def main() -> None:
+    """Entry point."""
+    repository = {
+        "url": {"type": "str", "required": True},
+        "package": {"type": "str", "required": True},
+        "version": {"type": "str", "default": ""},
+        "input": {"type": "str", "required": True},
+    }
+    module = AnsibleModule(
+        argument_spec={
+            "repositories": {"type": "list", "elements": "dict", "default": [], "options": repository},
+            "packages": {"type": "list", "elements": "str", "default": []},
+            "http": {"type": "str", "default": "", "no_log": True},
+            "https": {"type": "str", "default": "", "no_log": True},
+            "exceptions": {"type": "list", "elements": "str", "default": []},
+            "timeout": {"type": "float", "default": 20},
+        },
+        supports_check_mode=True,
+    )
+    given = module.params
+    mirrors = {one["url"]: one["input"] for one in given["repositories"] if not is_cached(one["package"], one["version"], ROOT)}
+    mirrors.update(dict.fromkeys(distribution_urls(given["packages"], run, ROOT), "the sources of apt"))
+    proxies = Proxies(given["http"], given["https"] or given["http"])
+    tried = {url: routes(url, proxies, given["exceptions"], run, ROOT) for url in mirrors}
+    # urllib would bypass a proxy that the package manager is configured to use.
+    os.environ["no_proxy"] = ""
+    blocked = [
+        {
+            "host": without_login(url),
+            "target": "(package repository)",
+            "reason": reason,
+            "advice": f"repair the network or DNS there, set or correct cluster_http_proxy, or name a mirror in {mirrors[url]}",
+        }
+        for url, reason in unreachable(tried, given["timeout"]).items()
+    ]
+    module.exit_json(changed=False, blocked=blocked)
+
+
+if __name__ == "__main__":
+    main()
