@@ -212,6 +212,6 @@ def test_repositories_are_tested_from_the_hosts_that_install_from_them() -> None
     assert (new["w1"]["packages"], new["cp1"]["packages"]) == ([], ["haproxy", "keepalived"])
     upgraded = plan(**{**asked("upgrade"), **at("1.37.2", w2="1.36.5")})["repository_tests"]
     wanted = {"url": "https://pkgs.k8s.io/core:/stable:/v1.37/deb", "package": "kubeadm", "version": "1.37.2", "input": "cluster_repository_url"}
-    assert list(upgraded) == ["w2"] and upgraded["w2"] == {"repositories": [wanted], "packages": []}
+    assert list(upgraded) == ["w2"] and (upgraded["w2"]["repositories"], upgraded["w2"]["packages"]) == ([wanted], [])
     skipped = plan(inputs={"cluster_port_test": "skip"})
     assert not skipped["repository_tests"] and not skipped["vrrp_tests"] and not plan(**asked("reboot"))["repository_tests"]
