@@ -5,12 +5,12 @@
     procedure: site
 
 - name: Open and test the ways that the machines need, before anything else is changed
-  hosts: "{{ hostvars | default({}) | quorum.kubeadm.planned_hosts('ways') }}"
+  hosts: "{{ hostvars | default({}) | quorum.kubeadm.planned_hosts('ways', 'vrrp_tests') }}"
   gather_facts: false
   any_errors_fatal: true
   vars:
     plan: "{{ planned.plan }}"
-    ways: "{{ plan.ways[inventory_hostname] }}"
+    ways: "{{ plan.ways[inventory_hostname] | default([]) }}"
     node_name: "{{ plan.nodes[inventory_hostname].name }}"
   tasks:
     - name: Let the package manager go through the HTTP proxy
@@ -31,14 +31,8 @@
       ansible.builtin.include_tasks: nodes/firewall.yml
       when: "'firewall' in ways"
 
-    - name: Try the ports that machines which join need
-      quorum.kubeadm.closed_ports:
-        places: "{{ plan.places[inventory_hostname] }}"
-        on_failure: "{{ plan.inputs.port_test }}"
-      when:
-        - "'ports' in ways"
-        # A check opens no firewall.
-        - plan.inputs.firewall == 'none' or not ansible_check_mode
+    - name: Test the ports and VRRP
+      ansible.builtin.import_tasks: nodes/network_test.yml
 
     - name: Test the load balancer
       ansible.builtin.include_role:

@@ -15,7 +15,7 @@ from ansible.utils.display import Display
 from ansible_collections.quorum.kubeadm.plugins.module_utils.kubeadm_run import PATIENCE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils.ansible_values import resolved
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils.cluster_questions import NAMES, questions
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.connections import said
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils.connections import diagnosed, said
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils.procedures import CHOSEN_BY
 
 MODULE = "quorum.kubeadm.node_info"
@@ -33,8 +33,15 @@ class ActionModule(ActionBase):  # type: ignore[misc]  # the base class is untyp
         try:
             told: dict[str, Any] = super()._execute_module(*arguments, **named)
         except AnsibleError as error:
-            return {"changed": False, "problem": str(error)}
+            return {"changed": False, "problem": diagnosed(str(error), self._exit_status)}
         return {"changed": False, "problem": said(told)} if told.get("failed") else told
+
+    def _exit_status(self, command: str) -> int:
+        """Run a command without sudo; 255, as of OpenSSH, where the host does not answer."""
+        try:
+            return int(self._low_level_execute_command(command, sudoable=False)["rc"])
+        except AnsibleError:
+            return 255
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         result: dict[str, Any] = super().run(tmp, task_vars)

@@ -203,6 +203,15 @@ plan:
       description: What sets hosts apart when they are visited, in words for the user.
       type: dict
       sample: {cp2: has the endpoint's address}
+    left_behind:
+      description: The nodes that are not Ready and that C(--limit) excludes, as C(hosts) of the inventory and C(nodes) of the cluster, and a C(notice) of them.
+      type: dict
+    vrrp_tests:
+      description: The options of M(quorum.kubeadm.vrrp_probe), by proxy; empty unless keepalived is to be set up.
+      type: dict
+    repository_tests:
+      description: The options of M(quorum.kubeadm.repository_probe), for each host on which packages are to be installed.
+      type: dict
     drains:
       description: Whether the procedure moves the pods of a node away before it works on it.
       type: bool

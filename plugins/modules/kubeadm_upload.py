@@ -61,7 +61,7 @@ import json
 from pathlib import Path
 from typing import Any, Mapping, TypedDict
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils import cluster_wait
+from ansible_collections.quorum.kubeadm.plugins.module_utils import cluster_wait, daemon_rollout
 from ansible_collections.quorum.kubeadm.plugins.module_utils.command import Runner, run
 from ansible_collections.quorum.kubeadm.plugins.module_utils.config_files import SilentModule
 from ansible_collections.quorum.kubeadm.plugins.module_utils.control_plane import NoControlPlane, local_kubectl
@@ -108,7 +108,7 @@ def is_stale(configuration: KubernetesObject, pods: list[KubernetesObject]) -> b
     """Tell whether a pod began before its configuration was last written."""
     # RFC 3339 in UTC, which sorts as text.
     written = max((entry.get("time", "") for entry in configuration["metadata"].get("managedFields", [])), default="")
-    return any(pod.get("status", {}).get("startTime", written) < written for pod in pods)
+    return any(pod.get("status", {}).get("startTime", written) < written for pod in pods if not pod.get("metadata", {}).get("deletionTimestamp"))
 
 
 def has_stale_pods(kubectl: Kubectl) -> bool:
@@ -117,13 +117,13 @@ def has_stale_pods(kubectl: Kubectl) -> bool:
     return bool(configuration) and is_stale(configuration[0], kubectl.objects(*IN_KUBE_SYSTEM, "get", "pods", "--selector", "k8s-app=kube-proxy"))
 
 
-def why_stalled(kubectl: Kubectl) -> str:
+def why_stalled(kubectl: Kubectl, down: int = 0) -> str:
     """Wait for kube-proxy's rollout as long as it reaches further nodes, and return why it does not; nothing when it has ended."""
     # The first pod is replaced whatever becomes of it.
     reached, seconds = 1, kubectl.deadline.seconds
     while True:
         kubectl.deadline = Deadline(seconds)
-        missing = cluster_wait.wait(kubectl, [DAEMON_SET])
+        missing = daemon_rollout.wait(kubectl, DAEMON_SET, down) if down else cluster_wait.wait(kubectl, [DAEMON_SET])
         kubectl.deadline = Deadline(seconds)
         if not missing:
             return ""
@@ -137,10 +137,12 @@ def roll_out(kubectl: Kubectl, restart: bool, old: list[KubernetesObject]) -> No
 
     restart: also where its DaemonSet is the same. old: its ConfigMap and its DaemonSet before this run wrote them, if it did.
     """
+    down = daemon_rollout.nodes_down(kubectl.objects(*IN_KUBE_SYSTEM, "get", "pods", "--selector", "k8s-app=kube-proxy"), kubectl.objects("get", "nodes"))
     kubectl("patch", *DAEMON_SET.arguments, "--type=merge", "--patch", json.dumps({"spec": {"minReadySeconds": STEADY}}))
     if restart:
         kubectl("rollout", "restart", *DAEMON_SET.arguments)
-    why = why_stalled(kubectl)
+    with daemon_rollout.passing_over(kubectl, DAEMON_SET, down):
+        why = why_stalled(kubectl, down)
     if not why:
         return
     if not old:
@@ -148,7 +150,8 @@ def roll_out(kubectl: Kubectl, restart: bool, old: list[KubernetesObject]) -> No
     for one in old:
         path, value = ("/data", one["data"]) if "data" in one else ("/spec/template", one["spec"]["template"])
         kubectl(*IN_KUBE_SYSTEM, "patch", one["kind"], KUBE_PROXY, "--type=json", "--patch", json.dumps([{"op": "replace", "path": path, "value": value}]))
-    trouble = why_stalled(kubectl)
+    with daemon_rollout.passing_over(kubectl, DAEMON_SET, down):
+        trouble = why_stalled(kubectl, down)
     came_of_it = f"but it does not run with them either. {trouble}" if trouble else "and it runs with them on every node."
     raise Failed(f"{why}\nThe old settings of kube-proxy are back, {came_of_it}", restored=not trouble)
 

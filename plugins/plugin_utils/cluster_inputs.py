@@ -939,8 +939,8 @@ class ClusterInputs:
     )
     port_test: str = option(
         "fail",
-        "If a TCP port that the cluster needs is closed between a machine that joins and another host, before anything changes: `fail` stops the run, "
-        "`warn` reports it and continues; `skip` omits the test.",
+        "If a TCP port that the cluster needs is closed, VRRP is dropped between proxies, or a host cannot reach its package repository, before anything is "
+        "installed: `fail` stops the run, `warn` reports it and continues; `skip` omits the tests.",
         choices=("fail", "warn", "skip"),
     )
 

@@ -557,6 +557,13 @@ class Situation:
         return [host.host for host in self.nodes if host.in_run and host.name in marked]
 
     @property
+    def left_behind(self) -> list[Host]:
+        """The nodes that are not Ready and that --limit excludes, in a procedure that visits nodes."""
+        nodes = self.request.cluster["nodes"] if self.request.cluster and self.request.procedure.walks else []
+        down = [node["name"] for node in nodes if not node["ready"]]
+        return [host for host in self.nodes if not host.in_run and host.name in down]
+
+    @property
     def etcd_members(self) -> list[Host]:
         """The hosts on which a member of etcd runs, or will."""
         return [self.hosts[name] for name in self.etcd.members(self.request.groups)]
@@ -676,7 +683,9 @@ class Situation:
         if self.request.procedure is not UPGRADE or self.configured_version is None:
             return None
         order = [*self.order["control_planes"], *self.order["workers"]]
-        walked = sorted(self.versions, key=lambda versions: order.index(versions.host))
+        # A worker that is down does not hold the others at its next version.
+        down = [host.host for host in self.left_behind if not host.control_plane]
+        walked = sorted((one for one in self.versions if one.host not in down), key=lambda versions: order.index(versions.host))
         return upgrade.next_upgrade(walked, self.configured_version, self.inputs.kubernetes_version, self.inputs.upgrade_path, self.etcd_tag)
 
     @property

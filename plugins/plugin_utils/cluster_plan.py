@@ -16,8 +16,11 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils import (
     http_proxy,
     kubeadm_documents,
     kubeadm_patches,
+    left_behind,
+    network_tests,
     new_nodes,
     node_marks,
+    obstacles,
     reboot,
     removal,
     renewal,
@@ -44,7 +47,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils.firewall_rules impo
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils.kubeadm_documents import Document
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils.kubelet_certificates import KubeletCertificates, kubelet_certificates
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils.phrases import listed
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.procedures import ETCD_DEFRAGMENT, RESTORE, Procedure
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils.procedures import ETCD_DEFRAGMENT, RESTORE, SKIP_DRAIN, Procedure
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils.kubeadm_patches import Patch
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils.removal import PlannedLeaving
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils.security_profile import PROFILES
@@ -233,6 +236,7 @@ class Plan(TypedDict):
     order: Order
     visits: dict[str, PlannedVisit]
     leaving: dict[str, PlannedLeaving]
+    left_behind: left_behind.LeftBehind
     endpoint_changes: bool
     todo: list[str]
     expired: Order
@@ -247,6 +251,8 @@ class Plan(TypedDict):
     proxy_timings: ProxyTimings
     firewall: PlannedFirewall
     places: dict[str, list[Place]]
+    vrrp_tests: dict[str, network_tests.VrrpTest]
+    repository_tests: dict[str, network_tests.RepositoryTest]
     backends: list[PlannedBackend]
     clients: dict[str, str]
     vrrp: Vrrp
@@ -366,7 +372,7 @@ def _drains(situation: Situation) -> bool:
     """Whether nodes are emptied before they are worked on; of an upgrade, where the new kubelet or containerd wants it."""
     following = situation.upgrade
     wanted = following is None or any(visit["drain"] for visit in following["nodes"].values()) or bool(situation.containerd_todo)
-    return situation.request.procedure.drains and wanted
+    return situation.request.procedure.drains and wanted and not situation.said(SKIP_DRAIN)
 
 
 def _notes(situation: Situation) -> dict[str, str]:
@@ -608,7 +614,7 @@ def make_plan(request: Request) -> Plan:
         empty = Problem("control_planes", "there is no control plane in the inventory", "put an odd number of hosts into this group, usually three")
         raise Refused([empty, *read.problems], request.procedure)
     situation = look(request, read)
-    problems = [*read.problems, *problems_of(situation)]
+    problems = [*read.problems, *problems_of(situation)] or obstacles.problems(situation, _todo(situation), _drains(situation))
     if problems:
         raise Refused(problems, request.procedure)
 
@@ -655,6 +661,7 @@ def make_plan(request: Request) -> Plan:
         order=situation.order,
         visits={host.host: _visit(host, situation) for host in [*situation.leaving, *situation.nodes]},
         leaving={host.host: removal.planned(host, situation) for host in situation.leaving},
+        left_behind=left_behind.planned(situation),
         endpoint_changes=removal.changes_endpoint(situation),
         todo=_todo(situation),
         expired=renewal.expired(situation),
@@ -669,6 +676,8 @@ def make_plan(request: Request) -> Plan:
         proxy_timings=situation.proxy_timings,
         firewall=plan_firewall(situation, {host: proxy["peers"] for host, proxy in proxies.items()} if situation.endpoint_type.floating else {}),
         places=places,
+        vrrp_tests=network_tests.plan_vrrp(situation),
+        repository_tests=network_tests.plan_repositories(situation),
         backends=[PlannedBackend(name=host.name, address=str(host.address), port=ports.API_SERVER) for host in situation.control_planes],
         clients=_clients(situation),
         vrrp=Vrrp(
@@ -689,7 +698,7 @@ def make_plan(request: Request) -> Plan:
         upgrade=situation.upgrade,
         restore=_restore(situation),
         encryption=encryption.planned(situation),
-        warnings=warnings_of(situation),
+        warnings=[*warnings_of(situation), *obstacles.warnings(situation, _todo(situation), _drains(situation))],
         summary=[*_summary(situation), *_beside_profile(situation)],
         closing=removal.closing(situation) or encryption.closing(situation),
     )

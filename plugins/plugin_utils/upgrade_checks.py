@@ -10,7 +10,7 @@ from collections.abc import Iterator
 import yaml
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils.node_state import UNFINISHED_STATES
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils import calico_manifest, feature_gates, machine_checks, upgrade
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils import calico_manifest, drain_checks, feature_gates, machine_checks, upgrade
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils.cluster_inputs import Problem, release
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils.cluster_model import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils.phrases import listed
@@ -86,7 +86,7 @@ def check_upgrade_budgets(situation: Situation) -> Iterator[Problem]:
         return
     if situation.said(DESPITE_BUDGETS):
         return
-    for budget in living["strict_budgets"]:
+    for budget in drain_checks.strict_budgets(situation, [situation.hosts[host] for host in following["nodes"]]):
         counts = f"{budget['healthy']} are healthy, {budget['required']} have to be"
         yield Problem(
             f"PodDisruptionBudget {budget['namespace']}/{budget['name']}",

@@ -21,6 +21,7 @@ PLAN = {
     "revoke": False,
     "inputs": {"measure": False},
     "clients": {},
+    "left_behind": {"hosts": [], "nodes": [], "notice": ""},
     "lease": {"run": "this"},
 }
 VARIABLES = {

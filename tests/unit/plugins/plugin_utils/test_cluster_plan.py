@@ -1039,7 +1039,7 @@ def on(host: str, port: int, process: str | None, address: str = "0.0.0.0", **di
 
 
 def systems(identity: str, version: str) -> dict[str, Any]:
-    return {"w1": node("w1", system={"id": identity, "version_id": version, "name": f"{identity} {version}", "architecture": "x86_64"})}
+    return {"w1": node("w1", system={"id": identity, "version_id": version, "name": f"{identity} {version}", "architecture": "x86_64", "packages": ""})}
 
 
 NOWHERE: dict[str, Any] = {"addresses": [], "hosts_file": [], "stale_copies": []}
@@ -2160,9 +2160,7 @@ def test_a_node_that_is_not_ready_stops_work_on_the_others_unless_an_earlier_run
     # One that was lost meanwhile does not come back by itself.
     with pytest.raises(Refused, match="w3: is not Ready; .* `ansible-playbook quorum.kubeadm.remove_node -e remove=w3`"):
         walked(cluster=cluster(nodes=marked("w3", ready=False)), found={**living(), "w3": None})
-    # With it excluded, work on another one would make it two.
-    with pytest.raises(Refused, match="w3: is not Ready"):
-        walked(cluster=cluster(nodes=marked("w3", ready=False)), run=("w1", "w2"))
+    assert walked(cluster=cluster(nodes=marked("w3", ready=False)), run=("w1", "w2"))["left_behind"]["hosts"] == ["w3"]
 
 
 def test_a_word_that_is_neither_yes_nor_no() -> None:
