@@ -101,6 +101,11 @@ OLDEST_CONTAINERD = {36: (2, 0, 0), 37: (2, 0, 0)}
 # Who takes part.
 
 
+def check_groups(_situation: Situation) -> Iterator[Problem]:
+    """Kept for importers: a host may be in any of the groups."""
+    return iter(())
+
+
 def _unreached(situation: Situation, hosts: list[str]) -> Iterator[Problem]:
     said = situation.request.silent
     silent = [situation.hosts[host] for host in hosts]
@@ -1122,6 +1127,8 @@ OF_OTHERS: dict[str, tuple[Callable[[Situation], bool], str]] = {
 }
 DEFAULTS = {definition.name: definition.metadata["default"] for definition in fields(ClusterInputs)}
 HOST_DEFAULTS = {definition.name: definition.metadata["default"] for definition in fields(HostInputs)}
+# Kept for importers.
+CHOICES = {name: definition.metadata["choices"] for name, definition in DEFINITIONS.items()}
 
 
 def _is_set(situation: Situation, name: str) -> bool:

@@ -774,6 +774,9 @@ def _expanded(value: Any) -> Any:
     return [os.path.expanduser(text) for text in value] if isinstance(value, list) else os.path.expanduser(value)
 
 
+# Kept for importers: every boolean input takes a text.
+SWITCHES = ("measure",)
+
 # No message shows their values, and no plan holds them. Playbooks pass them to roles as they are written, so they are never converted.
 SECRETS = tuple(
     "statistics_password statistics_certificate proxy_check_certificate files registry_mirrors http_proxy https_proxy encryption_keys".split()

@@ -121,6 +121,11 @@ def plan_firewall(situation: Situation, vrrp_peers: Mapping[str, Sequence[str]])
     )
 
 
+def _is_new(port: Port, host: Host) -> bool:
+    """Whether a member is about to get a health reporter, on which HAProxy then depends."""
+    return port.process == ports.REPORTER and host.found is not None and all(one["port"] != port.number for one in host.found["listening"])
+
+
 def plan_places(situation: Situation) -> dict[str, list[Place]]:
     """What is tried from each host of the run: of a machine that joins all that it has to reach, and all who have to reach it; to verify, everything.
 
@@ -144,7 +149,7 @@ def plan_places(situation: Situation) -> dict[str, list[Place]]:
             for source in hosts:
                 pair = {source.host, target.host}
                 needed = source is not target and any(source.host in peers.get(peer, ()) for peer in port.reached_from)
-                if needed and pair & serving and (procedure is VERIFY or pair & joining):
+                if needed and pair & serving and (procedure is VERIFY or pair & joining or _is_new(port, target)):
                     places[source.host].append(Place(host=target.host, address=str(target.address), port=port.number, purpose=port.purpose))
     return places
 

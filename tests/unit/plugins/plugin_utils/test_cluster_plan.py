@@ -72,6 +72,7 @@ def control_plane(host: str, **differs: Any) -> dict[str, Any]:
         )
     ]
     listening += [{"port": port, "address": "0.0.0.0", "process": "haproxy"} for port in (16443, 1080)]
+    listening += [{"port": 16445, "address": "0.0.0.0", "process": "api-health"}]
     member = {"state": "control_plane", "ca_hash": OURS, "node_name": host, "api_ready": True, "listening": listening, "kubelet": {"version": "1.37.2"}}
     return node(host, **{**member, "own_proxies": ["haproxy.service"], **differs})
 

@@ -128,3 +128,10 @@ def test_firewalls_that_a_run_excludes() -> None:
     made = plan(**arguments, run=(*CONTROL_PLANES, "w3"))
     assert made["warnings"] == ["w1 and w2: excluded from this run, so its firewall does not let in w3. Run again without --limit."]
     assert plan(found=living("w3"), cluster=CLUSTER, run=("w3",))["warnings"] == []
+
+
+def test_the_port_of_a_new_health_reporter_is_tried_before_haproxy_depends_on_it() -> None:
+    found = living()
+    found["cp2"]["listening"] = [one for one in found["cp2"]["listening"] if one["port"] != 16445]
+    made = plan(found=found, cluster=CLUSTER)
+    assert {host: tried(made, host) for host in ("cp1", "cp2", "w1")} == {"cp1": {"cp2": [16445]}, "cp2": {}, "w1": {}}
