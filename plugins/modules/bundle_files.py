@@ -99,6 +99,11 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+backups:
+  description: Where files were copied to before they were replaced, or would be, by path. Files with content that this collection wrote are not copied.
+  returned: success
+  type: dict
+  sample: {/etc/containerd/config.toml: /var/lib/quorum.kubeadm/backups/etc/containerd/config.toml.5d41402a}
 installed:
   description: The paths on the node that were installed, or would be in check mode.
   returned: success
@@ -133,6 +138,7 @@ texts:
 
 import os
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils.backups import back_up
 from ansible_collections.quorum.kubeadm.plugins.module_utils.bundle_files import OPTIONS, Wanted, differing, has_mode, install
 from ansible_collections.quorum.kubeadm.plugins.module_utils.command import run
 from ansible_collections.quorum.kubeadm.plugins.module_utils.config_files import SilentModule, content_of, mode_of
@@ -160,6 +166,7 @@ def main() -> None:
         disabled = look_at_units(run, module.params["boot_units"], []).disabled
         pending = unwritten(texts)
         # Where the action has files to bring, it asks again, and nothing is written before they are there.
+        backups = back_up(module, (text for text, _found in pending)) if module.check_mode or staging or not missing else {}
         if not module.check_mode and (staging or not missing):
             for text, _found in pending:
                 write(text)
@@ -186,6 +193,7 @@ def main() -> None:
         changed=changed or bool(disabled),
         installed=installed,
         texts=[text.path for text, _found in pending],
+        backups=backups,
         stale_units=units.stale,
         idle_units=idle,
         enabled_units=disabled,

@@ -96,6 +96,11 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+backups:
+  description: Where files were copied to before they were replaced, or would be, by path. Files with content that this collection wrote are not copied.
+  returned: success
+  type: dict
+  sample: {/etc/containerd/config.toml: /var/lib/quorum.kubeadm/backups/etc/containerd/config.toml.5d41402a}
 files:
   description: The paths that were written or removed, or would be.
   returned: success
@@ -135,6 +140,7 @@ from typing import Any  # noqa: E402
 
 from ansible.module_utils.basic import AnsibleModule  # noqa: E402
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils.backups import back_up  # noqa: E402
 from ansible_collections.quorum.kubeadm.plugins.module_utils.command import environment, run  # noqa: E402
 from ansible_collections.quorum.kubeadm.plugins.module_utils.config_files import OPTIONS, RULES, SilentModule, content_of, mode_of  # noqa: E402
 from ansible_collections.quorum.kubeadm.plugins.module_utils.text_files import TextFile, difference, unwritten, without_hidden, write  # noqa: E402
@@ -184,6 +190,7 @@ def main() -> None:
         disabled = look_at_units(run, module.params["boot_units"], []).disabled
         directories = [path for path in module.params["directories"] if not os.path.isdir(path)]
         pending = unwritten(TextFile(path, content_of(file), mode_of(file)) for path, file in files.items())
+        backups = back_up(module, (text for text, _found in pending))
         if not module.check_mode:
             for path in directories:
                 os.makedirs(path, mode=0o755)
@@ -203,6 +210,7 @@ def main() -> None:
     module.exit_json(
         changed=bool(pending or directories or units.stale or disabled),
         files=[text.path for text, _found in pending],
+        backups=backups,
         stale_units=units.stale,
         missing_units=units.missing,
         idle_units=units.idle,

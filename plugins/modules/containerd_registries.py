@@ -93,6 +93,7 @@ removed:
 
 from pathlib import Path
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils.backups import back_up
 from ansible_collections.quorum.kubeadm.plugins.module_utils.config_files import SilentModule
 from ansible_collections.quorum.kubeadm.plugins.module_utils.registries import HIDDEN, files_of, superfluous
 from ansible_collections.quorum.kubeadm.plugins.module_utils.text_files import TextFile, difference, look, unwritten, write
@@ -137,6 +138,7 @@ def main() -> None:
     try:
         pending = unwritten(wanted)
         left = [(path, look(str(path))) for path in superfluous(wanted, ROOT)]
+        back_up(module, (file for file, _found in pending))
         if not module.check_mode:
             for file, _found in pending:
                 write(file)

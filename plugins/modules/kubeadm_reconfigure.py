@@ -97,6 +97,7 @@ from tempfile import TemporaryDirectory
 from typing import Any, Mapping, TypedDict
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils import kept_files, kubelet_server, static_pods
+from ansible_collections.quorum.kubeadm.plugins.module_utils.backups import back_up
 from ansible_collections.quorum.kubeadm.plugins.module_utils.command import Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils.config_files import SilentModule
 from ansible_collections.quorum.kubeadm.plugins.module_utils.kubeadm_render import (
@@ -113,6 +114,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils.kubeadm_render impo
 from ansible_collections.quorum.kubeadm.plugins.module_utils.kubeadm_run import BusyError, KubeadmError, exclusively
 from ansible_collections.quorum.kubeadm.plugins.module_utils.reconfiguration import KUBELET, Change, Failed, Trial, component_of, kept_by
 from ansible_collections.quorum.kubeadm.plugins.module_utils.static_pods import COMPONENTS
+from ansible_collections.quorum.kubeadm.plugins.module_utils.text_files import TextFile
 
 ROOT = Path("/")
 # For how many seconds each component may come up.
@@ -179,6 +181,7 @@ def main() -> None:
         # Not module.tmpdir: with pipelining that warns of a missing ~/.ansible/tmp.
         with exclusively() as runner, TemporaryDirectory() as work:
             change = planned(module.params, Path(work), runner)
+            back_up(module, (TextFile(file["path"], file["wanted"], 0o600) for file in change.files))
             module.exit_json(**reconfigure(module.params, change, module.check_mode, runner))
     except KubeadmError as error:
         # It refuses the documents: no component has been touched.
