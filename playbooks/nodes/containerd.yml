@@ -7,6 +7,8 @@
     containerd_source: "{{ plan.containerd.source }}"
     containerd_version: "{{ plan.inputs.containerd_version }}"
     containerd_keep: "{{ node.keeps_containerd }}"
+    containerd_defer_restart: "{{ defer_restart | default(false) }}"
+    containerd_config: "{{ node.inputs.containerd_config }}"
     containerd_repository_url: "{{ plan.inputs.containerd_repository_url }}"
     containerd_repository_key_url: "{{ plan.inputs.containerd_repository_key_url }}"
     containerd_bundle_path: "{{ node.bundle_path }}"

@@ -8,6 +8,12 @@ containerd_version: ""
 # true: containerd that is installed stays as it is, and its configuration alone is written.
 containerd_keep: false
 
+# true, with containerd_keep: a change that needs a restart is not made, only registered as `containerd_configured`, for a play that goes node by node.
+containerd_defer_restart: false
+
+# Fields of config.toml in containerd's own words, over those of the role: {root: /srv/containerd}.
+containerd_config: {}
+
 # Up to the directory that has the distributions' names below it (debian, ubuntu, centos).
 containerd_repository_url: https://download.docker.com/linux
 # Empty: `gpg` in the distribution's directory, as Docker has it.

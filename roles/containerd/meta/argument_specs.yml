@@ -25,6 +25,18 @@ argument_specs:
           - For a node that is not out of service.
         type: bool
         default: false
+      containerd_defer_restart:
+        description:
+          - Whether, on a node that keeps its containerd, a change that needs a restart is only reported, in the variable C(containerd_configured).
+          - A later play can then apply it to one node at a time.
+        type: bool
+        default: false
+      containerd_config:
+        description:
+          - Fields of C(config.toml) in containerd's own words. Tables merge with those of the role, other values replace.
+          - The role fails if C(root), C(state) or the snapshotter would change under running containers.
+        type: dict
+        default: {}
       containerd_repository_url:
         description:
           - The URL of Docker's repository or a mirror of it, up to the directory that has the distributions' names below it.

@@ -5,3 +5,5 @@
     files: "{{ [] if __containerd_keeps else __containerd_programs }}"
     texts: "{{ __containerd_configuration + ([] if __containerd_keeps else __containerd_unit) }}"
     run_units: [containerd.service]
+  check_mode: "{{ __containerd_defers | ternary(true, omit) }}"
+  register: containerd_configured

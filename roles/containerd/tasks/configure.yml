@@ -3,4 +3,5 @@
   quorum.kubeadm.config_files:
     files: "{{ __containerd_configuration }}"
     restart_units: [containerd.service]
-  register: __containerd_configured
+  check_mode: "{{ __containerd_defers | ternary(true, omit) }}"
+  register: containerd_configured

@@ -27,6 +27,6 @@
     state: "{{ (__containerd_installed is changed) | ternary('restarted', 'started') }}"
     enabled: true
   when:
-    - "'containerd.service' in __containerd_configured.missing_units + __containerd_configured.idle_units or __containerd_installed is changed"
+    - "'containerd.service' in containerd_configured.missing_units + containerd_configured.idle_units or __containerd_installed is changed"
     # In check mode a new node has no such service yet.
-    - not (ansible_check_mode and (__containerd_configured is changed or __containerd_installed is changed))
+    - not (ansible_check_mode and (containerd_configured is changed or __containerd_installed is changed))

@@ -1,17 +1,23 @@
 ---
 __containerd_keeps: "{{ containerd_keep and __containerd_present | length > 0 }}"
+__containerd_defers: "{{ containerd_defer_restart and __containerd_keeps }}"
 # A package that is installed stays, unless another exact version is wanted: Docker may run on it, and one of another name would take its place.
 __containerd_is_wanted: "{{ __containerd_present | length > 0 and containerd_version in ['', __containerd_present] }}"
 __containerd_stays: "{{ __containerd_keeps or (containerd_source != 'bundle' and __containerd_is_wanted) }}"
 __containerd_version: "{{ __containerd_present if __containerd_stays else containerd_version }}"
 # containerd 2 reads both; 1.x, which a distribution may have, only version 2.
-__containerd_config_version: "{{ 2 if containerd_source == 'distribution' or __containerd_version is match('1\\.') else 3 }}"
+__containerd_usual_version: "{{ 2 if containerd_source == 'distribution' or __containerd_version is match('1\\.') else 3 }}"
+# Of the template, which is the same for versions after 3.
+__containerd_config_version: "{{ [containerd_config.version | default(__containerd_usual_version) | int, 3] | min }}"
 # containerd 1 does not start with the configuration that the new one gets, and containerd 2 does with the old one.
 __containerd_outgrows_configuration: "{{ __containerd_present is match('1\\.') and __containerd_config_version | int == 3 }}"
 
+__containerd_template: "{{ lookup('ansible.builtin.template', 'config_v' ~ __containerd_config_version ~ '.toml.j2') }}"
 __containerd_files:
   - path: /etc/containerd/config.toml
-    content: "{{ lookup('ansible.builtin.template', 'config_v' ~ __containerd_config_version ~ '.toml.j2') }}"
+    content: "{{ __containerd_template | quorum.kubeadm.containerd_config(containerd_config, __containerd_node.containerd.configuration | default({})) }}"
+    # Logins in the file that is replaced.
+    hidden: (?i)(password|auth|token|secret|authorization)["']?\s*=.*
   - path: /etc/crictl.yaml
     content: "{{ lookup('ansible.builtin.template', 'crictl.yaml.j2') }}"
 

@@ -1,0 +1,23 @@
+---
+# containerd also starts when its CRI plugin refuses the configuration.
+- name: Wait until containerd serves the kubelet
+  ansible.builtin.command:
+    argv: [ctr, --address, /run/containerd/containerd.sock, --timeout, 5s, --connect-timeout, 5s, plugins, list, "type==io.containerd.grpc.v1,id==cri"]
+  environment:
+    # sudo's path on EL lacks the directory of a bundle's programs.
+    PATH: /usr/local/bin:/usr/bin:/bin
+  register: cri_plugin
+  until: cri_plugin.stdout | default('') is search('\sok\s*$')
+  retries: 10
+  delay: 2
+  changed_when: false
+  failed_when: false
+  when: not ansible_check_mode
+
+- name: Require that containerd serves the kubelet
+  ansible.builtin.assert:
+    that: ansible_check_mode or cri_plugin.stdout | default('') is search('\sok\s*$')
+    fail_msg: >-
+      The CRI plugin of containerd does not run on {{ inventory_hostname }}, so containerd is restarted on no further node. `journalctl -u containerd` there
+      says why. Correct containerd's settings in the inventory, or the node, and run the same command again.
+    quiet: true

@@ -1,0 +1,52 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+name: containerd_restarts
+short_description: Find the nodes on which a restart of containerd was deferred
+version_added: 0.2.0
+author: Quorum contributors (@quorum)
+description:
+  - Sorts the members of a cluster by what the role P(quorum.kubeadm.containerd#role) registered with C(containerd_defer_restart).
+options:
+  _input:
+    description: The variables of all hosts, O(ignore:hostvars).
+    type: dict
+    required: true
+"""
+
+EXAMPLES = r"""
+- name: Restart containerd, one node at a time
+  hosts: "{{ (hostvars | default({}) | quorum.kubeadm.containerd_restarts).pending }}"
+  serial: 1
+  roles: [quorum.kubeadm.containerd]
+"""
+
+RETURN = r"""
+_value:
+  description: C(pending), the members that need a restart, workers first; and C(others), the remaining members if any is pending.
+  type: dict
+"""
+
+from collections.abc import Callable, Mapping
+from typing import Any
+
+
+def containerd_restarts(hostvars: Mapping[str, Mapping[str, Any]]) -> dict[str, list[str]]:
+    """Workers come first: a configuration that does not work costs least there."""
+    results = {str(host): result for host in hostvars for result in [hostvars[host].get("containerd_configured")] if result}
+    nodes = hostvars[next(iter(results))]["planned"]["plan"]["nodes"] if results else {}
+    members = sorted((host for host in results if nodes[host]["keeps_containerd"]), key=lambda host: bool(nodes[host]["control_plane"]))
+    pending = [host for host in members if results[host].get("changed")]
+    return {"pending": pending, "others": [host for host in members if pending and host not in pending]}
+
+
+class FilterModule:
+    """The filter."""
+
+    def filters(self) -> dict[str, Callable[..., Any]]:
+        """By name."""
+        return {"containerd_restarts": containerd_restarts}
