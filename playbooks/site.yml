@@ -4,6 +4,11 @@
   vars:
     procedure: site
 
+- name: Check that no setting is lost
+  ansible.builtin.import_playbook: drift/preserve.yml
+  vars:
+    preserved_before: site
+
 - name: Open and test the ways that the machines need, before anything else is changed
   hosts: "{{ hostvars | default({}) | quorum.kubeadm.planned_hosts('ways') }}"
   gather_facts: false
@@ -78,7 +83,44 @@
 
     - name: Run containerd
       ansible.builtin.import_tasks: nodes/containerd.yml
+      vars:
+        # On members of the cluster; the next plays apply it.
+        defer_restart: true
 
+# Otherwise each repetition of a run that failed would break one more node.
+- name: Check containerd on the members that need no restart
+  hosts: "{{ (hostvars | default({}) | quorum.kubeadm.containerd_restarts).others }}"
+  gather_facts: false
+  any_errors_fatal: true
+  tasks:
+    - name: Check containerd
+      ansible.builtin.import_tasks: nodes/containerd_serves.yml
+
+- name: Restart containerd on members, one node at a time
+  hosts: "{{ (hostvars | default({}) | quorum.kubeadm.containerd_restarts).pending }}"
+  gather_facts: false
+  serial: 1
+  any_errors_fatal: true
+  vars:
+    plan: "{{ planned.plan }}"
+    node: "{{ plan.nodes[inventory_hostname] }}"
+  tasks:
+    - name: Configure and restart containerd
+      ansible.builtin.include_tasks: nodes/containerd.yml
+      # The difference has been shown.
+      when: not ansible_check_mode
+
+    - name: Check containerd
+      ansible.builtin.import_tasks: nodes/containerd_serves.yml
+
+- name: Install Kubernetes on the nodes
+  hosts: control_planes:workers
+  gather_facts: false
+  any_errors_fatal: true
+  vars:
+    plan: "{{ planned.plan }}"
+    node: "{{ plan.nodes[inventory_hostname] }}"
+  tasks:
     - name: Install Kubernetes
       ansible.builtin.import_tasks: nodes/kubernetes.yml
       vars:

@@ -20,6 +20,13 @@
       run_once: true
       register: changes
 
+    - name: Require that nothing is removed that stored data or logins depend on
+      quorum.kubeadm.cluster_preservation:
+        before: reconfigure
+        plan: "{{ plan }}"
+        cluster: "{{ living.cluster }}"
+      run_once: true
+
 - name: Begin
   ansible.builtin.import_playbook: ../begin.yml
   vars:

@@ -1,4 +1,9 @@
 ---
+- name: Check that no setting is lost
+  ansible.builtin.import_playbook: ../drift/preserve.yml
+  vars:
+    preserved_before: upgrade
+
 - name: Begin
   ansible.builtin.import_playbook: ../begin.yml
   vars:

@@ -25,3 +25,19 @@
     that: snapshot is not unreachable
     fail_msg: "The connection to {{ plan.visits[inventory_hostname].serving }} broke while it took the snapshot of etcd; run again."
     quiet: true
+
+# kubeadm writes the files of every node from these ConfigMaps. Once, before the first upgrade of a node changes the version in them.
+- name: Store the settings that nodes and inventory have, and the cluster's configuration lacks
+  quorum.kubeadm.kubeadm_config_maps:
+    cluster: "{{ preserved.documents.cluster | default(omit) }}"
+    kubelet: "{{ preserved.documents.kubelet | default(omit) }}"
+  delegate_to: "{{ plan.visits[inventory_hostname].serving }}"
+  when: inventory_hostname in walk.visits.nodes[:1] and preserved.documents | length > 0
+  register: stored
+
+- name: Require that they are stored
+  ansible.builtin.assert:
+    that: stored is not unreachable
+    fail_msg: "The connection to {{ plan.visits[inventory_hostname].serving }} broke while the cluster's configuration was written; run again."
+    quiet: true
+  when: stored is not skipped

@@ -43,7 +43,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils.firewall_rules impo
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils.kubeadm_documents import Document
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils.kubelet_certificates import KubeletCertificates, kubelet_certificates
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils.phrases import listed
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.procedures import ETCD_DEFRAGMENT, RESTORE, Procedure
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils.procedures import ETCD_DEFRAGMENT, RESTORE, SITE, Procedure
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils.kubeadm_patches import Patch
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils.removal import PlannedLeaving
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils.security_profile import PROFILES
@@ -234,6 +234,7 @@ class Plan(TypedDict):
     leaving: dict[str, PlannedLeaving]
     endpoint_changes: bool
     todo: list[str]
+    compared: list[str]
     expired: Order
     notes: dict[str, str]
     drains: bool
@@ -359,6 +360,15 @@ def _todo(situation: Situation) -> list[str]:
     left = situation.left_in_maintenance if procedure.walks else []
     staying = [host for host in situation.nodes if host.in_run]
     return [host.host for host in [*situation.leaving, *staying] if host.host in own or host.host in left]
+
+
+def _compared(situation: Situation) -> list[str]:
+    """The members whose files are compared with the cluster's ConfigMaps first: an upgrade writes them from those, and so does a control plane that joins."""
+    members = [host for host in situation.nodes if host.in_run and host.state in MEMBER_STATES]
+    if situation.upgrade:
+        return [host.host for host in members if host.host in situation.upgrade["nodes"]]
+    grows = situation.request.procedure is SITE and not situation.course.initialise and situation.joining_as(control_plane=True)
+    return [host.host for host in members if grows and host.control_plane]
 
 
 def _drains(situation: Situation) -> bool:
@@ -656,6 +666,7 @@ def make_plan(request: Request) -> Plan:
         leaving={host.host: removal.planned(host, situation) for host in situation.leaving},
         endpoint_changes=removal.changes_endpoint(situation),
         todo=_todo(situation),
+        compared=_compared(situation),
         expired=renewal.expired(situation),
         notes=_notes(situation),
         drains=_drains(situation),

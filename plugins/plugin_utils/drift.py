@@ -141,7 +141,7 @@ def compare(seen: Seen) -> Drift:
 # Versions.
 
 
-def _control_plane_version(answer: Mapping[str, Any]) -> str | None:
+def control_plane_version(answer: Mapping[str, Any]) -> str | None:
     """The version of the API server in its manifest, which is kubeadm's unless the manifest differs."""
     manifest = next((file["there"] for file in answer["files"] if file["path"] == f"{MANIFESTS}kube-apiserver.yaml"), None)
     tag = re.search(r"^\s+image: \S+:v(\d+\.\d+\.\d+)\S*$", manifest or "", re.MULTILINE)
@@ -159,7 +159,7 @@ def _versions(seen: Seen) -> Iterator[Difference]:
         kubelet = seen.nodes.get(planned["name"], {}).get("version") or seen.found[host]["kubelet"]["version"]
         if kubelet and kubelet != wanted:
             yield Difference("kubelet version", host, kubelet, wanted, "upgrade")
-        control_plane = _control_plane_version(seen.files[host]) if planned["control_plane"] and host in seen.files else None
+        control_plane = control_plane_version(seen.files[host]) if planned["control_plane"] and host in seen.files else None
         if control_plane and control_plane != wanted:
             yield Difference("control plane version", host, control_plane, wanted, "upgrade")
         runtime = seen.found[host]["containerd"]["version"]
@@ -175,7 +175,7 @@ def _files(host: str, seen: Seen) -> Iterator[Difference]:
     answer = seen.files.get(host)
     if answer is None or answer["problem"]:
         return
-    is_mixed = {True: _control_plane_version(answer) != answer["kubeadm"], False: seen.found[host]["kubelet"]["version"] != answer["kubeadm"]}
+    is_mixed = {True: control_plane_version(answer) != answer["kubeadm"], False: seen.found[host]["kubelet"]["version"] != answer["kubeadm"]}
     for file in answer["files"]:
         component = os.path.splitext(os.path.basename(file["path"]))[0]
         is_manifest = file["path"].startswith(MANIFESTS)
@@ -189,7 +189,7 @@ def _files(host: str, seen: Seen) -> Iterator[Difference]:
         elif is_manifest:
             yield from _each(component, host, changes(_pod(file["there"], component), _pod(file["wanted"], component)))
         elif component == "kubeadm-flags":
-            yield from _each("kubelet", host, changes(_flags(_kubelet_words(file["there"])), _flags(_kubelet_words(file["wanted"]))))
+            yield from _each("kubelet", host, changes(_flags(kubelet_words(file["there"])), _flags(kubelet_words(file["wanted"]))))
         else:
             yield from _each("kubelet", host, _kubelet_changes(file["there"], file["wanted"]))
 
@@ -205,7 +205,7 @@ def _documents(host: str, file: Mapping[str, Any]) -> Iterator[Difference]:
     if file["there"] is None:
         yield Difference(file["path"], host, "", "the inventory's", "reconfigure")
         return
-    for field in dict.fromkeys(change.path.partition(".")[0] for change in changes(_document(file["there"]), _document(file["wanted"]))):
+    for field in dict.fromkeys(change.path.partition(".")[0] for change in changes(parse(file["there"]), parse(file["wanted"]))):
         how = ", which API servers read without a restart" if api_server_files.is_reloaded(file["path"], field) else ""
         yield Difference(f"{os.path.basename(file['path'])} {field}".strip(), host, "out of date", f"the inventory's{how}", "reconfigure")
 
@@ -223,7 +223,7 @@ class Change(NamedTuple):
     wanted: str
 
 
-def _document(text: str | None) -> Any:
+def parse(text: str | None) -> Any:
     """What is no YAML, somebody wrote who is not kubeadm: then the whole of it differs."""
     try:
         return yaml.load(text or "", LOADER)
@@ -293,7 +293,7 @@ def _flags(words: Iterable[str]) -> dict[str, str]:
 
 def _pod(manifest: str, component: str) -> Any:
     """A static pod as structure: its own container at the top, flags by their names."""
-    pod = by_name(_document(manifest))
+    pod = by_name(parse(manifest))
     try:
         specification = pod["spec"]
         container = specification.pop("containers").pop(component)
@@ -308,7 +308,7 @@ def _pod(manifest: str, component: str) -> Any:
     return {**pod, **specification, **container, **_flags(command[1:])}
 
 
-def _kubelet_words(environment: str) -> list[str]:
+def kubelet_words(environment: str) -> list[str]:
     """The flags in kubeadm-flags.env, which Go has quoted (writeKubeletFlagBytesToDisk in phases/kubelet/flags.go)."""
     quoted = environment.strip().partition("=")[2]
     try:
@@ -319,7 +319,7 @@ def _kubelet_words(environment: str) -> list[str]:
 
 def _kubelet_changes(there: str | None, wanted: str | None) -> Iterator[Change]:
     """Where two KubeletConfigurations differ; the file of resolv.conf that kubeadm chose is the machine's own."""
-    for change in changes(by_name(_document(there)), by_name(_document(wanted))):
+    for change in changes(by_name(parse(there)), by_name(parse(wanted))):
         if change.path != "resolvConf" or {change.there, change.wanted} != {"", SYSTEMD_RESOLVED}:
             yield change
 
@@ -361,7 +361,7 @@ def _patched_everywhere(seen: Seen) -> set[str]:
 
 def _configuration(text: str | None) -> Any:
     """A ClusterConfiguration, in which names in certificates have no order."""
-    document = by_name(_document(text))
+    document = by_name(parse(text))
     if isinstance(document, dict):
         server = document.get("apiServer", {})
         if "certSANs" in server:
@@ -377,7 +377,7 @@ def _addons(manifests: str, documents: Mapping[str, Any], images: Mapping[str, s
         kind, name = document["kind"], document["metadata"]["name"]
         if (kind, name) == ("ConfigMap", "kube-proxy"):
             there, wanted = documents["kube_proxy"], document["data"]["config.conf"]
-            for change in changes(by_name(_document(there)), by_name(_document(wanted))):
+            for change in changes(by_name(parse(there)), by_name(parse(wanted))):
                 yield change._replace(path=f"kube-proxy {change.path}")
         elif kind in ("DaemonSet", "Deployment") and name in images:
             wanted = document["spec"]["template"]["spec"]["containers"][0]["image"]
@@ -432,7 +432,7 @@ def _recorded(host: str, flag: str, seen: Seen) -> list[str]:
     """The values of a list that the kubelet of a host was given when it joined, where its flags are to be others now."""
     for file in seen.files.get(host, {}).get("files", []):
         if file["path"].endswith("/kubeadm-flags.env"):
-            return [value for value in _flags(_kubelet_words(file["there"] or "")).get(flag, "").split(",") if value]
+            return [value for value in _flags(kubelet_words(file["there"] or "")).get(flag, "").split(",") if value]
     return []
 
 

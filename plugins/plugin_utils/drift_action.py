@@ -20,15 +20,19 @@ OPTIONS: dict[str, Any] = {
 }
 
 
-def compared(arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> Drift:
-    """Compare the plan with all that was read of the cluster and of the plan's hosts."""
+def gathered(arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> Seen:
+    """The plan, with all that was read of the cluster and of the plan's hosts."""
     plan = arguments["plan"]
     found = registered(task_vars, plan["nodes"], arguments["found_variable"], "node")
-    seen = Seen(
+    return Seen(
         plan=plan,
         cluster=arguments["cluster"],
         found={host: value["node"] for host, value in found.items()},
         files=registered(task_vars, plan["nodes"], arguments["files_variable"], "files"),
         written=registered(task_vars, plan["nodes"], arguments["written_variable"], "results"),
     )
-    return compare(seen)
+
+
+def compared(arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> Drift:
+    """Compare the plan with all that was read of the cluster and of the plan's hosts."""
+    return compare(gathered(arguments, task_vars))

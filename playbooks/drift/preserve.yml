@@ -1,0 +1,32 @@
+---
+# Between the look and the first change of `site` and `upgrade`, which `preserved_before` names: refuses a run that would lose settings of the nodes.
+- name: Compare kubeadm's files with the cluster's configuration
+  hosts: "{{ [] if everybody is defined and everybody | length == 0 else hostvars | default({}) | quorum.kubeadm.planned_hosts('compared') }}"
+  gather_facts: false
+  # The next play names a host that has no result.
+  ignore_unreachable: true
+  vars:
+    node: "{{ planned.plan.nodes[inventory_hostname] }}"
+  tasks:
+    - name: Compare the files with what kubeadm would write from its ConfigMaps
+      quorum.kubeadm.kubeadm_files:
+        cluster_configuration: "{{ living.cluster.documents.cluster | default('{}', true) | from_yaml }}"
+        kubelet_configuration: "{{ living.cluster.documents.kubelet | default('{}', true) | from_yaml }}"
+        init_configuration: "{{ node.init_configuration }}"
+        patches: "{{ node.patches }}"
+        control_plane: "{{ node.control_plane }}"
+      register: stored_files
+
+- name: Check that no setting is lost
+  hosts: "{{ everybody | default('control_planes:workers:proxies') }}"
+  gather_facts: false
+  any_errors_fatal: true
+  tasks:
+    - name: Require that no setting is lost
+      quorum.kubeadm.cluster_preservation:
+        before: "{{ preserved_before }}"
+        plan: "{{ planned.plan }}"
+        cluster: "{{ living.cluster | default(omit) }}"
+        files_variable: stored_files
+      run_once: true
+      register: preserved

@@ -1,0 +1,33 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Controller side of cluster_preservation: refuses a procedure that would lose settings of the nodes."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from ansible import constants
+from ansible.utils.display import Display
+
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils import drift_action
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils.ansible_values import plain
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils.controller_action import ControllerAction
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils.drift import Seen
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils.preservation import CHECKS, judge
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils.secret_modules import hidden
+
+
+class ActionModule(ControllerAction):
+    """Changes nothing, so check mode is no different."""
+
+    OPTIONS = {**drift_action.OPTIONS, "before": {"type": "str", "choices": list(CHECKS), "required": True}}
+
+    def work(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
+        seen = Seen(*map(plain, drift_action.gathered(arguments, task_vars)))
+        verdict = judge(arguments["before"], seen)
+        if verdict.refusal:
+            # Printed, since Ansible would show a failure's message as one line of JSON.
+            Display().display("\n".join(verdict.refusal), color=constants.COLOR_ERROR)
+            return {"failed": True, "msg": "settings would be lost; the lines above say what to write or do"}
+        return hidden({"changed": False, "documents": verdict.documents})
