@@ -85,6 +85,7 @@ from ansible.module_utils.urls import fetch_url
 from ansible_collections.quorum.kubeadm.plugins.module_utils.apt_sources import DIRECTORY, Source, missing, read_sources, render
 from ansible_collections.quorum.kubeadm.plugins.module_utils.command import Runner, run
 from ansible_collections.quorum.kubeadm.plugins.module_utils.package_proxy import DIRECT, proxy_of_apt
+from ansible_collections.quorum.kubeadm.plugins.module_utils.backups import back_up
 from ansible_collections.quorum.kubeadm.plugins.module_utils.text_files import TextFile, difference, unwritten, write
 
 ROOT = Path("/")
@@ -156,6 +157,7 @@ def main() -> None:
             files.append(TextFile(str(path), render(wanted), 0o644))
         edits = unwritten(files)
         superfluous = wanted is None and path.exists()
+        back_up(module, (file for file, _found in edits))
         if not module.check_mode:
             for file, _found in edits:
                 write(file)

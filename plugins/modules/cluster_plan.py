@@ -193,6 +193,10 @@ plan:
         procedure finds out later.
       type: list
       elements: str
+    compared:
+      description: The members whose files are compared with the cluster's ConfigMaps before an upgrade, or before a control plane joins.
+      type: list
+      elements: str
     expired:
       description: >-
         The hosts of this run that have left the cluster because their certificates have expired, C(control_planes) and C(workers). None of them serves

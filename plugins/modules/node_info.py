@@ -177,6 +177,8 @@ node:
       description: >-
         The C(version) of containerd that is installed, the Debian C(package) that it is from, that of a C(docker) which runs on it, and the distribution's
         C(candidate) when that was asked for, each None without. The C(registries) that the module M(quorum.kubeadm.containerd_registries) has described.
+        Its C(configuration) has the C(text) of config.toml without credentials, whether that is C(unedited), containerd's C(defaults), the number of
+        C(shims) that run, and the C(root) in use.
         Whether its configuration C(imports) what others write, or is to; and whether it is C(proxied), told of an HTTP proxy, or was once.
       type: dict
       sample: {version: 2.3.7, package: containerd.io, docker: null, candidate: null, registries: [registry.k8s.io], imports: true, proxied: false}
@@ -361,6 +363,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.quorum.kubeadm.plugins.module_utils import encryption_at_rest, firewall, hosts_file, machine, node_settings, package_proxy, registries
 from ansible_collections.quorum.kubeadm.plugins.module_utils.api_server import metrics, wait_ready
 from ansible_collections.quorum.kubeadm.plugins.module_utils.certificates import CertificateError
+from ansible_collections.quorum.kubeadm.plugins.module_utils.containerd_facts import read_configuration
 from ansible_collections.quorum.kubeadm.plugins.module_utils.command import Runner, run
 from ansible_collections.quorum.kubeadm.plugins.module_utils.host_pods import stale_copies
 from ansible_collections.quorum.kubeadm.plugins.module_utils.interrupted_packages import is_interrupted
@@ -606,6 +609,7 @@ def node(
             "candidate": offered.result() if offered else None,
             "registries": registries.described(root),
             "imports": imports_others(root),
+            "configuration": read_configuration(runner, root),
             "proxied": (root / "etc/containerd/proxy.env").exists(),
         },
         "kubelet": {"version": versions["kubelet"].result()},

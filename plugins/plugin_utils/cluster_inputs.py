@@ -32,6 +32,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils.component_fields im
     kube_proxy_faults,
     kubelet_faults,
 )
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils.containerd_config import faults as containerd_faults
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils.input_conversion import CONVERSIONS, from_pairs, to_choice, without_v
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils.input_kinds import KINDS, PORT_TEXT, Fault, Kind, field_advice, shown, texts
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils.kubeadm_fields import (
@@ -1177,6 +1178,12 @@ class HostInputs:
         ["overlay", "br_netfilter"], "Kernel modules to load; empty for containers and for kernels that have them built in.", check=_kernel_modules
     )
     sysctls: dict[str, Any] = option({}, "Additional kernel parameters.", check=_sysctls, spelling=from_pairs)
+    containerd_config: dict[str, Any] = option(
+        {},
+        "Fields of containerd's `config.toml`, in its own words, such as `root`. Tables merge with the collection's, other values replace.",
+        check=containerd_faults,
+        example="{root: /srv/containerd}",
+    )
     node_labels: dict[str, str] = option(
         {},
         "Labels of the node, also those that no kubelet may set, such as `node-role.kubernetes.io/worker`. Labels that others set stay.",

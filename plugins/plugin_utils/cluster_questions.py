@@ -31,7 +31,7 @@ def questions(variables: Mapping[str, Any], procedure: str, host: str = "", rest
     inputs, sysctls = read.cluster, read.hosts[""].sysctls
     joins = procedure in PROCEDURES and PROCEDURES[procedure].gives_steps
     builds = procedure in PROCEDURES and "building" in PROCEDURES[procedure].aspects
-    files = sorted({file.path for file in named_files(inputs, read.hosts[""])}) if builds else []
+    files = sorted({file.path for file in named_files(inputs, read.hosts[""])}) if builds or procedure == UPGRADE.name else []
     holder, path = place(restore)
     return {
         **({"sysctls": sorted(sysctls)} if sysctls else {}),

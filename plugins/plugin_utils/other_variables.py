@@ -24,6 +24,7 @@ OF_ROLES = {
     "calico_manifest": "calico_manifest",
     "calico_version": "calico_version",
     "cgroup_driver": "containerd_systemd_cgroup",
+    "containerd_config": "containerd_config",
     "containerd_repository_key_url": "containerd_repository_key_url",
     "containerd_repository_url": "containerd_repository_url",
     "containerd_source": "containerd_source",

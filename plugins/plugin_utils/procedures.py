@@ -82,9 +82,13 @@ WALKS: frozenset[Aspect] = frozenset({"description", "reached", "one cluster", "
 TAKEOVER = "procedure_takeover"
 DESPITE_BUDGETS = "upgrade_despite_budgets"
 DRAIN_WORDS = EVICT_UNMANAGED, SKIP_DRAIN = "evict_unmanaged_pods", "skip_drain"
+DISCARD_SETTINGS = "discard_settings"
 REWRITE = "encryption_rewrite"
 # Words that are switched on or off, as Ansible understands them.
-SWITCHED_WORDS = (TAKEOVER, DESPITE_BUDGETS, *DRAIN_WORDS, "reboot_all", "reboot_update", "renew_all", "remove_packages", "snapshot_encrypt", REWRITE)
+SWITCHED_WORDS = (
+    *(TAKEOVER, DESPITE_BUDGETS, *DRAIN_WORDS, DISCARD_SETTINGS, REWRITE),
+    *("reboot_all", "reboot_update", "renew_all", "remove_packages", "snapshot_encrypt"),
+)
 # Words that are whole numbers.
 NUMBER_WORDS = ("etcd_defragment_above", "reboot_timeout")
 YES, NO = (True, "yes", "true"), (False, "no", "false", "")
@@ -94,6 +98,7 @@ SITE = Procedure(
     playbook="quorum.kubeadm.site",
     aspects=frozenset({"description", "reached", "machines", "one cluster", "registered", "building", "serving", "unchanged", "alone", "encrypting"}),
     gives_steps=True,
+    words=(DISCARD_SETTINGS,),
 )
 VERIFY = Procedure(
     name="verify",
@@ -130,10 +135,10 @@ UPGRADE = Procedure(
     aspects=WALKS | {"machines", "upgrading"},
     walks=True,
     drains=True,
-    words=(TAKEOVER, DESPITE_BUDGETS, *DRAIN_WORDS),
+    words=(TAKEOVER, DESPITE_BUDGETS, *DRAIN_WORDS, DISCARD_SETTINGS),
 )
 RECONFIGURE = Procedure(
-    name="reconfigure", playbook="quorum.kubeadm.reconfigure", aspects=WALKS | {"building", "encrypting"}, walks=True, words=(TAKEOVER,)
+    name="reconfigure", playbook="quorum.kubeadm.reconfigure", aspects=WALKS | {"building", "encrypting"}, walks=True, words=(TAKEOVER, DISCARD_SETTINGS)
 )
 ROTATE_ENCRYPTION_KEY = Procedure(
     name="rotate_encryption_key",
@@ -178,7 +183,7 @@ RESTORE = Procedure(
     playbook="quorum.kubeadm.restore",
     aspects=frozenset({"description", "reached", "machines", "one cluster", "building", "unchanged", "alone", "restoring", "encrypting"}),
     gives_steps=True,
-    words=("restore", "restore_over", TAKEOVER),
+    words=("restore", "restore_over", TAKEOVER, DISCARD_SETTINGS),
 )
 GUIDE = Procedure(name="guide", playbook="lab/guide.yml", aspects=DRILL.aspects)
 
@@ -205,7 +210,7 @@ PROCEDURES = {
 
 def _owners(word: str) -> list[Procedure]:
     """The procedures that a word is meant for, also one that they do not know: `drill_rates` is meant for `drill`, `renew_al` for `renew_certificates`."""
-    known = [row for row in PROCEDURES.values() if word in row.words or (row.words and word.startswith(f"{row.name}_"))]
+    known = [row for row in PROCEDURES.values() if word in row.words or (row is not SITE and row.words and word.startswith(f"{row.name}_"))]
     return known or [row for row in PROCEDURES.values() if difflib.get_close_matches(word, row.words, n=1, cutoff=0.9)]
 
 

@@ -38,6 +38,13 @@ ANSWERS = {
     "dnf --quiet --cacheonly repoquery --latest-limit=1 --queryformat=%{version} containerd": Result(0, "2.1.5", ""),
 }
 
+UNCONFIGURED: dict[str, object] = {
+    "registries": [],
+    "imports": True,
+    "proxied": False,
+    "configuration": {"text": None, "unedited": None, "defaults": "", "shims": 0, "root": None},
+}
+
 
 def answering(**changes: Result) -> Callable[..., Result]:
     def runner(argv: Sequence[str], stdin: str | None = None) -> Result:
@@ -123,7 +130,7 @@ def test_control_plane(node: Node, monkeypatch: pytest.MonkeyPatch) -> None:
         "default_interface": "eth0",
         "network_driver": "vmxnet3",
         "node_ip": "198.18.79.11",
-        "containerd": {"version": "2.3.7", "package": None, "docker": None, "candidate": "2.1.5", "registries": [], "imports": True, "proxied": False},
+        "containerd": {"version": "2.3.7", "package": None, "docker": None, "candidate": "2.1.5", **UNCONFIGURED},
         "kubelet": {"version": "1.37.2"},
         "kubeadm": {"version": "1.37.2", "package": None},
         "state": "control_plane",
@@ -268,7 +275,7 @@ def test_others_are_not_asked_for_an_api_server(node: Node, monkeypatch: pytest.
 def test_machine_with_nothing_installed(node: Node) -> None:
     missing = Result(127, "", "command not found")
     found = node_info.node(True, answering(containerd=missing, kubelet=missing, kubeadm=missing, dnf=missing), a_machine(node("clean")))
-    assert found["containerd"] == {"version": None, "package": None, "docker": None, "candidate": None, "registries": [], "imports": True, "proxied": False}
+    assert found["containerd"] == {"version": None, "package": None, "docker": None, "candidate": None, **UNCONFIGURED}
     assert (found["kubelet"], found["kubeadm"], found["state"]) == ({"version": None}, {"version": None, "package": None}, "clean")
 
 

@@ -339,6 +339,7 @@ def test_a_new_cluster() -> None:
             "firewall_ports": [],
             "kernel_modules": ["overlay", "br_netfilter"],
             "sysctls": {},
+            "containerd_config": {},
             "node_labels": {},
             "node_taints": [],
             "kubelet_config": {},
