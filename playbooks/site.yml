@@ -145,7 +145,7 @@
       when: node.control_plane and (plan.inputs.snapshot_schedule | length > 0 or found.node.snapshots.scheduled)
 
 - name: Bring up the endpoint
-  hosts: "{{ hostvars | default({}) | quorum.kubeadm.planned_hosts('unnamed', 'proxies', 'primary') }}"
+  hosts: "{{ hostvars | default({}) | quorum.kubeadm.planned_hosts('unnamed', 'proxies', 'reporters', 'primary') }}"
   gather_facts: false
   any_errors_fatal: true
   vars:

@@ -23,7 +23,7 @@
     haproxy_check_interval: "{{ plan.proxy_timings.check_interval }}"
     haproxy_check_timeout: "{{ plan.proxy_timings.check_timeout }}"
     haproxy_check_certificate: "{{ cluster_proxy_check_certificate | default('', true) }}"
-  when: inventory_hostname in plan.nodes and plan.nodes[inventory_hostname].control_plane
+  when: inventory_hostname in plan.reporters
 
 - name: Spread connections over the API servers
   ansible.builtin.include_role:

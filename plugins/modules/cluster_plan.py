@@ -248,6 +248,10 @@ plan:
           the C(peers), the C(priority), C(owns_first), C(statistics_address), where its statistics page listens, and C(etcd_address),
           where it tells the others of its etcd; empty where proxies have none.
       type: dict
+    reporters:
+      description: The control planes that report the health of their API server to HAProxy; empty for an endpoint without it.
+      type: list
+      elements: str
     proxy_ports:
       description: C(monitor), C(etcd) and C(statistics), where HAProxies are asked how they are, each for the etcd beside it, and for their page.
       type: dict

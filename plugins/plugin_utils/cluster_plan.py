@@ -255,6 +255,7 @@ class Plan(TypedDict):
     vrrp_tests: dict[str, network_tests.VrrpTest]
     repository_tests: dict[str, network_tests.RepositoryTest]
     backends: list[PlannedBackend]
+    reporters: list[str]
     clients: dict[str, str]
     vrrp: Vrrp
     containerd: ContainerRuntime
@@ -689,6 +690,7 @@ def make_plan(request: Request) -> Plan:
         places=places,
         vrrp_tests=network_tests.plan_vrrp(situation),
         repository_tests=network_tests.plan_repositories(situation),
+        reporters=[host.host for host in situation.control_planes if situation.proxies],
         backends=[PlannedBackend(name=host.name, address=str(host.address), port=ports.API_SERVER) for host in situation.control_planes],
         clients=_clients(situation),
         vrrp=Vrrp(

@@ -2193,3 +2193,9 @@ def test_a_strict_budget_does_not_matter_where_nobody_is_drained_or_a_run_goes_o
     operated["cluster"]["strict_budgets"] = [budget]
     assert "or add -e upgrade_despite_budgets=yes" in refusals(operated)[0]
     assert upgrade(operated, words={"upgrade_despite_budgets": "yes"})["todo"] == list(SIX)
+
+
+@pytest.mark.parametrize(("endpoint", "expected"), [("vip", list(CONTROL_PLANES)), ("node_local", list(CONTROL_PLANES)), ("external", [])])
+def test_every_control_plane_behind_haproxy_reports_its_health(endpoint: str, expected: list[str]) -> None:
+    address = {} if endpoint == "vip" else {"cluster_endpoint_address": ""}
+    assert plan(inputs={"cluster_endpoint_type": endpoint, **address})["reporters"] == expected
