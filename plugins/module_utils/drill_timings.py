@@ -14,6 +14,8 @@ UNITS = {"us": 0.001, "ms": 1.0, "s": 1000.0, "m": 60_000.0, "h": 3_600_000.0, "
 USABLE = "usable_api_servers"
 # It has this one if it asks health reporters, which check etcd too.
 REACHABLE = "reachable_api_servers"
+# Milliseconds by which the first check may take longer then: a reporter answers it with the result of its next request.
+REPORT_WAIT = 100
 # The one by which a HAProxy without them checks the etcd of its host, and tells the others.
 ETCD = "etcd"
 # HAProxy's own, where its configuration says nothing.
@@ -69,6 +71,8 @@ def of_haproxy(text: str) -> dict[str, Any]:
     first = found[0]
     usable = next((one for one in found if one["name"] == USABLE), None)
     checks = _checks("check", first)
+    if any(one["name"] == REACHABLE for one in found):
+        checks["check_timeout"] -= REPORT_WAIT
     return {
         **checks,
         **_checks("dead", usable or first),

@@ -1000,7 +1000,9 @@ class ClusterInputs:
         120, "Milliseconds within which an API server must answer such a check; otherwise it gets no new connections until it does.", check=_answer_time
     )
     proxy_dead_interval: int | None = option(
-        None, "Milliseconds between two checks whether an API server is usable. Not set: three times `cluster_proxy_check_interval`.", check=_check_interval
+        None,
+        "Milliseconds between two checks whether an API server is usable. Not set: three times `cluster_proxy_check_interval`, at least 1000.",
+        check=_check_interval,
     )
     proxy_dead_timeout: int = option(250, "Milliseconds within which it must answer such a check.", check=_answer_time)
     proxy_dead_fall: int = option(

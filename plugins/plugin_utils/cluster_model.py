@@ -606,7 +606,7 @@ class Situation:
         return ProxyTimings(
             check_interval=check_interval,
             check_timeout=inputs.proxy_check_timeout,
-            dead_interval=3 * check_interval if inputs.proxy_dead_interval is None else inputs.proxy_dead_interval,
+            dead_interval=max(1000, 3 * check_interval) if inputs.proxy_dead_interval is None else inputs.proxy_dead_interval,
             dead_timeout=inputs.proxy_dead_timeout,
             dead_fall=inputs.proxy_dead_fall,
             connect_timeout=inputs.proxy_connect_timeout,

@@ -41,7 +41,11 @@ import math
 from dataclasses import dataclass, field, fields
 from typing import Any, Iterable, Mapping, NamedTuple, Sequence
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils.drill_timings import REPORT_WAIT
 from ansible_collections.quorum.kubeadm.plugins.module_utils.state_file import WEIGHT
+
+# By so much longer than the budget the watches of a hung API server may stay open: it may only be slow, and to shut them then costs more.
+WATCHES_MAY_WAIT = 9000
 
 
 def _set_by(default: Any, name: str) -> Any:
@@ -64,7 +68,7 @@ class Timings:
     check_timeout: int = _set_by(120, "haproxy_check_timeout")
     check_fall: int = _set_by(1, "fall in haproxy.cfg")
     reads_answers: bool = _set_by(True, "option httpchk in haproxy.cfg")
-    dead_interval: int = _set_by(300, "haproxy_dead_interval")
+    dead_interval: int = _set_by(1000, "haproxy_dead_interval")
     dead_timeout: int = _set_by(250, "haproxy_dead_timeout")
     dead_fall: int = _set_by(2, "haproxy_dead_fall")
     shuts_sessions: bool = _set_by(True, "on-marked-down shutdown-sessions in haproxy.cfg")
@@ -76,7 +80,7 @@ class Timings:
     watch_pause: int = _set_by(100, "PAUSE of proxy-state")
     watch_timeout: int = _set_by(600, "TIMEOUT of proxy-state")
     watch_command: int = _set_by(100, "COMMAND_TIMEOUT of proxy-state")
-    watch_silent: int = _set_by(8500, "SILENT of api-health, LOOK and SILENT of proxy-state")
+    watch_silent: int = _set_by(8200, "SILENT of api-health, LOOK and SILENT of proxy-state")
     settling: int = _set_by(2000, "the settling time of proxy-state")
     etcd_heartbeat: int = _set_by(100, "heartbeat-interval of etcd")
     etcd_election: int = _set_by(1000, "election-timeout of etcd")
@@ -224,7 +228,9 @@ def worst_cases(timings: Timings) -> list[WorstCase]:
     hung = _marked_down(timings, answers_handshakes=True)
     vanished = max(silence, _dead_server(timings), key=_total)
     # The kernel of a frozen machine goes on taking connections; only what would answer them stands still.
-    frozen = max(silence, _marked_down(timings, answers_handshakes=not timings.reads_answers), key=_total)
+    unreported = (*hung, Term("wait for the health reporter", REPORT_WAIT, ()))
+    frozen = max(silence, unreported if timings.etcd_asked else _marked_down(timings, answers_handshakes=not timings.reads_answers), key=_total)
+    for_report = max(0.0, _total(frozen) - max(_total(silence), _total(hung))) if timings.etcd_asked else 0.0
     early = Term("back before its checks are done", max(0.0, _total(hung) - timings.settling), ("settling", "check_interval", "check_timeout", "check_fall"))
     sessions = (
         *_marked_down(timings, answers_handshakes=True, kind="dead"),
@@ -238,7 +244,7 @@ def worst_cases(timings: Timings) -> list[WorstCase]:
         _reaction(timings),
     )
     noticed = (
-        (Term("its proxy's check of etcd", timings.check_interval, ("check_interval",)), Term("time-out of that", timings.check_timeout, ("check_timeout",)))
+        (Term("its reporter's check of etcd", 3 * REPORT_WAIT, ()), Term("time-out of that", timings.check_timeout, ("check_timeout",)))
         if timings.etcd_asked
         else (
             Term("age of what its API server says of etcd", timings.etcd_said, ("etcd_said",)),
@@ -275,10 +281,10 @@ def worst_cases(timings: Timings) -> list[WorstCase]:
         WorstCase("api_server_killed", "connections are refused and tried on another one", (_reaction(timings),)),
         WorstCase("api_server_hung", "a check times out", hung),
         WorstCase(
-            "api_server_hung_watches", "it answers neither checks, nor a new connection, nor any client", sessions, on_purpose=timings.watch_silent
+            "api_server_hung_watches", "it answers neither checks, nor a new connection, nor any client", sessions, on_purpose=WATCHES_MAY_WAIT
         ),
         WorstCase("active_router_powered_off", "its advertisements are missing", vanished),
-        WorstCase("active_router_frozen", "its advertisements are missing; checks of its API server time out", frozen),
+        WorstCase("active_router_frozen", "its advertisements are missing; checks of its API server time out", frozen, on_purpose=for_report),
         WorstCase("active_router_cut_off", "its advertisements are missing", vanished),
         WorstCase("cable_pulled", "its advertisements are missing", vanished),
         WorstCase("vrrp_blocked", "its advertisements are missing, and there are two active routers", (_reaction(timings), again)),

@@ -11,7 +11,7 @@ haproxy_maxconn: 20000
 # Milliseconds. What they cost and bring: README.
 haproxy_check_interval: 100
 haproxy_check_timeout: 120
-haproxy_dead_interval: 300
+haproxy_dead_interval: 1000
 haproxy_dead_timeout: 250
 haproxy_dead_fall: 2
 haproxy_connect_timeout: 200

@@ -10,29 +10,38 @@ The report is plain HTTP on ADDRESS:PORT. The reason phrase of the status line s
 /living    the same, whatever the state of etcd
 
 Other answers: 500, the server reports a fault that overload does not explain; 504, it is late; 503, anything else.
+
+To wake up costs more processor time than to work, so everything happens in one round each INTERVAL_MS. A request for / waits for the result of the
+next round: a proxy learns of a hang as soon as this program does, and asks half as often as it would otherwise.
 """
 
 from __future__ import annotations
 
 import contextlib
-import http.client
+import itertools
 import os
 import pwd
 import re
+import select
 import socket
 import ssl
 import sys
-import threading
 import time
-from typing import Callable, NamedTuple
+from typing import Callable, Generator, Iterator, NamedTuple, TypeVar
 
-# Seconds without an answer after which a server is not usable. /readyz itself waits two seconds for etcd.
+Result = TypeVar("Result")
+
+# Seconds without an answer after which a server is not usable.
 SILENT = 2.5
 # The same for not living, and the time after which a request is repeated on a new connection.
 ABANDONED = 10.0
 # Seconds for which a closed port of etcd counts. By then the API server reports it itself, and etcd may have its metrics on another address.
 ETCD_CLOSED = 5.0
-LEADER_PAUSE = 0.5
+# etcd is asked in every so many rounds. An election, which writes wait for anyway, takes longer.
+ETCD_ROUNDS = 3
+BACKLOG = 4096
+# Further requests get the last result: select() takes no file descriptor above 1023.
+HELD = 900
 ETCD_CHECKS = frozenset({"etcd", "etcd-readiness"})
 
 
@@ -51,11 +60,15 @@ class Answer(NamedTuple):
 
     status: int = 0
     """0: there was no answer, and `error` says why."""
-    failed: frozenset[str] = frozenset()
-    """The checks of /readyz that failed."""
+    body: bytes = b""
     error: str = "not checked yet"
     age: float = 0
     """Seconds since the last answer, if there was none."""
+
+    @property
+    def failed(self) -> frozenset[str]:
+        """The checks of /readyz that failed."""
+        return frozenset(re.findall(r"^\[-\]([\w/.-]+) failed", self.body.decode("ascii", "replace"), re.MULTILINE) if self.status != 200 else ())
 
 
 class State(NamedTuple):
@@ -64,11 +77,6 @@ class State(NamedTuple):
     answer: Answer
     waiting: float
     """Seconds for which a request has been unanswered."""
-
-
-def failed_checks(body: bytes) -> frozenset[str]:
-    """Return the names of the checks that failed in an answer of /readyz."""
-    return frozenset(re.findall(r"^\[-\]([\w/.-]+) failed", body.decode("ascii", "replace"), re.MULTILINE))
 
 
 def _report(api: State, patience: float, ignored: frozenset[str]) -> Report:
@@ -94,8 +102,11 @@ def ready(api: State, etcd: State, timeout: float) -> Report:
 
 
 def usable(api: State, etcd_has_leader: bool) -> Report:
-    """Return whether clients may stay on the API server. Its check of etcd also times out when it or the disk is only slow."""
-    return _report(api, SILENT, ETCD_CHECKS | {"shutdown"} if etcd_has_leader else frozenset({"shutdown"}))
+    """Return whether clients may stay on the API server. Its own check of etcd also times out when it or the disk is only slow, so etcd is asked."""
+    # Without etcd, /readyz takes four seconds.
+    if not etcd_has_leader and (api.waiting > SILENT or api.answer.failed & ETCD_CHECKS):
+        return Report(500, "etcd has stopped or has no leader")
+    return _report(api, SILENT, ETCD_CHECKS | {"shutdown"})
 
 
 def living(api: State) -> Report:
@@ -103,141 +114,186 @@ def living(api: State) -> Report:
     return _report(api, ABANDONED, ETCD_CHECKS | {"shutdown"})
 
 
-class ApiConnection(http.client.HTTPConnection):
-    """A TLS connection to an address, verified for the name that every API server has."""
-
-    def __init__(self, address: str, port: int, context: ssl.SSLContext) -> None:
-        super().__init__(address, port, timeout=ABANDONED)
-        self._context = context
-
-    def connect(self) -> None:
-        super().connect()
-        self.sock = self._context.wrap_socket(self.sock, server_hostname="kubernetes")
+def has_leader(metrics: State) -> bool:
+    """Return whether etcd answers and knows a leader; true while it is not asked. Its metrics need no disk, unlike its health checks."""
+    return metrics.waiting <= SILENT and (metrics.answer == Answer() or b"\netcd_server_has_leader 1\n" in metrics.answer.body)
 
 
-def get(connection: http.client.HTTPConnection, path: str) -> tuple[int, bytes]:
-    """Return status and body; a connection that fails is closed, and the next request opens it again."""
-    try:
-        connection.request("GET", path)
-        response = connection.getresponse()
-        return response.status, response.read()
-    except http.client.HTTPException as error:
-        connection.close()
-        raise OSError(str(error)) from error
-    except OSError:
-        connection.close()
-        raise
+def is_complete(received: bytes) -> bool:
+    """Return whether an HTTP answer is whole. One without a length ends with its connection."""
+    head, blank, body = received.partition(b"\r\n\r\n")
+    length = re.search(rb"(?i)\ncontent-length: *(\d+)", head)
+    return bool(blank and length and len(body) >= int(length[1]))
+
+
+def when_readable(call: Callable[[], Result]) -> Generator[None, None, Result]:
+    """Repeat a call on a socket that does not block, and yield whenever it has to wait."""
+    while True:
+        try:
+            return call()
+        except (ssl.SSLWantReadError, BlockingIOError):
+            yield
 
 
 class Check:
-    """Asks a server for one path, one request at a time: a slow server is asked less often."""
+    """Asks a server on this host for one path, one request at a time: a slow server is asked less often. It never blocks."""
 
-    def __init__(self, connection: http.client.HTTPConnection, path: str) -> None:
-        self._connection, self._path = connection, path
+    def __init__(self, address: tuple[str, int], path: str, context: ssl.SSLContext | None = None) -> None:
+        # HTTP/1.0 is never answered in chunks.
+        self._request = f"GET {path} HTTP/1.0\r\nConnection: keep-alive\r\n\r\n".encode()
+        self._address, self._context = address, context
+        self._socket: socket.socket | None = None
+        self._steps: Iterator[None] | None = None
         self._answer = Answer()
-        self._answered = time.monotonic()
-        self._asked: float | None = None
-        self._idle = threading.Event()
+        self._answered = self._asked = self._tried = time.monotonic()
+
+    @property
+    def is_asking(self) -> bool:
+        """Whether a request is under way."""
+        return self._steps is not None
+
+    def fileno(self) -> int:
+        """What to wait for meanwhile."""
+        return self._socket.fileno() if self._socket else -1
 
     def state(self) -> State:
         """Return what is known now."""
-        asked = self._asked
-        return State(self._answer, 0.0 if asked is None else time.monotonic() - asked)
+        return State(self._answer, time.monotonic() - self._asked if self.is_asking else 0.0)
 
-    def is_pending(self, timeout: float) -> bool:
-        """Return whether a request is under way that is not late yet."""
-        return 0 < self.state().waiting <= timeout
-
-    def settle(self, timeout: float) -> None:
-        """Wait until the request that is under way is answered or late."""
-        if self.is_pending(timeout):
-            self._idle.wait(timeout - self.state().waiting + 0.001)
+    def forget(self) -> None:
+        """Drop the request and the last result."""
+        self._close()
+        self._steps, self._answer = None, Answer()
 
     def ask(self) -> None:
-        """Make one request."""
-        self._idle.clear()
-        self._asked = self._asked or time.monotonic()
-        try:
-            status, body = get(self._connection, self._path)
-        except socket.timeout:
-            return  # it goes on being late
-        except OSError as error:
-            self._answer = Answer(error=str(error.strerror or error)[:80], age=time.monotonic() - self._answered)
+        """Begin a request unless one is under way. One that is unanswered for long is repeated on a new connection, and goes on being late."""
+        now = time.monotonic()
+        if not self.is_asking:
+            self._asked = now
+        elif now - self._tried > ABANDONED:
+            self._close()
         else:
-            self._answer, self._answered = Answer(status, failed_checks(body) if status != 200 else frozenset(), ""), time.monotonic()
-        self._asked = None
-        self._idle.set()
+            return
+        self._tried, self._steps = now, self._exchange()
+        self.advance()
+
+    def advance(self) -> None:
+        """Go on with the request as far as is possible without waiting."""
+        try:
+            next(self._steps or iter(()))
+            return
+        except StopIteration:
+            self._answered = time.monotonic()
+        except (OSError, ValueError, IndexError) as error:
+            self._close()
+            self._answer = Answer(error=str(getattr(error, "strerror", None) or error)[:80], age=time.monotonic() - self._answered)
+        self._steps = None
+
+    def _exchange(self) -> Iterator[None]:
+        if self._socket is None:
+            self._socket = socket.create_connection(self._address, timeout=0.1)
+            self._socket.setblocking(False)
+            if self._context:
+                self._socket = secured = self._context.wrap_socket(self._socket, server_hostname="kubernetes", do_handshake_on_connect=False)
+                yield from when_readable(secured.do_handshake)
+        connection, received = self._socket, b""
+        connection.send(self._request)
+        yield
+        while not is_complete(received):
+            part = yield from when_readable(lambda: connection.recv(65536))
+            if not part:
+                break
+            received += part
+        head, _blank, body = received.partition(b"\r\n\r\n")
+        if not head:
+            raise ConnectionError("closed the connection")
+        if b"keep-alive" not in head.lower():
+            self._close()
+        self._answer = Answer(int(head.split()[1]), body, "")
+
+    def _close(self) -> None:
+        if self._socket:
+            self._socket.close()
+        self._socket = None
 
 
-def has_leader(port: int) -> bool:
-    """Return whether etcd answers and knows a leader. Its metrics need no disk, unlike its health checks."""
-    with contextlib.closing(http.client.HTTPConnection("127.0.0.1", port, timeout=SILENT)) as connection, contextlib.suppress(OSError):
-        return b"\netcd_server_has_leader 1\n" in get(connection, "/metrics")[1]
-    return False
+def reply(client: socket.socket, report: Report) -> None:
+    """Answer a proxy, and close its connection."""
+    with client, contextlib.suppress(OSError):
+        client.send(f"HTTP/1.0 {report.status} {' '.join(report.reason.split())}\r\nContent-Length: 0\r\n\r\n".encode("ascii", "replace"), socket.MSG_DONTWAIT)
 
 
 class Health:
     """The checks of this host, and the answers to proxies."""
 
-    def __init__(self, api: Check, etcd: Check, etcd_port: int, timeout: float) -> None:
-        self.api, self.etcd = api, etcd
-        self._etcd_port, self._timeout = etcd_port, timeout
-        self._etcd_has_leader = True
+    def __init__(self, listener: socket.socket, api: Check, etcd: Check, metrics: Check, timeout: float) -> None:
+        self._listener, self._api, self._etcd, self._metrics, self._timeout = listener, api, etcd, metrics, timeout
+        self._held: list[socket.socket] = []
+        self._knows_etcd = False
 
-    def check_leader(self) -> None:
-        """Ask etcd for its leader, but only while the API server blames etcd: the metrics are large."""
-        self._etcd_has_leader = not self.api.state().answer.failed & ETCD_CHECKS or has_leader(self._etcd_port)
+    def round(self, with_etcd: bool) -> None:
+        """Check, and answer the proxies that have asked since the last round."""
+        self._accept()
+        self._api.ask()
+        # etcd's metrics are large, and matter only while it is in doubt. A port that has never answered is no doubt: it may be on another address.
+        etcd = self._etcd.state()
+        self._knows_etcd = self._knows_etcd or etcd.answer.status != 0
+        if not (etcd.waiting > self._timeout or (self._knows_etcd and self._api.state().answer.failed & ETCD_CHECKS)):
+            self._metrics.forget()
+        elif with_etcd:
+            self._metrics.ask()
+        if with_etcd:
+            self._etcd.ask()
+        self._wait()
+        report = ready(self._api.state(), self._etcd.state(), self._timeout)
+        while self._held:
+            reply(self._held.pop(), report)
 
-    def report(self, path: bytes) -> Report:
-        """Return the answer to a request for a path."""
+    def _wait(self) -> None:
+        """Wait until the API server and etcd have answered or are late. Answers that come later are read in a later round."""
+        while asking := [check for check in (self._api, self._etcd, self._metrics) if check.is_asking]:
+            left = max((self._timeout - check.state().waiting for check in asking if check is not self._metrics), default=0.0)
+            readable = select.select([self._listener, *asking], [], [], max(0.0, left))[0]
+            for check in asking:
+                if check in readable:
+                    check.advance()
+            if self._listener in readable:
+                self._accept()
+            if left <= 0:
+                return
+
+    def _accept(self) -> None:
+        """Take the requests that wait; the kernel hands a connection over only when its request has arrived."""
+        for _request in range(BACKLOG):
+            try:
+                client, _peer = self._listener.accept()
+            except OSError:
+                return
+            try:
+                path = client.recv(1024, socket.MSG_DONTWAIT).split()[1]
+            except (OSError, IndexError):
+                client.close()
+                continue
+            if path == b"/" and len(self._held) < HELD:
+                self._held.append(client)
+            else:
+                reply(client, self._report(path))
+
+    def _report(self, path: bytes) -> Report:
+        api = self._api.state()
         if path == b"/":
-            self.api.settle(self._timeout)
-            self.etcd.settle(self._timeout)
-            return ready(self.api.state(), self.etcd.state(), self._timeout)
+            return ready(api, self._etcd.state(), self._timeout)
         if path == b"/usable":
-            return usable(self.api.state(), self._etcd_has_leader)
-        return living(self.api.state()) if path == b"/living" else Report(404, "Not Found")
-
-    def _reply(self, client: socket.socket, path: bytes) -> None:
-        with client, contextlib.suppress(OSError):
-            status, reason = self.report(path)
-            client.send(f"HTTP/1.0 {status} {' '.join(reason.split())}\r\nContent-Length: 0\r\n\r\n".encode("ascii", "replace"), socket.MSG_DONTWAIT)
-
-    def serve(self, listener: socket.socket) -> None:
-        """Answer one request. Nothing waits for the client: the kernel hands a connection over when its request has arrived."""
-        client, _peer = listener.accept()
-        try:
-            path = client.recv(1024, socket.MSG_DONTWAIT).split()[1]
-        except (OSError, IndexError):
-            client.close()
-            return
-        # An answer from before the request that is under way would let a proxy learn of a hang one interval later.
-        if path == b"/" and (self.api.is_pending(self._timeout) or self.etcd.is_pending(self._timeout)):
-            threading.Thread(target=self._reply, args=(client, path), daemon=True).start()
-        else:
-            self._reply(client, path)
+            return usable(api, has_leader(self._metrics.state()))
+        return living(api) if path == b"/living" else Report(404, "Not Found")
 
 
 def listen(address: str, port: int) -> socket.socket:
     """Return the listening socket. It shares the port with a HAProxy that still has a configuration in which it reported on etcd itself."""
-    listener = socket.create_server((address, port), family=socket.AF_INET6 if ":" in address else socket.AF_INET, backlog=4096, reuse_port=True)
+    listener = socket.create_server((address, port), family=socket.AF_INET6 if ":" in address else socket.AF_INET, backlog=BACKLOG, reuse_port=True)
     listener.setsockopt(socket.IPPROTO_TCP, socket.TCP_DEFER_ACCEPT, 5)
+    listener.setblocking(False)
     return listener
-
-
-def repeat(work: Callable[[], None], pause: float) -> None:
-    """Do something for ever in a thread. If it raises, the program ends and systemd starts it again, rather than report old results."""
-
-    def run() -> None:
-        try:
-            while True:
-                work()
-                time.sleep(pause)
-        except Exception as error:  # pylint: disable=broad-except
-            print(f"{type(error).__name__}: {error}", file=sys.stderr, flush=True)
-            os._exit(1)
-
-    threading.Thread(target=run, daemon=True).start()
 
 
 def main(address: str, port: str, api_port: str, etcd_port: str, interval: str, timeout: str, ca_file: str, certificate_file: str = "") -> None:
@@ -252,15 +308,11 @@ def main(address: str, port: str, api_port: str, etcd_port: str, interval: str, 
     os.setgroups([])
     os.setgid(nobody.pw_gid)
     os.setuid(nobody.pw_uid)
-    api = Check(ApiConnection(address, int(api_port), context), "/readyz")
-    etcd = Check(http.client.HTTPConnection("127.0.0.1", int(etcd_port), timeout=ABANDONED), "/livez")
-    health = Health(api, etcd, int(etcd_port), int(timeout) / 1000)
-    repeat(api.ask, int(interval) / 1000)
-    repeat(etcd.ask, int(interval) / 1000)
-    repeat(health.check_leader, LEADER_PAUSE)
-    while True:
-        with contextlib.suppress(ConnectionError):
-            health.serve(listener)
+    api, etcd = Check((address, int(api_port)), "/readyz", context), ("127.0.0.1", int(etcd_port))
+    health = Health(listener, api, Check(etcd, "/livez"), Check(etcd, "/metrics"), int(timeout) / 1000)
+    for number in itertools.count():
+        health.round(with_etcd=number % ETCD_ROUNDS == 0)
+        time.sleep(int(interval) / 1000)
 
 
 if __name__ == "__main__":

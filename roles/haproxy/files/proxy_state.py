@@ -51,7 +51,7 @@ RECENT = 1.0
 # Seconds in which its host has to accept a connection, which the kernel does under any load; TCP repeats the first packet after one.
 GONE = 1.5
 # Seconds in which it has to send anything at all, on that connection or on another one.
-SILENT = 5.5
+SILENT = 5.0
 # An API server that says it is not ready may only lack an etcd with a leader, like all the others: they say so within a second of each other.
 UNREADY = 3.0
 # The results of HAProxy's checks that begin so are of hosts that did not answer, or refused (check_status in its management guide, chapter 9.1).
@@ -102,6 +102,8 @@ class Server(NamedTuple):
     address: str = ""
     """With its port."""
     sessions: int = 0
+    checking: bool = False
+    """Its last check got a wrong HTTP status, and the next one is under way."""
 
 
 def servers(statistics: str) -> dict[str, Server]:
@@ -117,10 +119,17 @@ def servers(statistics: str) -> dict[str, Server]:
             late=result(row) in LATE,
             address=row.get("addr", ""),
             sessions=sum(int(other.get("scur") or 0) for (_backend, same), other in rows.items() if same == name),
+            checking=row["check_status"] == "* L7STS",
         )
         for (backend, name), row in rows.items()
         if backend == USABLE
     }
+
+
+def updated(known: dict[str, Server], found: dict[str, Server]) -> dict[str, Server]:
+    """Return what was found, and what was known where HAProxy did not say: while a check is under way, it does not show the last HTTP status."""
+    kept = {name: known[name] for name, server in found.items() if server.checking and name in known}
+    return {**found, **{name: found[name]._replace(says_no=old.says_no, late=old.late) for name, old in kept.items()}} or known
 
 
 def is_up(row: dict[str, str]) -> bool:
@@ -326,7 +335,7 @@ def main(path: str, port: int, file: str = "", settling: float = 0, address: byt
         now = time.monotonic()
         if healthy is False or (healthy and now - looked >= LOOK):
             # One that did not answer in time has the servers that it had.
-            known_servers, looked = servers(command(path, "show stat -1 4 -1")) or known_servers, now
+            known_servers, looked = updated(known_servers, servers(command(path, "show stat -1 4 -1"))), now
         most = 2 * sum(server.reached for server in known_servers.values()) > len(known_servers)
         if not most:
             most_since = now
@@ -350,7 +359,8 @@ def main(path: str, port: int, file: str = "", settling: float = 0, address: byt
             for backend in BACKENDS:
                 command(path, "shutdown sessions server", f"{backend}/{server}")
         shut = useless
-        wait(link, PAUSE)
+        # A command may have taken that long; what it has not taken is saved.
+        wait(link, max(PAUSE, now + PAUSE + COMMAND_TIMEOUT - time.monotonic()))
 
 
 if __name__ == "__main__":

@@ -52,7 +52,7 @@ argument_specs:
       haproxy_dead_interval:
         description: Milliseconds between two checks whether an API server is of any use.
         type: int
-        default: 300
+        default: 1000
       haproxy_dead_timeout:
         description: Milliseconds within which it must answer such a check.
         type: int

@@ -60,8 +60,10 @@ __haproxy_statistics_tls: >-
 __haproxy_health_address: "{{ haproxy_health_address or haproxy_etcd_address }}"
 __haproxy_health_port: "{{ haproxy_health_port | int or (haproxy_etcd_port | int if __haproxy_health_address else 0) }}"
 __haproxy_health_api_port: "{{ (haproxy_backends | selectattr('address', 'eq', __haproxy_health_address) | first | default({})).port | default(6443) }}"
-# No longer than either, so that a proxy learns of a hang as early as by checks of its own.
-__haproxy_health_interval: "{{ [100, haproxy_check_interval | int, haproxy_check_timeout | int] | min }}"
+# Shorter than the interval of the checks, so that each check arrives just after a round and is answered by the next one.
+__haproxy_health_interval: "{{ [90, haproxy_check_interval | int * 9 // 10] | min }}"
+# How much longer than the API server a reporter may therefore take.
+__haproxy_health_wait: 100
 __haproxy_health_unit: quorum-api-health.service
 __haproxy_health_ca_file: /var/lib/quorum-kubeadm/api-health/ca.crt
 __haproxy_health_certificate_file: /var/lib/quorum-kubeadm/api-health/client.pem

@@ -5,12 +5,11 @@
 
 from __future__ import annotations
 
-import http.client
 import http.server
+import select
 import socket
 import threading
-import time
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any
 
@@ -23,7 +22,8 @@ FIXTURES = Path(__file__).parents[1] / "fixtures" / "proxy"
 
 
 def state(status: int = 200, *failed: str, waiting: float = 0, age: float = 0) -> Any:
-    return reporter.State(reporter.Answer(status, frozenset(failed), "" if status else "Connection refused", age), waiting)
+    body = "".join(f"[-]{name} failed: reason withheld\n" for name in failed).encode()
+    return reporter.State(reporter.Answer(status, body, "" if status else "Connection refused", age), waiting)
 
 
 @pytest.mark.parametrize(
@@ -36,6 +36,7 @@ def state(status: int = 200, *failed: str, waiting: float = 0, age: float = 0) -
         pytest.param(state(500, "shutdown"), True, (500, 200, 200), id="about to stop"),
         pytest.param(state(500, "etcd", "etcd-readiness"), True, (500, 200, 200), id="its check of etcd times out under load"),
         pytest.param(state(500, "etcd", "etcd-readiness"), False, (500, 500, 200), id="its etcd has failed"),
+        pytest.param(state(waiting=3), False, (504, 500, 200), id="it waits for an etcd that is frozen"),
         pytest.param(state(500, "informer-sync"), True, (500, 500, 500), id="starting"),
         pytest.param(state(401), True, (503, 503, 503), id="it refuses anonymous clients"),
         pytest.param(state(0), True, (503, 503, 503), id="not running"),
@@ -55,7 +56,7 @@ def test_a_server_is_not_ready_before_it_notices_its_etcd(etcd: Any, expected: i
 
 
 def test_failed_checks_are_read_from_the_answer() -> None:
-    assert reporter.failed_checks((FIXTURES / "readyz_without_etcd.txt").read_bytes()) == {"etcd", "etcd-readiness"}
+    assert reporter.Answer(500, (FIXTURES / "readyz_without_etcd.txt").read_bytes()).failed == {"etcd", "etcd-readiness"}
 
 
 class Server(http.server.ThreadingHTTPServer):
@@ -78,6 +79,7 @@ class Server(http.server.ThreadingHTTPServer):
             def do_GET(self) -> None:
                 server.answers.wait(30)
                 self.send_response_only(200)
+                self.send_header("Connection", "keep-alive")
                 self.send_header("Content-Length", "0")
                 self.end_headers()
 
@@ -93,35 +95,67 @@ def a_server() -> Iterator[Server]:
         server.shutdown()
 
 
-def check_of(server: Server) -> Any:
-    check = reporter.Check(http.client.HTTPConnection("127.0.0.1", server.server_port, timeout=30), "/readyz")
-    check.ask()
-    return check
+Ask = Callable[[bytes], bytes]
 
 
-def asked(health: Any, request: bytes) -> bytes:
-    with reporter.listen("127.0.0.1", 0) as listener, socket.create_connection(listener.getsockname(), 30) as client:
-        client.sendall(request)
-        health.serve(listener)
-        return client.recv(1024).split(b"\r\n")[0]
+@pytest.fixture(name="ask")
+def a_reporter(server: Server) -> Iterator[Ask]:
+    """Sends a request to a reporter whose API server and etcd are `server`, lets it work for one round, and returns the status line."""
+    checks = [reporter.Check(("127.0.0.1", server.server_port), path) for path in ("/readyz", "/livez", "/metrics")]
+    with reporter.listen("127.0.0.1", 0) as listener:
+
+        def ask(request: bytes) -> bytes:
+            with socket.create_connection(listener.getsockname(), 30) as client:
+                client.sendall(request)
+                select.select([listener], [], [], 30)
+                healthy = server.answers.is_set()
+                reporter.Health(listener, *checks, 30 if healthy else 0.05).round(with_etcd=healthy)
+                return client.recv(1024).split(b"\r\n")[0]
+
+        yield ask
+    for check in checks:
+        check.forget()
 
 
-def test_a_check_keeps_its_connection(server: Server) -> None:
-    check = check_of(server)
-    check.ask()
-    assert (check.state().answer.status, server.connections) == (200, 1)
+READY = b"GET / HTTP/1.0\r\n\r\n"
 
 
-def test_a_proxy_waits_for_the_request_that_is_under_way(server: Server) -> None:
-    health = reporter.Health(check_of(server), check_of(server), 0, 0.5)
-    assert asked(health, b"GET / HTTP/1.0\r\n\r\n") == b"HTTP/1.0 200 OK"
+def test_checks_keep_their_connections(server: Server, ask: Ask) -> None:
+    assert [ask(READY) for _round in range(3)] == [b"HTTP/1.0 200 OK"] * 3
+    assert server.connections == 2
+
+
+def test_a_proxy_gets_the_result_of_the_next_request(server: Server, ask: Ask) -> None:
+    assert ask(READY) == b"HTTP/1.0 200 OK"
     server.answers.clear()
-    threading.Thread(target=health.api.ask, daemon=True).start()
-    while not health.api.state().waiting:
-        time.sleep(0.001)
-    assert asked(health, b"GET / HTTP/1.0\r\n\r\n") == b"HTTP/1.0 504 the API server is late"
+    assert ask(READY) == b"HTTP/1.0 504 the API server is late"
+    server.answers.set()
+    assert ask(READY) == b"HTTP/1.0 200 OK"
+
+
+def test_a_closed_port_is_reported() -> None:
+    with socket.socket() as unused:
+        unused.bind(("127.0.0.1", 0))
+        check = reporter.Check(unused.getsockname(), "/readyz")
+        check.ask()
+    assert reporter.living(check.state()) == (503, "the API server: Connection refused")
 
 
 @pytest.mark.parametrize(("sent", "expected"), [(b"GET /metrics HTTP/1.0\r\n\r\n", b"HTTP/1.0 404 Not Found"), (b"\x16\x03\x01", b"")])
-def test_other_requests_learn_nothing(server: Server, sent: bytes, expected: bytes) -> None:
-    assert asked(reporter.Health(check_of(server), check_of(server), 0, 0.5), sent) == expected
+def test_other_requests_learn_nothing(ask: Ask, sent: bytes, expected: bytes) -> None:
+    assert ask(sent) == expected
+
+
+@pytest.mark.parametrize(
+    ("answer", "waiting", "expected"),
+    [
+        ((), 0.1, True),
+        ((200, b"# TYPE etcd_server_has_leader gauge\netcd_server_has_leader 1\n", ""), 0, True),
+        ((200, b"# TYPE etcd_server_has_leader gauge\netcd_server_has_leader 0\n", ""), 0, False),
+        ((0, b"", "Connection refused"), 0, False),
+        ((), 3, False),
+    ],
+    ids=["not known yet", "it has", "cut off from the others", "killed", "frozen"],
+)
+def test_has_leader(answer: tuple[Any, ...], waiting: float, expected: bool) -> None:
+    assert reporter.has_leader(reporter.State(reporter.Answer(*answer), waiting)) is expected

@@ -117,7 +117,7 @@ def test_over_time(watch: Watch, steps: list[tuple[bool | None, int | None]], ex
 READY, USABLE, LIVING = "api_servers", "usable_api_servers", "living_api_servers"
 # check_status, check_code, last_chk
 DEAD_CHECK, SAYS_NO, LATE, REPORTED_LATE = "* L4TOUT,,", "L7STS,500,", "* L6TOUT,,", "L7STS,504,"
-REFUSED, UNKNOWN_PATH = "L4CON,,Connection refused", "L7STS,503,"
+REFUSED, UNKNOWN_PATH, CHECKING = "L4CON,,Connection refused", "L7STS,503,", "* L7STS,0,"
 
 
 def rows(ready: Sequence[str] = (), usable: Sequence[str] = (), living: Sequence[str] = (), check: str = DEAD_CHECK) -> str:
@@ -290,6 +290,7 @@ SHUT_CP2 = [("shutdown sessions server", f"{backend}/cp2") for backend in (READY
         pytest.param([*[lives(*MOST)] * 5, lives(*ALL), *[lives(*MOST)] * 5], SHUT_CP2 * 2, id="each time"),
         pytest.param([rows(usable=MOST, living=ALL, check=SAYS_NO)] * 6, [], id="one that says it is not ready: not yet"),
         pytest.param([rows(usable=MOST, living=ALL, check=SAYS_NO)] * 7, SHUT_CP2, id="one that goes on saying so"),
+        pytest.param([rows(usable=MOST, living=ALL, check=check) for check in [SAYS_NO, CHECKING] * 4], SHUT_CP2, id="also between two checks"),
         pytest.param([lives("DOWN", "DOWN", "DOWN")] * 3, [], id="where none is of use, connections are well where they are"),
         pytest.param(
             # Servers notice one after the other that etcd has no quorum, and that it has one again.

@@ -59,7 +59,7 @@ def test_keepalived() -> None:
 
 def test_the_watcher() -> None:
     program = program_of("proxy_state")
-    silent = program_of("api_health").SILENT + program.LOOK + program.SILENT
+    silent = program_of("api_health").SILENT + program.LOOK + program.SILENT + 2 * program.COMMAND_TIMEOUT
     seconds = {"watch_pause": program.PAUSE, "watch_timeout": program.TIMEOUT, "watch_command": program.COMMAND_TIMEOUT, "watch_silent": silent}
     assert {name: round(1000 * value) for name, value in seconds.items()} == {name: MODEL[name] for name in seconds}
     (settling,) = re.findall(rf"{re.escape(state_file.PATH)} (\S+)", configured("haproxy", "proxy-state.service.j2", haproxy_state_file=state_file.PATH))

@@ -687,13 +687,13 @@ def test_haproxy_on_every_node() -> None:
 
 
 def test_timings() -> None:
-    timings = {"check_interval": 100, "check_timeout": 120, "dead_interval": 300, "dead_timeout": 250, "dead_fall": 2, "connect_timeout": 200}
+    timings = {"check_interval": 100, "check_timeout": 120, "dead_interval": 1000, "dead_timeout": 250, "dead_fall": 2, "connect_timeout": 200}
     assert plan()["proxy_timings"] == timings
     assert plan()["inputs"]["vrrp_advert_interval"] == 100
     # A proxy on every node: each of them asks every API server.
     local = {"cluster_endpoint_type": "node_local", "cluster_endpoint_address": ""}
     assert plan(inputs=local)["proxy_timings"] == {**timings, "check_interval": 1000, "dead_interval": 3000}
-    assert plan(inputs={**local, "cluster_proxy_check_interval": 300})["proxy_timings"]["dead_interval"] == 900
+    assert plan(inputs={**local, "cluster_proxy_check_interval": 400})["proxy_timings"]["dead_interval"] == 1200
     assert plan(inputs={**local, "cluster_proxy_dead_interval": 700})["proxy_timings"]["dead_interval"] == 700
     # Without a virtual IP there is no such budget; and whoever raises it may have slower ones.
     assert plan(inputs={**local, "cluster_proxy_check_timeout": 2000})["proxy_timings"]["check_timeout"] == 2000
@@ -1089,7 +1089,7 @@ REFUSED = [
     ),
     (
         "dead servers found too late for the budget", {"inputs": {"cluster_proxy_dead_fall": 5}}, "cluster_failover_budget",
-        "api_server_hung_watches can cost 1.8 s, and the budget is 1 s; lower cluster_proxy_dead_fall, or raise the budget",
+        "api_server_hung_watches can cost 1.7 s, and the budget is 1 s; lower cluster_proxy_dead_fall, or raise the budget",
     ),
     (
         "a budget smaller than what no input changes", {"inputs": {"cluster_failover_budget": 0.04}}, "cluster_failover_budget",
@@ -1223,7 +1223,7 @@ REFUSED = [
     ("API server's port on control planes", {"inputs": {"cluster_endpoint_port": 6443}}, "cluster_endpoint_port", "it is the port of kube-apiserver"),
     ("statistics' port", {"inputs": {"cluster_endpoint_port": 1080}, "proxies": ("lb1",)}, "cluster_endpoint_port", "statistics page"),
     ("monitor's port", {"inputs": {"cluster_endpoint_port": 16444}}, "cluster_endpoint_port", "monitor"),
-    ("the port of what etcd says", {"inputs": {"cluster_endpoint_port": 16445}}, "cluster_endpoint_port", "the state of the local etcd member"),
+    ("the port of what etcd says", {"inputs": {"cluster_endpoint_port": 16445}}, "cluster_endpoint_port", "the health of the API server"),
     # Ports taken.
     ("endpoint's port taken", {"found": on("cp2", 16443, "nginx", "127.0.0.1")}, "cp2", "port 16443, which haproxy needs, is taken by nginx"),
     (
@@ -1232,7 +1232,7 @@ REFUSED = [
         "cp2",
         "and would replace its configuration; if nobody needs it, run `systemctl disable --now haproxy`",
     ),
-    ("the port of what etcd says taken", {"found": on("cp2", 16445, "squid")}, "cp2", "port 16445, which haproxy needs, is taken by squid"),
+    ("the port of what etcd says taken", {"found": on("cp2", 16445, "squid")}, "cp2", "port 16445, which api-health needs, is taken by squid"),
     ("statistics' port taken", {"found": on("cp2", 1080, "squid")}, "cp2", "port 1080"),
     ("API server's port taken", {"found": on("cp2", 6443, "nginx")}, "cp2", "which kube-apiserver needs, is taken by nginx"),
     ("API server's port taken by one without a name", {"found": on("cp2", 6443, None)}, "cp2", "is taken by the kernel"),

@@ -82,12 +82,13 @@ def test_the_inputs_table_names_timings_and_inputs() -> None:
         (dataclasses.replace(GUIDE, reads_answers=True), "api_server_hung", 2000 + 3 * 2000 + 2 * 2000 + 50),
         (GUIDE, "api_server_hung", math.inf),
         (GUIDE, "active_router_frozen", math.inf),
-        (SOUND, "api_server_hung_watches", 300 + 2 * 250 + 25 + 50 + 8500 + 100),
+        (SOUND, "api_server_hung_watches", 1000 + 2 * 250 + 25 + 50 + 8200 + 100),
         (GUIDE, "api_server_hung_watches", math.inf),
         (SOUND, "active_router_powered_off", 300 + 47 + 50),
         (dataclasses.replace(SOUND, redispatch=False, check_fall=3), "active_router_powered_off", 100 + 3 * 100 + 2 * 25 + 50),
         (SOUND, "active_router_frozen", 300 + 47 + 50),
-        (dataclasses.replace(SOUND, check_fall=3), "active_router_frozen", 100 + 3 * 100 + 2 * 25 + 50),
+        (dataclasses.replace(SOUND, check_fall=3), "active_router_frozen", 100 + 3 * 120 + 2 * 25 + 50 + 100),
+        (dataclasses.replace(SOUND, check_fall=3, etcd_asked=False), "active_router_frozen", 100 + 3 * 100 + 2 * 25 + 50),
         (dataclasses.replace(SOUND, advertisement=1000), "active_router_frozen", 3000 + 465 + 50),
         (SOUND, "active_router_cut_off", 300 + 47 + 50),
         (SOUND, "cable_pulled", 300 + 47 + 50),
@@ -103,7 +104,7 @@ def test_the_inputs_table_names_timings_and_inputs() -> None:
         (dataclasses.replace(SOUND, etcd_asked=False), "etcd_leader_killed", 1000 + 2000 + 100 + 50),
         (dataclasses.replace(SOUND, etcd_asked=False), "etcd_leader_frozen", 1000 + 2000 + 100 + 50),
         (SOUND, "etcd_leader_killed", 2 * 1000 + 100 + 50),
-        (dataclasses.replace(SOUND, etcd_election=100), "etcd_leader_frozen", 100 + 120 + 100 + 50),
+        (dataclasses.replace(SOUND, etcd_election=100), "etcd_leader_frozen", 300 + 120 + 100 + 50),
         (dataclasses.replace(SOUND, etcd_election=2000), "etcd_leader_killed", 2 * 2000 + 100 + 50),
         (GUIDE, "etcd_leader_killed", math.inf),
         # VRRP version 2: whole seconds, and a skew that no advertisement shortens.
@@ -130,8 +131,8 @@ def test_the_sum_is_told_in_words() -> None:
     ("timings", "refused"),
     [
         (SOUND, {}),
-        (dataclasses.replace(SOUND, check_timeout=900), {"api_server_hung": "haproxy_check_timeout"}),
-        (dataclasses.replace(SOUND, dead_fall=3), {"api_server_hung_watches": "haproxy_dead_timeout"}),
+        (dataclasses.replace(SOUND, check_timeout=900), {"api_server_hung": "haproxy_check_timeout", "active_router_frozen": "haproxy_check_timeout"}),
+        (dataclasses.replace(SOUND, dead_fall=3), {"api_server_hung_watches": "haproxy_dead_interval"}),
         # What the watcher waits on purpose is on top.
         (dataclasses.replace(SOUND, watch_silent=5000), {}),
         (dataclasses.replace(SOUND, announce_again=1000), {"vrrp_blocked": "vrrp_garp_master_refresh in keepalived.conf"}),
@@ -166,8 +167,8 @@ def test_over_budget(timings: Timings, refused: dict[str, str]) -> None:
         ("keepalived_killed", 397),
         ("api_server_killed", 50),
         ("api_server_hung", 270),
-        # 9475 ms, 8500 of which the watcher waits on purpose.
-        ("api_server_hung_watches", 975),
+        # 9875 ms, 9000 of which are allowed beyond the budget.
+        ("api_server_hung_watches", 875),
     ],
 )
 def test_a_budget_holds_what_costs_as_much_and_not_a_millisecond_more(fault: str, cost: int) -> None:
@@ -178,6 +179,7 @@ def test_a_budget_holds_what_costs_as_much_and_not_a_millisecond_more(fault: str
 def test_a_refusal_names_fault_and_inputs() -> None:
     assert [str(refusal) for refusal in over_budget(Timings(announce_again=1000, check_timeout=950), 1000)] == [
         "api_server_hung costs up to 1100 ms, the budget is 1000 ms: lower haproxy_check_timeout, fall in haproxy.cfg, haproxy_check_interval",
+        "active_router_frozen costs up to 1100 ms, the budget is 1000 ms: lower haproxy_check_timeout, fall in haproxy.cfg, haproxy_check_interval",
         "vrrp_blocked costs as long as it lasts, the budget is 1000 ms: lower vrrp_garp_master_refresh in keepalived.conf",
     ]
     assert str(over_budget(SOUND, 40)[2]).startswith("keepalived_killed costs up to 397 ms, the budget is 40 ms: lower keepalived_advert_interval")
