@@ -32,9 +32,10 @@ test: setup ## Everything that CI runs
 test-long: setup ## What takes hours: an installed collection, an upgrade that is interrupted seven times, two minors, upkeep and a drill, certificates that expire, removals, restores, runs killed at random
 	tests/long/run
 
-lint: setup ## yamllint, ansible-lint, mypy, the changelog, ansible-test sanity, galaxy-importer
+lint: setup ## yamllint, ansible-lint, ruff, shellcheck, mypy, the changelog, ansible-test sanity, galaxy-importer
 	yamllint --strict .
 	ansible-lint
+	tests/run_linters
 	mypy
 	antsibull-changelog lint
 	tests/run_sanity

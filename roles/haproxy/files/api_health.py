@@ -253,11 +253,11 @@ class Health:
         """Wait until the API server and etcd have answered or are late. Answers that come later are read in a later round."""
         while asking := [check for check in (self._api, self._etcd, self._metrics) if check.is_asking]:
             left = max((self._timeout - check.state().waiting for check in asking if check is not self._metrics), default=0.0)
-            readable = select.select([self._listener, *asking], [], [], max(0.0, left))[0]
+            readable = select.select([self._listener.fileno(), *(check.fileno() for check in asking)], [], [], max(0.0, left))[0]
             for check in asking:
-                if check in readable:
+                if check.fileno() in readable:
                     check.advance()
-            if self._listener in readable:
+            if self._listener.fileno() in readable:
                 self._accept()
             if left <= 0:
                 return
