@@ -9,7 +9,7 @@
     node: "{{ planned.plan.nodes[inventory_hostname] }}"
   tasks:
     - name: Compare the files with what kubeadm would write from its ConfigMaps
-      quorum.kubeadm.kubeadm_files:
+      quorum.kubeadm.kubeadm_files: &from_config_maps
         cluster_configuration: "{{ living.cluster.documents.cluster | default('{}', true) | from_yaml }}"
         kubelet_configuration: "{{ living.cluster.documents.kubelet | default('{}', true) | from_yaml }}"
         init_configuration: "{{ node.init_configuration }}"
@@ -22,11 +22,23 @@
   gather_facts: false
   any_errors_fatal: true
   tasks:
+    - name: Compare the files of the primary, where a control plane joins and --limit excludes the others
+      quorum.kubeadm.kubeadm_files: *from_config_maps
+      vars:
+        node: "{{ planned.plan.nodes[planned.plan.primary] }}"
+      delegate_to: "{{ planned.plan.primary }}"
+      run_once: true
+      when:
+        - preserved_before == 'site' and planned.plan.restore is none and not planned.plan.initialise
+        - planned.plan.joining_control_planes | length > 0 and planned.plan.compared | length == 0
+      register: primary_files
+
     - name: Require that no setting is lost
       quorum.kubeadm.cluster_preservation:
         before: "{{ preserved_before }}"
         plan: "{{ planned.plan }}"
         cluster: "{{ living.cluster | default(omit) }}"
         files_variable: stored_files
+        primary_files: "{{ primary_files }}"
       run_once: true
       register: preserved

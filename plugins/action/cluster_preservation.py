@@ -21,10 +21,12 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils.secret_modules impo
 class ActionModule(ControllerAction):
     """Changes nothing, so check mode is no different."""
 
-    OPTIONS = {**drift_action.OPTIONS, "before": {"type": "str", "choices": list(CHECKS), "required": True}}
+    OPTIONS = {**drift_action.OPTIONS, "before": {"type": "str", "choices": list(CHECKS), "required": True}, "primary_files": {"type": "dict", "default": {}}}
 
     def work(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         seen = Seen(*map(plain, drift_action.gathered(arguments, task_vars)))
+        if "files" in arguments["primary_files"]:
+            seen = seen._replace(files={**seen.files, seen.plan["primary"]: plain(arguments["primary_files"])})
         verdict = judge(arguments["before"], seen)
         if verdict.refusal:
             # Printed, since Ansible would show a failure's message as one line of JSON.

@@ -25,6 +25,10 @@ options:
     type: str
     choices: [site, upgrade, reconfigure]
     required: true
+  primary_files:
+    description: The result of M(quorum.kubeadm.kubeadm_files) on the plan's primary, if that host is not in the run.
+    type: dict
+    default: {}
 """
 
 EXAMPLES = r"""

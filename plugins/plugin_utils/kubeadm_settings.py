@@ -19,7 +19,8 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils import drift, kubea
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils.component_fields import KUBELET_CONFIGURATION
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils.containerd_config import leaves
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils.inventory_lines import Findings, Template, from_vault
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.kubeadm_edits import KUBELET, SECTIONS, Edit, edits
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils.kubeadm_edits import KUBELET, OWN_FILES, SECTIONS, Edit, edits
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils.procedures import DISCARD_SETTINGS
 
 HostEdit = tuple[str, Edit]
 LISTS = ("extraArgs", "extraVolumes", "extraEnvs")
@@ -58,6 +59,12 @@ def _described(plan: Mapping[str, Any], host: str, edit: Edit) -> Any:
     return _entries(document, edit) or None
 
 
+def _is_replaced_by_input(plan: Mapping[str, Any], edit: Edit) -> bool:
+    """Whether a flag that names a file of the owner's would name one that the collection writes from an input."""
+    described = _entries(plan["kubeadm"]["cluster_configuration"], edit) if edit[:2] == ("kube-apiserver", "extraArgs") else []
+    return edit.critical and any(entry["value"] in OWN_FILES for entry in described)
+
+
 def _is_same(edit: Edit, value: Any) -> bool:
     if value is None:
         return False
@@ -74,6 +81,8 @@ def _obstacle(plan: Mapping[str, Any], edit: Edit, found: Sequence[HostEdit]) ->
         return ""
     name, inputs = edit.path[0], plan["inputs"]
     if edit[:2] == ("kube-apiserver", "extraArgs"):
+        if _is_replaced_by_input(plan, edit):
+            return f"write what {edit.value[-1]['value']} has into cluster_{name.replace('-', '_')}, and run reconfigure with -e {DISCARD_SETTINGS}=yes"
         if name == "anonymous-auth" and (edit.value[-1]["value"] == "false" or inputs["authentication_config"]):
             return "write anonymous into cluster_authentication_config, and run reconfigure"
         if name.startswith("oidc-") and inputs["authentication_config"]:
@@ -135,7 +144,9 @@ def _edits_of(host: str, seen: drift.Seen) -> Iterator[tuple[Edit, bool]]:
     """Each with whether the node's kubeadm has another version than the file, so that its defaults may be others."""
     answer = seen.files[host]
     for file in answer["files"]:
-        version = drift.control_plane_version(answer) if file["path"].startswith(drift.MANIFESTS) else seen.found[host]["kubelet"]["version"]
+        # Of a primary outside --limit, only the files are known.
+        of_kubelet = host in seen.found and not file["path"].startswith(drift.MANIFESTS)
+        version = seen.found[host]["kubelet"]["version"] if of_kubelet else drift.control_plane_version(answer)
         yield from ((edit, version != answer["kubeadm"]) for edit in edits(file))
 
 
@@ -146,7 +157,8 @@ def critical_losses(seen: drift.Seen) -> list[HostEdit]:
         (host, edit)
         for host in seen.files
         for edit, _mixed in _edits_of(host, seen)
-        if edit.critical and _described(seen.plan, host, edit) is None and not (has_jwt and edit.path[0].startswith("oidc-"))
+        if _is_replaced_by_input(seen.plan, edit)
+        or (edit.critical and _described(seen.plan, host, edit) is None and not (has_jwt and edit.path[0].startswith("oidc-")))
     ]
 
 

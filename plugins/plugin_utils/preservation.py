@@ -23,10 +23,18 @@ class Verdict(NamedTuple):
     """The cluster's documents, `cluster` and `kubelet`, that an upgrade has to write first."""
 
 
+def _check_compared(seen: Seen, findings: Findings) -> None:
+    for host in dict.fromkeys([*seen.plan["compared"], *seen.files]):
+        answer: Mapping[str, Any] = seen.files.get(host, {"problem": "it did not answer"})
+        if answer["problem"]:
+            findings.add(host, f"its files could not be compared with what kubeadm would write: {answer['problem']}")
+
+
 def _site(seen: Seen, discards: bool, findings: Findings) -> dict[str, str]:
     for host, found in seen.found.items():
         containerd_settings.check(host, seen.plan, found, discards, findings)
     if not discards:
+        _check_compared(seen, findings)
         kubeadm_settings.check_joining(seen, findings)
     return {}
 
@@ -35,10 +43,8 @@ def _upgrade(seen: Seen, discards: bool, findings: Findings) -> dict[str, str]:
     for host in seen.plan["todo"]:
         if host in seen.found:
             containerd_settings.check(host, seen.plan, seen.found[host], discards, findings)
-    for host in () if discards else seen.plan["compared"]:
-        answer: Mapping[str, Any] = seen.files.get(host, {"problem": "it did not answer"})
-        if answer["problem"]:
-            findings.add(host, f"its files could not be compared with what kubeadm would write: {answer['problem']}")
+    if not discards:
+        _check_compared(seen, findings)
     return kubeadm_settings.check_upgrade(seen, discards, findings)
 
 

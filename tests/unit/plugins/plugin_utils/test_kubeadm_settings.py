@@ -230,3 +230,24 @@ def test_the_action_fails_by_what_hosts_have_registered(capsys: pytest.CaptureFi
 def test_the_check_comes_before_any_change(path: str, position: int) -> None:
     plays = yaml.safe_load((Path(__file__).parents[4] / "playbooks" / path).read_text())
     assert plays[position]["ansible.builtin.import_playbook"].endswith("preserve.yml")
+
+
+def test_an_input_replaces_the_owners_own_file_only_by_consent() -> None:
+    ours = manifest("--authentication-config=/etc/kubernetes/api-server/authentication.yaml")
+    files = {"cp1": {"path": API_SERVER, "there": manifest("--authentication-config=/etc/kubernetes/pki/authn.yaml"), "wanted": ours}}
+    lines = {"group_vars/all": {"cluster_authentication_config": {"anonymous": {"enabled": True}}}}
+    refused = judge("reconfigure", world(files, lines))
+    assert "write what /etc/kubernetes/pki/authn.yaml has into cluster_authentication_config" in refused.refusal[1] and pasted(refused) == {}
+    assert judge("reconfigure", world(files, lines, words=CONSENT)).refusal == []
+
+
+def test_a_control_plane_that_joins_alone_is_compared_with_the_primary(capsys: pytest.CaptureFixture[str]) -> None:
+    seen = world(on_control_planes(manifest(ENCRYPTION, volume=True)), joining_control_planes=["cp3"], compared=[])
+    arguments = {"before": "site", "plan": seen.plan, "cluster": seen.cluster, "primary_files": seen.files["cp1"]}
+    assert run_action(cluster_preservation, arguments, {"hostvars": {"cp3": {"found": {"node": seen.found["cp3"]}}}})["failed"]
+    assert "- cp3: would join without" in capsys.readouterr().out
+
+
+def test_no_control_plane_joins_while_the_others_cannot_be_compared() -> None:
+    seen = world({}, joining_control_planes=["cp3"], compared=["cp1"])
+    assert "cp1: its files could not be compared" in judge("site", seen._replace(files={})).refusal[1]
