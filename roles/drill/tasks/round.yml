@@ -61,6 +61,8 @@
     - name: Round | Wait until it is mended
       quorum.kubeadm.drill_fault:
         state: ended
+        lead: "{{ drill_lead }}"
+        hold: "{{ [drill_hold, __drill_scene.hold] | max }}"
         quiet: "{{ drill_quiet }}"
         directory: "{{ __drill_where_directory }}"
       delegate_to: "{{ item }}"
