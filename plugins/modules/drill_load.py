@@ -101,10 +101,13 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils import drill_load, 
 from ansible_collections.quorum.kubeadm.plugins.module_utils.drill_background import Background, BackgroundError
 
 JOB = ("address", "port", "server_name", "ca_certificate", "token", "namespace", "api_servers", "seconds")
-# 30 MB: a list keeps a processor busy for a tenth of a second, and etcd's default quota is 2 GB.
-OBJECTS, OBJECT_SIZE = 1500, 20_000
-WATCHES, DIRECT_WATCHES = 30, 3
-START, END = 300.0, 30.0
+# 30 MB: enough to keep an API server busy, and little of etcd's default quota of 2 GB.
+OBJECTS = 1500
+OBJECT_SIZE = 20_000
+WATCHES = 30
+DIRECT_WATCHES = 3
+START = 300.0
+END = 30.0
 
 
 def main() -> None:

@@ -224,7 +224,7 @@ class Useless:
         return name in self._examined and self._examined[name].stopped
 
     def look(self, known: dict[str, Server], now: float) -> set[str]:
-        """Return those that have stopped or say that they are not ready. Where none is usable, as without etcd's quorum, connections are well where they are."""
+        """Return those that have stopped or say that they are not ready. Where none is usable, as without etcd's quorum, connections stay."""
         doubted = {name for name, server in known.items() if not server.useful and not server.says_no and (self._every or server.sessions)}
         for name in set(self._examined) - doubted:
             self._examined.pop(name).ended = True
@@ -355,7 +355,8 @@ def main(path: str, port: int, file: str = "", settling: float = 0, address: byt
             tell(file, told)
         useless = dead.look(known_servers, now) if healthy is not None else shut
         for server in useless - shut:
-            print(f"{server} {'reports that it is not ready' if known_servers[server].says_no else 'has stopped answering'}: its connections are shut", flush=True)
+            why = "reports that it is not ready" if known_servers[server].says_no else "has stopped answering"
+            print(f"{server} {why}: its connections are shut", flush=True)
             for backend in BACKENDS:
                 command(path, "shutdown sessions server", f"{backend}/{server}")
         shut = useless
