@@ -212,7 +212,7 @@ is_well() {  # is_well LOG WORD...: what must be true of a cluster whatever was 
 
 is_as_described() {  # is_as_described WORD...: well, and no run of site.yml would change it
     is_well verify "$@"
-    run nothing site.yml "$@"
+    expect "site.yml passes" run nothing site.yml "$@"
     expect "site.yml finds nothing to do" eval 'says nothing "changed=0" && ! says nothing "changed=[1-9]"'
 }
 
