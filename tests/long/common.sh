@@ -82,7 +82,7 @@ power_on() {  # power_on NODE...: machines that have lost their power get it bac
 balanced=(--extra-vars=@molecule/cloud/vars.yml --extra-vars=cluster_endpoint_address=198.18.64.30)
 balancer() {
     machine lb 198.18.64.30 \
-        && ansible-playbook tests/long/balancer.yml -i inventories/lab -i 198.18.64.30, "--extra-vars=lab_state=$PWD/lab/.state" > "$logs/balancer.log" 2>&1
+        && ansible-playbook tests/long/files/balancer.yml -i inventories/lab -i 198.18.64.30, "--extra-vars=lab_state=$PWD/lab/.state" > "$logs/balancer.log" 2>&1
 }
 
 installed() {  # installed NODE PACKAGE...: it gets them out of what lab/image/build has fetched, since it cannot reach Debian's archive

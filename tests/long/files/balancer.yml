@@ -5,7 +5,7 @@
   gather_facts: false
   tasks:
     - name: Balance
-      ansible.builtin.include_tasks: ../../lab/balancer/install.yml
+      ansible.builtin.include_tasks: ../../../lab/balancer/install.yml
       vars:
         lab_balancer:
           address: 198.18.64.30

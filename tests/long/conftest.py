@@ -1,0 +1,96 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The options, the fixtures and the log of results of the long tests. They need the machine for themselves."""
+
+from __future__ import annotations
+
+import re
+import shutil
+import time
+
+import pytest
+from harness.cluster import Cluster
+from harness.commands import STATE, CommandFailed, command, report
+from harness.lab import Lab, Needs, sharing_order
+from harness.runs import LIMIT, tail
+
+LOGS = STATE / "long"
+REPORTS = pytest.StashKey[list]()
+COMMIT = pytest.StashKey[str]()
+
+
+def pytest_addoption(parser):
+    group = parser.getgroup("long tests")
+    group.addoption("--running", action="store_true", help="use the lab's cluster that is up, and leave it there")
+    group.addoption("--keep", action="store_true", help="leave the last cluster there at the end")
+
+
+def pytest_configure(config):
+    try:
+        config.stash[COMMIT] = command("git", "describe", "--always", "--dirty", "--exclude=*").strip()
+    except CommandFailed:
+        config.stash[COMMIT] = "no commit"
+
+
+def needs_of(item):
+    marker = item.get_closest_marker("needs")
+    return marker and Needs(*marker.args, **marker.kwargs)
+
+
+@pytest.hookimpl(trylast=True)
+def pytest_collection_modifyitems(config, items):
+    if not config.option.running:
+        items[:] = [items[index] for index in sharing_order([needs_of(item) for item in items])]
+
+
+@pytest.fixture(scope="session")
+def lab(pytestconfig):
+    lab = Lab(LOGS, pytestconfig.option.running)
+    yield lab
+    if not (lab.running or pytestconfig.option.keep):
+        lab.clear()
+
+
+@pytest.fixture
+def cluster(request, lab):
+    """What the test's marker `needs` asks for. Without the marker, the lab has no machines."""
+    logs = LOGS / request.path.stem.removeprefix("test_") / re.sub(r"[^\w.]+", "-", request.node.name).strip("-")
+    shutil.rmtree(logs, ignore_errors=True)
+    logs.mkdir(parents=True)
+    print(f"\n    logs: {logs}")
+    cluster, needs = Cluster(lab.inventory, logs), needs_of(request.node)
+    request.node.runs = cluster.runs
+    request.addfinalizer(lambda: [run.kill() for run in cluster.runs])
+    if needs:
+        lab.provide(cluster, needs)
+    else:
+        lab.clear()
+    yield cluster
+    if needs:
+        lab.release(needs, passed=[one.outcome for one in request.node.stash[REPORTS]] == ["passed", "passed"])
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_runtest_makereport(item):
+    result = yield
+    reports = item.stash.setdefault(REPORTS, [])
+    reports.append(result)
+    if result.failed:
+        result.sections += [(f"the end of {run.log}", tail(run.output)) for run in getattr(item, "runs", [])[-1:]]
+        # Now, since the summary may be hours away.
+        report("failed:", *result.longreprtext.splitlines()[-25:])
+    if result.when == "teardown" and not item.config.option.setuponly:
+        record(item, reports)
+    return result
+
+
+def record(item, reports):
+    """Append a line to the log of results, which grows over runs and commits."""
+    outcome = next((one.outcome for one in reports if not one.passed), "passed")
+    seconds = sum(one.duration for one in reports)
+    print()
+    report(f"{outcome} in {seconds:.0f} s" + (f", which is more than the {LIMIT} s that a test should take" if seconds > LIMIT else ""))
+    LOGS.mkdir(parents=True, exist_ok=True)
+    with (LOGS / "results.tsv").open("a") as file:
+        print(item.nodeid, item.config.stash[COMMIT], outcome, f"{seconds:.0f}", time.strftime("%FT%T"), sep="\t", file=file)

@@ -1,0 +1,76 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What must be true of a cluster or of a run, whatever the test."""
+
+from __future__ import annotations
+
+import json
+import re
+
+from . import client, wording
+from .commands import report
+from .machines import CONTROL_PLANES, NODES
+from .runs import recap
+
+
+def assert_idle():
+    """No procedure has left anything behind."""
+    client.wait_for_pods()
+    assert client.cordoned() == []
+    assert client.lease_holder() == ""
+    assert [node for node in NODES if node.exists("/etc/kubernetes/pki/quorum.kubeadm.unfinished")] == []
+
+
+def assert_healthy(cluster):
+    assert_idle()
+    verdict = cluster.run("verify")
+    assert verdict.lines("^✗") == []
+    # Drift is only a warning, with another sign.
+    verdict.says(f"^✓ {wording.NO_DRIFT}")
+
+
+def assert_changed_nothing(run):
+    changed = recap(run.output)
+    assert changed, f"{run.log} has no recap"
+    assert changed == dict.fromkeys(changed, 0)
+
+
+def assert_converged(cluster):
+    """Healthy, and site has nothing to do."""
+    assert_healthy(cluster)
+    assert_changed_nothing(cluster.run("site"))
+
+
+def assert_version(version):
+    assert client.kubelet_versions() == {node.name: version for node in NODES}
+
+
+def assert_upgraded(cluster, version):
+    assert_version(version)
+    for node in CONTROL_PLANES:
+        # Its own API server's port, not the endpoint's.
+        assert re.findall(r"server: \w+://.*:(\d+)$", node.read("/etc/kubernetes/kubelet.conf"), re.MULTILINE) == ["6443"], node
+    assert_converged(cluster)
+
+
+def assert_no_request_lost(run):
+    """Of the clients that have used the cluster during a procedure. One of two steps has two sums."""
+    report(*run.lines(f"^ +node  |^[✓✗]  |{wording.FAILED_TWICE}"))
+    assert set(re.findall(rf"^(\d+) {wording.FAILED_TWICE}", run.output, re.MULTILINE)) == {"0"}
+    return run
+
+
+def assert_drill_holds(cluster, **variables):
+    """Every fault keeps its bounds. Returns the faults of the drill's report."""
+    output = cluster.logs / f"drill-{len(cluster.runs) + 1:02}"
+    run = cluster.start("drill", drill_confirm="yes", drill_output=output, **variables)
+    status = run.wait()
+    report(*run.lines(r"^ *[✓✗]|connections cut"))
+    assert status == 0
+    (file,) = output.glob("*/drill.json")
+    faults = json.loads(file.read_text())["faults"]
+    held = [fault["fault"] for fault in faults if fault["held"]]
+    assert held
+    assert sorted(held) == sorted(variables.get("drill_faults") or [fault["fault"] for fault in faults])
+    return faults

@@ -1,0 +1,122 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What the cluster itself says, through kubectl and etcd's gateway on a control plane."""
+
+from __future__ import annotations
+
+import base64
+import json
+
+from .commands import ROOT, CommandFailed
+from .machines import CONTROL_PLANES
+from .waiting import wait_for
+
+KUBECTL = ("kubectl", "--kubeconfig=/etc/kubernetes/admin.conf", "--request-timeout=5s")
+SERVED_PORT = 30088
+
+# The beginning of a Python program that talks to the etcd member of its machine.
+ETCD_CONTEXT = """
+import ssl
+pki = "/etc/kubernetes/pki/etcd"
+context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+context.load_verify_locations(f"{pki}/ca.crt")
+context.load_cert_chain(f"{pki}/healthcheck-client.crt", f"{pki}/healthcheck-client.key")
+"""
+
+
+def serving():
+    """A control plane on which kubectl gets an answer."""
+    errors = []
+    for machine in CONTROL_PLANES:
+        try:
+            machine.run(*KUBECTL, "get", "--raw=/readyz", "--request-timeout=2s")
+        except CommandFailed as error:
+            errors.append(str(error))
+        else:
+            return machine
+    raise CommandFailed("\n".join(["no control plane serves:", *errors]))
+
+
+def kubectl(*words, **options):
+    return serving().run(*KUBECTL, *words, **options)
+
+
+def kubectl_at(machine, *words):
+    """At the API server of this control plane, not through the endpoint."""
+    return machine.run(*KUBECTL, f"--server=https://{machine.address}:6443", *words)
+
+
+def get(*words):
+    return json.loads(kubectl("get", *words, "--output=json"))
+
+
+def names(*words):
+    return sorted(item["metadata"]["name"] for item in get(*words)["items"])
+
+
+def nodes():
+    return {node["metadata"]["name"]: node for node in get("nodes")["items"]}
+
+
+def ready_condition(node):
+    return next((condition for condition in node["status"].get("conditions", []) if condition["type"] == "Ready"), {})
+
+
+def readiness():
+    """Of each node: "True", "False" or "Unknown"."""
+    return {name: ready_condition(node).get("status") for name, node in nodes().items()}
+
+
+def wait_for_readiness(machine, status, seconds=120):
+    wait_for(f"Ready={status} of {machine}", readiness, accept=lambda seen: seen.get(machine.name) == status, seconds=seconds, pause=2)
+
+
+def kubelet_versions():
+    return {name: node["status"]["nodeInfo"]["kubeletVersion"].removeprefix("v") for name, node in nodes().items()}
+
+
+def cordoned():
+    return [name for name, node in nodes().items() if node["spec"].get("unschedulable")]
+
+
+def lease_holder():
+    return kubectl("get", "lease", "quorum.kubeadm", "--namespace=kube-system", "--ignore-not-found", "--output=jsonpath={.spec.holderIdentity}")
+
+
+def pods_ready():
+    pods = get("pods", "--all-namespaces")["items"]
+    return {f"{pod['metadata']['namespace']}/{pod['metadata']['name']}": ready_condition(pod).get("status") == "True" for pod in pods}
+
+
+def wait_for_pods():
+    def unready():
+        return [name for name, ready in (pods_ready() or {"no pod exists": False}).items() if not ready]
+
+    wait_for("every pod to be Ready", unready, accept=lambda pods: not pods, seconds=240, pause=2)
+
+
+def wait_for_served_pods(seconds=120):
+    kubectl("rollout", "status", "deployment/served", "--namespace=served-pods", f"--timeout={seconds}s", "--request-timeout=0")
+
+
+def run_served_pods():
+    """Two pods with a disruption budget, behind a Service on SERVED_PORT of every node."""
+    kubectl("apply", "--filename=-", stdin=(ROOT / "molecule/served_pods/files/served.yaml").read_text())
+    wait_for_served_pods()
+
+
+def etcd(path, request, machine=None):
+    program = """
+import sys, urllib.request
+print(urllib.request.urlopen("https://127.0.0.1:2379/v3/" + sys.argv[1], sys.argv[2].encode(), timeout=10, context=context).read().decode())
+"""
+    return json.loads((machine or serving()).python(ETCD_CONTEXT + program, path, json.dumps(request)))
+
+
+def stored_secrets(machine=None):
+    """The bytes that etcd has for each Secret, by namespace/name."""
+    prefix = "/registry/secrets/"
+    begin, end = (base64.b64encode(key.encode()).decode() for key in (prefix, "/registry/secrets0"))
+    pairs = etcd("kv/range", {"key": begin, "range_end": end}, machine).get("kvs", [])
+    return {base64.b64decode(pair["key"]).decode().removeprefix(prefix): base64.b64decode(pair["value"]) for pair in pairs}

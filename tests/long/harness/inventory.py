@@ -1,0 +1,71 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A copy of the lab's inventory that a test may change."""
+
+from __future__ import annotations
+
+import contextlib
+import shutil
+
+import yaml
+
+from .commands import ROOT
+
+
+def load(path):
+    return yaml.safe_load(path.read_text())
+
+
+LAB = ROOT / "inventories/lab"
+VERSION = load(LAB / "group_vars/all/cluster.yml")["cluster_kubernetes_version"]
+# The inputs of a cluster of the minor before, which can be upgraded to the lab's own inputs.
+PREVIOUS = load(ROOT / "molecule/life/inputs/built.yml")
+PREVIOUS_VERSION = PREVIOUS["cluster_kubernetes_version"]
+
+
+class Inventory:
+    # Ansible reads it after the lab's cluster.yml and containers.yml.
+    DESCRIBED = "group_vars/all/described.yml"
+
+    def __init__(self, path):
+        self.path = path
+
+    def reset(self, inputs=None, source=LAB):
+        shutil.rmtree(self.path, ignore_errors=True)
+        shutil.copytree(source, self.path)
+        for file in self.path.glob("group_vars/all/*.yml"):
+            file.write_text(file.read_text().replace("{{ inventory_dir }}/../..", str(ROOT)))
+        self.describe(inputs or {})
+
+    @property
+    def inputs(self):
+        """What it says besides the lab's."""
+        return self.read(self.DESCRIBED)
+
+    def describe(self, inputs):
+        """These inputs take the place of all earlier ones."""
+        self.write(self.DESCRIBED, inputs)
+
+    def update(self, **inputs):
+        self.describe({**self.inputs, **inputs})
+
+    def read(self, file):
+        return load(self.path / file)
+
+    def write(self, file, content):
+        (self.path / file).parent.mkdir(parents=True, exist_ok=True)
+        # The order of hosts counts.
+        (self.path / file).write_text(yaml.safe_dump(content, sort_keys=False))
+
+    @contextlib.contextmanager
+    def editing(self, file):
+        content = self.read(file)
+        yield content
+        self.write(file, content)
+
+    def replace_host(self, old, new, **variables):
+        """Another host takes the place of one, in its group and its order."""
+        with self.editing("hosts.yml") as groups:
+            (group,) = [group for group in groups.values() if group and old in group["hosts"]]
+            group["hosts"] = dict((new, variables) if name == old else (name, kept) for name, kept in group["hosts"].items())

@@ -1,0 +1,117 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Provides the cluster that a test needs: the one that is there if it fits, or a new one."""
+
+from __future__ import annotations
+
+import json
+from dataclasses import dataclass, field
+
+from . import checks, client, machines
+from .commands import AS_ROOT, STATE, CommandFailed, command, environment, report
+from .inventory import PREVIOUS, PREVIOUS_VERSION, VERSION, Inventory
+from .machines import NODES, Machine
+
+BALANCER = Machine("lb", "198.18.64.30")
+BALANCED = {
+    "cluster_endpoint_type": "load_balancer",
+    "cluster_endpoint_address": BALANCER.address,
+    "cluster_statistics_password": "",
+    "cluster_fetch_kubeconfig_to": "",
+}
+
+
+@dataclass(frozen=True)
+class Needs:
+    inputs: dict = field(default_factory=dict)
+    """What the inventory says besides the lab's. With BALANCED there is a load balancer, too."""
+    suite: str = machines.SUITE
+    """The release of Debian."""
+    built: bool = True
+    """False for new machines without a cluster."""
+    reusable: bool = False
+    """Whether the test leaves the same machines, with a cluster that its last inputs describe completely."""
+
+    def is_met_by(self, left):
+        """`left` is what Lab.release has recorded."""
+        return self.built and left.get("reusable", False) and (left["inputs"], left["suite"]) == (self.inputs, self.suite)
+
+
+def sharing_order(needs):
+    """The indexes of these tests, with those for the same cluster together and the ones that leave it reusable first."""
+    kinds = [one and (one.inputs, one.suite, one.built) for one in needs]
+    return sorted(range(len(needs)), key=lambda index: (kinds.index(kinds[index]), not (needs[index] and needs[index].reusable)))
+
+
+def identity():
+    """What tells the cluster that is up from others; None where none answers."""
+    try:
+        return {"uid": client.get("namespace", "kube-system")["metadata"]["uid"], "versions": client.kubelet_versions()}
+    except CommandFailed:
+        return None
+
+
+def add_balancer(cluster):
+    machines.create(BALANCER)
+    cluster.run("tests/long/files/balancer.yml", "-i", f"{BALANCER.address},", lab_state=STATE)
+
+
+class Lab:
+    def __init__(self, directory, running):
+        self.inventory = Inventory(directory / "inventory")
+        self.record = directory / "cluster.json"
+        self.running = running
+
+    def provide(self, cluster, needs):
+        now = identity() if needs.built else None
+        left = json.loads(self.record.read_text()) if self.record.exists() else {}
+        left = left if now and left.get("identity") == now else {}
+        self.record.write_text(json.dumps({**left, "reusable": False}))
+        if self.running:
+            self._take_running(needs, now, known=bool(left))
+        elif needs.is_met_by(left) and self._is_healthy():
+            report("the cluster that is there fits")
+            self.inventory.reset(needs.inputs)
+        else:
+            self._build(cluster, needs)
+
+    def release(self, needs, passed):
+        left = {"identity": identity(), "inputs": self.inventory.inputs, "suite": needs.suite, "reusable": passed and needs.reusable and not self.running}
+        self.record.write_text(json.dumps(left))
+
+    def clear(self):
+        if self.running:
+            raise AssertionError("this test needs new machines, and --running forbids that")
+        machines.destroy_all()
+
+    def _take_running(self, needs, now, known):
+        """With the inventory that the last test on it has left. Any other cluster is taken to have the lab's inputs, or PREVIOUS."""
+        if not now:
+            raise AssertionError("--running: no cluster answers" if needs.built else "this test needs new machines, and --running forbids that")
+        if not known:
+            self.inventory.reset(PREVIOUS if PREVIOUS_VERSION in now["versions"].values() else {})
+        inputs = self.inventory.inputs
+        if {**inputs, **needs.inputs} != inputs or needs.suite != machines.SUITE:
+            raise AssertionError(f"--running: this test needs {needs}, and the cluster has the inputs {inputs}")
+        checks.assert_version(inputs.get("cluster_kubernetes_version", VERSION))
+
+    @staticmethod
+    def _is_healthy():
+        try:
+            checks.assert_idle()
+            return client.readiness() == {node.name: "True" for node in NODES}
+        except (AssertionError, CommandFailed):
+            return False
+
+    def _build(self, cluster, needs):
+        report("creating machines")
+        self.clear()
+        if needs.suite != machines.SUITE:
+            command(AS_ROOT, "lab/image/build", (STATE / "ssh").resolve().parent, seconds=900, env=environment(LAB_SUITE=needs.suite))
+        machines.create(*NODES, suite=needs.suite)
+        self.inventory.reset(needs.inputs)
+        if needs.inputs.get("cluster_endpoint_address") == BALANCER.address:
+            add_balancer(cluster)
+        if needs.built:
+            cluster.run("site")

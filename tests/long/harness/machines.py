@@ -1,0 +1,138 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The lab's machines, which are containers."""
+
+from __future__ import annotations
+
+import contextlib
+import json
+from dataclasses import dataclass
+from typing import NamedTuple
+
+from .commands import AS_ROOT, CONNECTIONS, ROOT, CommandFailed, command, environment
+from .waiting import wait_for
+
+SUITE = "bookworm"
+
+
+class Process(NamedTuple):
+    pid: int
+    unit: str
+    command: str
+
+    @property
+    def program(self):
+        return self.command.split()[0].rpartition("/")[2]
+
+
+def docker(*words, **options):
+    return command(AS_ROOT, "docker", *words, **options)
+
+
+@dataclass(frozen=True)
+class Machine:
+    name: str
+    address: str
+
+    def __repr__(self):
+        return self.name
+
+    @property
+    def container(self):
+        return f"quorum-{self.name}"
+
+    def run(self, *words, **options):
+        """The output of a command that runs there as root."""
+        return docker("exec", "--interactive", self.container, *words, **options)
+
+    def shell(self, script, *arguments, **options):
+        return self.run("bash", "-e", "-o", "pipefail", "-c", script, "bash", *arguments, **options)
+
+    def python(self, program, *arguments, **options):
+        return self.run("python3", "-", *arguments, stdin=program, **options)
+
+    def status(self, *words):
+        """The exit status of the command itself: a machine that cannot be asked raises."""
+        return int(self.run("sh", "-c", '"$@" > /dev/null; echo $?', "sh", *words))
+
+    def exists(self, path):
+        return self.status("test", "-e", path) == 0
+
+    def read(self, path):
+        return self.run("cat", path)
+
+    def write(self, path, content):
+        self.shell('umask 077; mkdir -p "${1%/*}"; cat > "$1"', path, stdin=content)
+
+    def checksum(self, path):
+        return self.run("sha256sum", path).split()[0]
+
+    def processes(self):
+        rows = (line.split(None, 2) for line in self.run("ps", "-e", "-ww", "-o", "pid=,unit:64=,args=").splitlines())
+        return [Process(int(pid), unit, words) for pid, unit, words in rows]
+
+    def running(self, program):
+        """The command lines of the processes of this program."""
+        return [process.command for process in self.processes() if process.program == program]
+
+    def booted_at(self):
+        return int(self.run("systemctl", "show", "--property=UserspaceTimestampMonotonic", "--value"))
+
+    def install(self, *packages):
+        """From what lab/image/build has fetched: the machines cannot reach Debian's archive."""
+        self.run("env", "DEBIAN_FRONTEND=noninteractive", "apt-get", "-qq", "install", "--yes", "--no-install-recommends", *packages, seconds=600)
+
+
+CP1, CP2, CP3 = CONTROL_PLANES = tuple(Machine(f"cp{number}", f"198.18.64.1{number}") for number in (1, 2, 3))
+W1, W2, W3 = WORKERS = tuple(Machine(f"w{number}", f"198.18.64.2{number}") for number in (1, 2, 3))
+NODES = CONTROL_PLANES + WORKERS
+
+
+def disconnect():
+    """End the persistent connections: through one to a machine that is gone, SSH would wait for two minutes."""
+    for socket in CONNECTIONS.glob("*"):
+        # It may have ended by itself.
+        with contextlib.suppress(CommandFailed):
+            command("ssh", "-O", "exit", "-o", f"ControlPath={socket}", "lab")
+
+
+def _playbook(name, *words, suite=SUITE):
+    command(AS_ROOT, ROOT / ".venv/bin/ansible-playbook", f"lab/{name}.yml", *words, seconds=600, env=environment(LAB_SUITE=suite))
+
+
+def create(*machines, suite=SUITE):
+    nodes = [{"name": machine.container, "hostname": machine.name, "address": machine.address} for machine in machines]
+    _playbook("create", f"--extra-vars={json.dumps({'lab_nodes': nodes})}", suite=suite)
+
+
+def destroy(*machines):
+    """With their disks."""
+    disconnect()
+    docker("rm", "--force", "--volumes", *(machine.container for machine in machines))
+
+
+def replace(*machines):
+    destroy(*machines)
+    create(*machines)
+
+
+def destroy_all():
+    disconnect()
+    _playbook("destroy")
+
+
+def power_off(*machines):
+    docker("kill", *(machine.container for machine in machines))
+
+
+def power_on(*machines):
+    docker("start", *(machine.container for machine in machines))
+    for machine in machines:
+        wait_for(f"SSH on {machine}", lambda machine=machine: machine.run("systemctl", "is-active", "ssh.service"), seconds=60, pause=0.5)
+
+
+def reboot(machine):
+    disconnect()
+    docker("restart", "--time=10", machine.container)
+    power_on(machine)

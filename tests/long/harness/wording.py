@@ -1,0 +1,33 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Words of the collection's output that several tests depend on. tests/unit/long checks that the collection has them."""
+
+from __future__ import annotations
+
+import yaml
+
+from .commands import ROOT
+
+REFUSED = "nothing on any host was changed"
+NO_DRIFT = "The cluster is what the inventory describes"
+FAILED_TWICE = "requests failed twice"
+
+
+def _named(tree):
+    if isinstance(tree, dict):
+        if "name" in tree:
+            yield tree
+        tree = list(tree.values())
+    for branch in tree if isinstance(tree, list) else []:
+        yield from _named(branch)
+
+
+def name_of(matches):
+    """The name of the one play or task below playbooks/ that matches, so that no test repeats it."""
+    (name,) = {one["name"] for file in ROOT.glob("playbooks/**/*.yml") for one in _named(yaml.safe_load(file.read_text())) if matches(one)}
+    return name
+
+
+def containerd_restart_play():
+    return name_of(lambda play: "containerd_restarts).pending" in str(play.get("hosts")))

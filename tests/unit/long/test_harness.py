@@ -1,0 +1,145 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The harness of tests/long, as far as it needs no cluster."""
+
+from __future__ import annotations
+
+import os
+import sys
+from pathlib import Path
+
+import pytest
+
+from ansible_collections.quorum.kubeadm.tests.long.harness import checks, runs, wording
+from ansible_collections.quorum.kubeadm.tests.long.harness.commands import ROOT, CommandFailed, command
+from ansible_collections.quorum.kubeadm.tests.long.harness.inventory import PREVIOUS, Inventory
+from ansible_collections.quorum.kubeadm.tests.long.harness.lab import Needs, sharing_order
+from ansible_collections.quorum.kubeadm.tests.long.harness.waiting import wait_for
+
+RECAP = """
+PLAY RECAP *********************************************************************
+cp1                        : ok=6    changed={}    unreachable=0    failed=0    skipped=2    rescued=0    ignored=0
+w1                         : ok=1    changed=0    unreachable=0    failed=0    skipped=1    rescued=0    ignored=0
+"""
+COST = "{} requests failed twice, 1 once, of 2009; no acknowledged write is lost of 800\n"
+
+
+@pytest.fixture(name="start")
+def fixture_start(tmp_path):
+    return lambda program: runs.Run([sys.executable, "-u", "-c", program], tmp_path / "run.log", tmp_path, os.environ)
+
+
+@pytest.fixture(name="printed")
+def fixture_printed(start):
+    return lambda text: start(f"print({text!r})").succeeds()
+
+
+def test_a_command_that_fails_raises_with_its_output():
+    with pytest.raises(CommandFailed, match="exit status 3\nreason"):
+        command("sh", "-c", "echo reason >&2; exit 3")
+
+
+def test_a_command_that_hangs_raises():
+    with pytest.raises(CommandFailed, match="has not ended within"):
+        command("sleep", "10", seconds=0.05)
+
+
+def test_waiting_returns_the_first_accepted_value():
+    assert wait_for("three", iter(range(9)).__next__, accept=lambda number: number > 2, seconds=30, pause=0) == 3
+
+
+def test_waiting_in_vain_shows_the_last_value():
+    with pytest.raises(AssertionError, match=r"for no pod; last seen: \['dns'\]"):
+        wait_for("no pod", lambda: ["dns"], accept=lambda pods: not pods, seconds=0)
+
+
+def test_a_failed_probe_is_never_accepted():
+    with pytest.raises(AssertionError, match="false has exit status 1"):
+        wait_for("anything", lambda: command("false"), accept=lambda output: True, seconds=0)
+
+
+def test_a_run_must_end_as_expected(start):
+    with pytest.raises(AssertionError, match="exit status 2, expected 0"):
+        start("raise SystemExit(2)").succeeds()
+    with pytest.raises(AssertionError, match="exit status 0, expected a failure"):
+        start("pass").fails()
+    with pytest.raises(AssertionError, match="exit status -9, expected a failure"):
+        start("import os; os.kill(os.getpid(), 9)").fails()
+
+
+def test_a_run_must_say_every_pattern(printed):
+    run = printed("one\ntwo").says("^one$", "^two$")
+    with pytest.raises(AssertionError, match="three"):
+        run.says("one", "three")
+
+
+def test_a_moment_that_does_not_come_during_the_run_fails(start):
+    with pytest.raises(AssertionError, match="has ended with exit status 0 before the moment"):
+        start("pass").wait_for("the moment", lambda: None, pause=0.01)
+
+
+def test_a_run_is_killed_with_a_worker_in_another_session(start):
+    run = start("import subprocess; worker = subprocess.Popen(['sleep', '600'], start_new_session=True); print(worker.pid); worker.wait()")
+    worker = int(run.wait_for("the worker", lambda: run.lines(r"^\d+$"), pause=0.01)[0])
+    run.kill()
+    assert not run.active
+    # Nobody may reap it in a container.
+    wait_for("its end", lambda: command("sh", "-c", f"cat {Path('/proc', str(worker), 'cmdline')} || true"), accept=lambda words: not words, seconds=30)
+
+
+def test_the_tail_ends_with_the_failure():
+    assert runs.tail("TASK [A]\nok: [cp1]\n\nTASK [B]\nskipping: [w1]\nfatal: [cp1]\n" + RECAP, 3) == "ok: [cp1]\nTASK [B]\nfatal: [cp1]"
+
+
+def test_an_unchanged_run_has_a_recap_without_changes(printed):
+    checks.assert_changed_nothing(printed(RECAP.format(0)))
+    for output in (RECAP.format(10), "ERROR"):
+        with pytest.raises(AssertionError):
+            checks.assert_changed_nothing(printed(output))
+
+
+def test_no_request_is_lost_only_where_every_sum_says_so(printed):
+    checks.assert_no_request_lost(printed(COST.format(0) * 2))
+    for output in (COST.format(0) + COST.format(10), "nothing was measured"):
+        with pytest.raises(AssertionError):
+            checks.assert_no_request_lost(printed(output))
+
+
+@pytest.mark.parametrize(
+    ("needs", "left", "fits"),
+    [
+        (Needs(), {}, True),
+        (Needs(PREVIOUS), {"inputs": PREVIOUS}, True),
+        (Needs(), {"inputs": PREVIOUS}, False),
+        (Needs(), {"reusable": False}, False),
+        (Needs(), {"suite": "trixie"}, False),
+        (Needs(built=False), {}, False),
+    ],
+)
+def test_a_cluster_is_reused_only_if_it_fits(needs, left, fits):
+    assert needs.is_met_by({"inputs": {}, "suite": "bookworm", "reusable": True, **left}) is fits
+
+
+def test_tests_for_the_same_cluster_run_together_and_those_that_use_it_up_last():
+    assert sharing_order([Needs(), Needs(PREVIOUS), None, Needs(reusable=True), Needs(PREVIOUS), Needs(reusable=True)]) == [3, 5, 0, 1, 4, 2]
+
+
+def test_a_copy_of_the_inventory_keeps_its_paths_and_the_order_of_hosts(tmp_path):
+    inventory = Inventory(tmp_path / "inventory")
+    inventory.reset({"a": 1})
+    inventory.update(b=2)
+    inventory.replace_host("cp2", "cp0", ansible_host="192.0.2.1")
+    assert inventory.inputs == {"a": 1, "b": 2}
+    assert inventory.read("group_vars/all/connection.yml")["lab_state"] == f"{ROOT}/lab/.state"
+    assert list(inventory.read("hosts.yml")["control_planes"]["hosts"]) == ["cp1", "cp0", "cp3"]
+
+
+@pytest.mark.parametrize("phrase", [value for name, value in vars(wording).items() if name.isupper() and isinstance(value, str)])
+def test_the_collection_has_the_phrase(phrase):
+    assert any(phrase in file.read_text() for file in ROOT.glob("plugins/plugin_utils/**/*.py"))
+
+
+@pytest.mark.parametrize("name", [wording.containerd_restart_play])
+def test_the_playbooks_have_the_play_or_task(name):
+    assert "{{" not in name()
