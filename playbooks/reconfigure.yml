@@ -8,7 +8,7 @@
 - name: Reconfigure
   ansible.builtin.import_playbook: reconfigure_tasks/one_step.yml
 
-# API servers must not require what kubelets do not have yet, or have no more: plugin_utils/kubelet_certificates.py. Else there is nobody in the group.
+# API servers must not require what kubelets do not have yet, or have no more: see kubelet_certificates.py. Else there is nobody in the group.
 - name: Look at the hosts and plan again
   ansible.builtin.import_playbook: look.yml
   vars:

@@ -1,5 +1,5 @@
 ---
-# What kubeadm wrote on the nodes of a living cluster, beside what it would write now; plugin_utils/drift.py makes differences of it.
+# What kubeadm wrote on the nodes of a living cluster, beside what it would write now; plugin_utils/_drift/drift.py makes differences of it.
 - name: Compare what kubeadm wrote with what it would write
   quorum.kubeadm.kubeadm_files:
     cluster_configuration: "{{ plan.kubeadm.cluster_configuration }}"

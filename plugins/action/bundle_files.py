@@ -8,8 +8,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils.bundle_files import OPTIONS, read_sums, select
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.bundle_action import BundleAction, Offer
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_files import OPTIONS, read_sums, select
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.bundle_action import BundleAction, Offer
 
 
 class ActionModule(BundleAction):

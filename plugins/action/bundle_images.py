@@ -9,9 +9,9 @@ import os
 from collections.abc import Mapping
 from typing import Any
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils.bundle_files import read_sums, select
-from ansible_collections.quorum.kubeadm.plugins.module_utils.bundle_images import DIRECTORY, OPTIONS, component, read_archive
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.bundle_action import BundleAction, Offer
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_files import read_sums, select
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_images import DIRECTORY, OPTIONS, component, read_archive
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.bundle_action import BundleAction, Offer
 
 
 class ActionModule(BundleAction):

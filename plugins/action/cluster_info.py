@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.secret_modules import DocumentsAction
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.secret_modules import DocumentsAction
 
 
 class ActionModule(DocumentsAction):

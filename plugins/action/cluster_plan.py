@@ -15,20 +15,20 @@ from ansible.utils.display import Display
 from ansible.utils.vars import load_extra_vars
 from ansible.vars.hostvars import HostVarsVars
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils import inventory_groups, vault
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.ansible_values import plain, resolved
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.cluster_endpoint import Groups
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.cluster_inputs import PREFIX, Problem
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.cluster_model import Request, is_restored, restoring
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.cluster_plan import Refused, make_plan
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.controller_action import ControllerAction
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.input_conversion import to_bool, to_int
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.other_variables import unread
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.procedure_run import judge, this_run
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.procedures import NUMBER_WORDS, PROCEDURES, RESTORE, SWITCHED_WORDS
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.restoration import Snapshot, from_archive, from_host, lacking_keys, place
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.secret_modules import hidden
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.snapshot_archive import ArchiveError
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import inventory_groups, vault
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.ansible_values import plain, resolved
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.cluster_endpoint import Groups
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import PREFIX, Problem
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.cluster_model import Request, is_restored, restoring
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import Refused, make_plan
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_conversion import to_bool, to_int
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.other_variables import unread
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.procedure_run import judge, this_run
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.procedures import NUMBER_WORDS, PROCEDURES, RESTORE, SWITCHED_WORDS
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restoration import Snapshot, from_archive, from_host, lacking_keys, place
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.secret_modules import hidden
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.snapshot_archive import ArchiveError
 
 HOSTS = {"type": "list", "elements": "str"}
 

@@ -9,9 +9,9 @@ from typing import Any
 
 from ansible.utils.display import Display
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils import drift_action
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.controller_action import ControllerAction
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.reconfigure import obstacles, reconfiguration
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift import drift_action
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.reconfigure import obstacles, reconfiguration
 
 
 class ActionModule(ControllerAction):

@@ -12,9 +12,9 @@ from typing import Any
 from ansible import constants, context
 from ansible.utils.display import Display
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils import drift_action
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.cluster_summary import summary, verify_command
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.controller_action import ControllerAction
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift import drift_action
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_summary import summary, verify_command
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction
 
 COLLECTION = str(Path(__file__).resolve().parents[2])
 

@@ -11,10 +11,10 @@ from typing import Any
 
 from ansible import constants
 from ansible.utils.display import Display
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.controller_action import ControllerAction
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.drill_analysis import analyse
-from ansible_collections.quorum.kubeadm.plugins.module_utils.drill_faults import FAULTS
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.drill_overload import connections, summary
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_analysis import analyse
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_faults import FAULTS
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_overload import connections, summary
 
 
 class ActionModule(ControllerAction):

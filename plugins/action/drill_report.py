@@ -12,12 +12,12 @@ from typing import Any
 
 from ansible import constants
 from ansible.utils.display import Display
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.controller_action import ControllerAction
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.drill_analysis import Row, doubt, row, table
-from ansible_collections.quorum.kubeadm.plugins.module_utils.drill_faults import FAULTS
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.drill_page import page
-from ansible_collections.quorum.kubeadm.plugins.module_utils.drill_timings import together
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.failover import Timings, worst_cases
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_analysis import Row, doubt, row, table
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_faults import FAULTS
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_page import page
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_timings import together
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.failover import Timings, worst_cases
 
 
 class ActionModule(ControllerAction):

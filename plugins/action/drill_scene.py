@@ -7,9 +7,9 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils.drill_faults import FAULTS
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.controller_action import ControllerAction
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.drill_scene import set_scene
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_faults import FAULTS
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_scene import set_scene
 
 
 class ActionModule(ControllerAction):

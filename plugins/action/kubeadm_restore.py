@@ -12,10 +12,10 @@ from typing import Any
 import yaml
 from ansible.errors import AnsibleActionFail
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils.restored_node import SNAPSHOT, STAGED
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils import vault
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.secret_modules import SecretAction
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.snapshot_archive import Archive, ArchiveError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.restored_node import SNAPSHOT, STAGED
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import vault
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.secret_modules import SecretAction
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.snapshot_archive import Archive, ArchiveError
 
 
 class ActionModule(SecretAction):

@@ -14,11 +14,11 @@ from ansible import constants
 from ansible.errors import AnsibleActionFail
 from ansible.utils.display import Display
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils.file_parts import PART
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils import snapshot_archive as archive
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils import vault
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.ansible_values import plain
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.secret_modules import SecretAction
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.file_parts import PART
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures import snapshot_archive as archive
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import vault
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.ansible_values import plain
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.secret_modules import SecretAction
 
 
 class ActionModule(SecretAction):

@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils.drill_faults import FAULTS
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_faults import FAULTS
 
 OPTIONS = """
 options:

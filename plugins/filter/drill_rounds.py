@@ -10,7 +10,7 @@ from typing import Any
 
 from ansible.errors import AnsibleFilterError
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.drill_scene import UnknownFault, rounds_of
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_scene import UnknownFault, rounds_of
 
 DOCUMENTATION = r"""
 name: drill_rounds

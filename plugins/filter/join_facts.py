@@ -73,8 +73,8 @@ from typing import Any, Callable
 
 from ansible.errors import AnsibleFilterError
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils.kubeadm_output import JoinFacts, KubeadmOutputError
-from ansible_collections.quorum.kubeadm.plugins.module_utils.kubeadm_output import join_facts as _join_facts
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_output import JoinFacts, KubeadmOutputError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_output import join_facts as _join_facts
 
 
 def join_facts(output: Any) -> JoinFacts:

@@ -52,9 +52,9 @@ import os
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils.command import run
-from ansible_collections.quorum.kubeadm.plugins.module_utils.proxy_status import holds
-from ansible_collections.quorum.kubeadm.plugins.module_utils.state_file import PATH
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import run
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.proxy_status import holds
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.state_file import PATH
 
 UNIT = "keepalived.service"
 # What systemd runs when HAProxy stops, of the role haproxy: it asks for the move, waits for it, and keeps the address meanwhile.

@@ -89,8 +89,8 @@ workloads:
 import os
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.quorum.kubeadm.plugins.module_utils.kubectl import Deadline, Kubectl, KubectlError
-from ansible_collections.quorum.kubeadm.plugins.module_utils.manifests import ManifestError, absent, apply, difference, flatten, workloads
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Deadline, Kubectl, KubectlError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.manifests import ManifestError, absent, apply, difference, flatten, workloads
 
 
 def main() -> None:

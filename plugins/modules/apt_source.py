@@ -82,11 +82,11 @@ from typing import NamedTuple
 from ansible.module_utils.basic import AnsibleModule
 from ansible.module_utils.urls import fetch_url
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils.apt_sources import DIRECTORY, Source, missing, read_sources, render
-from ansible_collections.quorum.kubeadm.plugins.module_utils.command import Runner, run
-from ansible_collections.quorum.kubeadm.plugins.module_utils.package_proxy import DIRECT, proxy_of_apt
-from ansible_collections.quorum.kubeadm.plugins.module_utils.backups import back_up
-from ansible_collections.quorum.kubeadm.plugins.module_utils.text_files import TextFile, difference, unwritten, write
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.apt_sources import DIRECTORY, Source, missing, read_sources, render
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner, run
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.package_proxy import DIRECT, proxy_of_apt
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.backups import back_up
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import TextFile, difference, unwritten, write
 
 ROOT = Path("/")
 KEYRINGS = "etc/apt/keyrings"

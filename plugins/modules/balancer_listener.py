@@ -122,8 +122,8 @@ from typing import Any  # noqa: E402
 
 from ansible.module_utils.basic import AnsibleModule  # noqa: E402
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils.balancer import greeting  # noqa: E402
-from ansible_collections.quorum.kubeadm.plugins.module_utils.balancer_listener import (  # noqa: E402
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.balancer import greeting  # noqa: E402
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.balancer_listener import (  # noqa: E402
     bind,
     launch,
     listening_process,

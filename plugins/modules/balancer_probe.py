@@ -155,7 +155,7 @@ from typing import Any, NamedTuple, Sequence  # noqa: E402
 
 from ansible.module_utils.basic import AnsibleModule  # noqa: E402
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils.balancer import (  # noqa: E402
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.balancer import (  # noqa: E402
     USER_AGENT,
     Backend,
     Outcome,
@@ -168,8 +168,8 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils.balancer import (  
     parse_greeting,
     tally,
 )
-from ansible_collections.quorum.kubeadm.plugins.module_utils.certificates import CertificateError, common_name  # noqa: E402
-from ansible_collections.quorum.kubeadm.plugins.module_utils.tls_answer import subject_alt_names  # noqa: E402
+from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import CertificateError, common_name  # noqa: E402
+from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.tls_answer import subject_alt_names  # noqa: E402
 
 AT_A_TIME = 32
 TIMEOUTS = (socket.timeout, TimeoutError)  # one and the same from Python 3.10 on

@@ -138,12 +138,12 @@ texts:
 
 import os
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils.backups import back_up
-from ansible_collections.quorum.kubeadm.plugins.module_utils.bundle_files import OPTIONS, Wanted, differing, has_mode, install
-from ansible_collections.quorum.kubeadm.plugins.module_utils.command import run
-from ansible_collections.quorum.kubeadm.plugins.module_utils.config_files import SilentModule, content_of, mode_of
-from ansible_collections.quorum.kubeadm.plugins.module_utils.text_files import TextFile, difference, unwritten, write
-from ansible_collections.quorum.kubeadm.plugins.module_utils.unit_files import enable, look_at_units, run_anew
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.backups import back_up
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_files import OPTIONS, Wanted, differing, has_mode, install
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import run
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.config_files import SilentModule, content_of, mode_of
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import TextFile, difference, unwritten, write
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.unit_files import enable, look_at_units, run_anew
 
 
 def main() -> None:

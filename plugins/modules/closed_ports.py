@@ -78,7 +78,7 @@ tried:
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils.closed_ports import closed_ports
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.closed_ports import closed_ports
 
 
 def main() -> None:

@@ -140,11 +140,11 @@ from typing import Any  # noqa: E402
 
 from ansible.module_utils.basic import AnsibleModule  # noqa: E402
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils.backups import back_up  # noqa: E402
-from ansible_collections.quorum.kubeadm.plugins.module_utils.command import environment, run  # noqa: E402
-from ansible_collections.quorum.kubeadm.plugins.module_utils.config_files import OPTIONS, RULES, SilentModule, content_of, mode_of  # noqa: E402
-from ansible_collections.quorum.kubeadm.plugins.module_utils.text_files import TextFile, difference, unwritten, without_hidden, write  # noqa: E402
-from ansible_collections.quorum.kubeadm.plugins.module_utils.unit_files import enable, look_at_units, take_in  # noqa: E402
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.backups import back_up  # noqa: E402
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import environment, run  # noqa: E402
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.config_files import OPTIONS, RULES, SilentModule, content_of, mode_of  # noqa: E402
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import TextFile, difference, unwritten, without_hidden, write  # noqa: E402
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.unit_files import enable, look_at_units, take_in  # noqa: E402
 
 
 def validate(module: AnsibleModule, text: TextFile, words: list[str], hidden: str | None) -> None:

@@ -57,7 +57,7 @@ from typing import Iterable, Tuple
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils.ports import PORTS
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import PORTS
 
 SSH = 22
 # What other nodes connect to, whoever proxies for whom.

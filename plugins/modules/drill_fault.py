@@ -99,10 +99,10 @@ import time
 from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.quorum.kubeadm.plugins.module_utils import drill_guard
-from ansible_collections.quorum.kubeadm.plugins.module_utils.command import SEARCH_PATH
-from ansible_collections.quorum.kubeadm.plugins.module_utils.drill_background import Background, BackgroundError
-from ansible_collections.quorum.kubeadm.plugins.module_utils.drill_faults import FAULTS, Means, Recipe, command_recipe, own_means
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drill import drill_guard
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import SEARCH_PATH
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_background import Background, BackgroundError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_faults import FAULTS, Means, Recipe, command_recipe, own_means
 
 # What mends may wait for a machine to start.
 MENDING = 180.0

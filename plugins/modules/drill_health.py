@@ -50,10 +50,10 @@ import time
 from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.quorum.kubeadm.plugins.module_utils.control_plane import NoControlPlane, local_kubectl
-from ansible_collections.quorum.kubeadm.plugins.module_utils.drill_health import look_at_etcd, node_problems
-from ansible_collections.quorum.kubeadm.plugins.module_utils.etcd import CLIENT_CERTIFICATE, asker
-from ansible_collections.quorum.kubeadm.plugins.module_utils.kubectl import Deadline, KubectlError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_health import look_at_etcd, node_problems
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import CLIENT_CERTIFICATE, asker
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Deadline, KubectlError
 
 PAUSE = 0.5
 

@@ -97,8 +97,9 @@ records:
 from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.quorum.kubeadm.plugins.module_utils import drill_load, ports
-from ansible_collections.quorum.kubeadm.plugins.module_utils.drill_background import Background, BackgroundError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drill import drill_load
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host import ports
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_background import Background, BackgroundError
 
 JOB = ("address", "port", "server_name", "ca_certificate", "token", "namespace", "api_servers", "seconds")
 # 30 MB: enough to keep an API server busy, and little of etcd's default quota of 2 GB.

@@ -138,8 +138,8 @@ from pathlib import Path
 from typing import Any, Iterable, Sequence
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.quorum.kubeadm.plugins.module_utils import drill_client
-from ansible_collections.quorum.kubeadm.plugins.module_utils.drill_background import Background, BackgroundError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drill import drill_client
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_background import Background, BackgroundError
 
 JOB = (
     *("address", "port", "server_name", "ca_certificate", "token", "namespace", "object", "hosts", "readyz"),

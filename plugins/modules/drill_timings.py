@@ -50,8 +50,8 @@ from pathlib import Path
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.quorum.kubeadm.plugins.module_utils.command import run
-from ansible_collections.quorum.kubeadm.plugins.module_utils.drill_timings import of_etcd, of_haproxy, of_keepalived, systemd_milliseconds
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import run
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_timings import of_etcd, of_haproxy, of_keepalived, systemd_milliseconds
 
 
 def main() -> None:

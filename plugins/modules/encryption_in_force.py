@@ -58,10 +58,10 @@ from typing import Callable, Optional
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils.api_server import has_read
-from ansible_collections.quorum.kubeadm.plugins.module_utils.encryption_at_rest import FILE, Layout, read
-from ansible_collections.quorum.kubeadm.plugins.module_utils.node_state import read_api_server
-from ansible_collections.quorum.kubeadm.plugins.module_utils.static_pods import KUBE_APISERVER, last_words
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import has_read
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import FILE, Layout, read
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import read_api_server
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import KUBE_APISERVER, last_words
 
 ROOT = Path("/")
 # Metrics may be large, and the file is read once a minute.

@@ -58,7 +58,7 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils import etcd
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd
 
 ROOT = Path("/")
 MEBIBYTE = 2**20

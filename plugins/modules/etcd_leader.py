@@ -50,7 +50,7 @@ from typing import Callable, Sequence
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils.etcd import (
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import (
     Ask,
     EtcdError,
     Member,

@@ -64,7 +64,7 @@ from typing import Any, Callable
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils import etcd
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd
 
 ROOT = Path("/")
 PAUSE = 1.0

@@ -103,12 +103,12 @@ from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils import etcdutl
-from ansible_collections.quorum.kubeadm.plugins.module_utils.command import Runner, run
-from ansible_collections.quorum.kubeadm.plugins.module_utils.etcd import client, local_endpoints
-from ansible_collections.quorum.kubeadm.plugins.module_utils.etcd_snapshot import SnapshotError, fetch, surplus
-from ansible_collections.quorum.kubeadm.plugins.module_utils.kubeadm_run import BusyError, exclusively
-from ansible_collections.quorum.kubeadm.plugins.module_utils.node_state import read_images
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcdutl
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner, run
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import client, local_endpoints
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd_snapshot import SnapshotError, fetch, surplus
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import BusyError, exclusively
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import read_images
 
 ROOT = Path("/")
 # The module of a killed run goes on, and would remove the files of the next run as surplus.

@@ -54,7 +54,7 @@ from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils.file_parts import PART, read_part, write_part
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.file_parts import PART, read_part, write_part
 
 
 def main() -> None:

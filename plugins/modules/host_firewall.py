@@ -105,11 +105,11 @@ from typing import Any, Mapping, NamedTuple, Optional
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils import firewall
-from ansible_collections.quorum.kubeadm.plugins.module_utils.command import Result, Runner, environment, run
-from ansible_collections.quorum.kubeadm.plugins.module_utils.firewall import COMMENT, UNIT, Wanted
-from ansible_collections.quorum.kubeadm.plugins.module_utils.text_files import TextFile, difference, unwritten, write
-from ansible_collections.quorum.kubeadm.plugins.module_utils.unit_files import look_at_units, run_anew, take_in
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host import firewall
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result, Runner, environment, run
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.firewall import COMMENT, UNIT, Wanted
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import TextFile, difference, unwritten, write
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.unit_files import look_at_units, run_anew, take_in
 
 DAEMON = "firewalld.service"
 

@@ -100,8 +100,8 @@ pods:
 
 from ansible.module_utils.basic import AnsibleModule  # noqa: E402
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils.hosts_change import set_entries  # noqa: E402
-from ansible_collections.quorum.kubeadm.plugins.module_utils.hosts_file import Entry, HostsFileError  # noqa: E402
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.hosts_change import set_entries  # noqa: E402
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.hosts_file import Entry, HostsFileError  # noqa: E402
 
 
 def main() -> None:

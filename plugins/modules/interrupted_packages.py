@@ -41,8 +41,8 @@ from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils.command import run
-from ansible_collections.quorum.kubeadm.plugins.module_utils.interrupted_packages import PackageError, complete, is_interrupted
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import run
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.interrupted_packages import PackageError, complete, is_interrupted
 
 ROOT = Path("/")
 

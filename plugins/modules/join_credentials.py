@@ -120,15 +120,15 @@ from typing import Any, Mapping, TypedDict
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils import bootstrap_tokens as tokens
-from ansible_collections.quorum.kubeadm.plugins.module_utils import kubeadm_config as config
-from ansible_collections.quorum.kubeadm.plugins.module_utils.certificates import CertificateError
-from ansible_collections.quorum.kubeadm.plugins.module_utils.command import Runner, run
-from ansible_collections.quorum.kubeadm.plugins.module_utils.control_plane import NoControlPlane, local_kubectl, read_control_plane
-from ansible_collections.quorum.kubeadm.plugins.module_utils.kubeadm_output import JoinFacts, redact
-from ansible_collections.quorum.kubeadm.plugins.module_utils.kubeadm_run import KubeadmError, kubeadm, own_version
-from ansible_collections.quorum.kubeadm.plugins.module_utils.kubectl import Deadline, Kubectl, KubectlError
-from ansible_collections.quorum.kubeadm.plugins.module_utils.node_state import ApiServer
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import bootstrap_tokens as tokens
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_config as config
+from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import CertificateError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner, run
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl, read_control_plane
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_output import JoinFacts, redact
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import KubeadmError, kubeadm, own_version
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Deadline, Kubectl, KubectlError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ApiServer
 
 ROOT = Path("/")
 IN_KUBE_SYSTEM = ("--namespace", "kube-system")

@@ -81,15 +81,15 @@ from datetime import datetime, timezone
 from pathlib import Path
 from typing import Any, Mapping, TypedDict
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils import kubeadm_config as config
-from ansible_collections.quorum.kubeadm.plugins.module_utils import kubelet
-from ansible_collections.quorum.kubeadm.plugins.module_utils.certificates import CertificateError
-from ansible_collections.quorum.kubeadm.plugins.module_utils.command import Result, Runner
-from ansible_collections.quorum.kubeadm.plugins.module_utils.config_files import SilentModule
-from ansible_collections.quorum.kubeadm.plugins.module_utils.kubeadm_run import KubeadmError, answer, kubeadm, own_version
-from ansible_collections.quorum.kubeadm.plugins.module_utils.kubeconfig_copies import update_copies
-from ansible_collections.quorum.kubeadm.plugins.module_utils.kubelet_serving import SELF_SIGNED
-from ansible_collections.quorum.kubeadm.plugins.module_utils.node_certificates import (
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_config as config
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet
+from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import CertificateError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result, Runner
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.config_files import SilentModule
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import KubeadmError, answer, kubeadm, own_version
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.kubeconfig_copies import update_copies
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.kubelet_serving import SELF_SIGNED
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certificates import (
     KUBELET_CLIENT,
     KUBELET_SERVER,
     RENEWED_BY_KUBEADM,
@@ -98,9 +98,9 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils.node_certificates i
     is_due,
     read_certificates,
 )
-from ansible_collections.quorum.kubeadm.plugins.module_utils.node_state import CA_KEY, KUBELET_CERTIFICATE, KUBELET_KUBECONFIG, read_node_name
-from ansible_collections.quorum.kubeadm.plugins.module_utils.static_pods import NotUp
-from ansible_collections.quorum.kubeadm.plugins.module_utils.text_files import replace
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import CA_KEY, KUBELET_CERTIFICATE, KUBELET_KUBECONFIG, read_node_name
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import NotUp
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import replace
 
 ROOT = Path("/")
 # Beside what a kubelet signed for itself, until it has made its next one: a run that is killed in between is seen by it.

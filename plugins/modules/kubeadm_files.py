@@ -103,10 +103,10 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import Mapping, Sequence, TypedDict
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils.api_server import served_names
-from ansible_collections.quorum.kubeadm.plugins.module_utils.command import Runner, run
-from ansible_collections.quorum.kubeadm.plugins.module_utils.config_files import SilentModule
-from ansible_collections.quorum.kubeadm.plugins.module_utils.kubeadm_render import (
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import served_names
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner, run
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.config_files import SilentModule
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import (
     ARGUMENTS,
     NODE_ARGUMENTS,
     Described,
@@ -120,8 +120,8 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils.kubeadm_render impo
     render_shared,
     run_in,
 )
-from ansible_collections.quorum.kubeadm.plugins.module_utils.kubeadm_run import KubeadmError
-from ansible_collections.quorum.kubeadm.plugins.module_utils.node_state import read_api_server
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import KubeadmError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import read_api_server
 
 ROOT = Path("/")
 

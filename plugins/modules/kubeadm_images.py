@@ -63,13 +63,13 @@ import re
 from functools import partial
 from typing import Any, Mapping
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils.bundle_images import component
-from ansible_collections.quorum.kubeadm.plugins.module_utils.command import Runner, run
-from ansible_collections.quorum.kubeadm.plugins.module_utils.config_files import SilentModule
-from ansible_collections.quorum.kubeadm.plugins.module_utils.kubeadm_config import cluster_configuration
-from ansible_collections.quorum.kubeadm.plugins.module_utils.kubeadm_run import KubeadmError, kubeadm
-from ansible_collections.quorum.kubeadm.plugins.module_utils.registries import with_advice
-from ansible_collections.quorum.kubeadm.plugins.module_utils.text_files import look
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_images import component
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner, run
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.config_files import SilentModule
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_config import cluster_configuration
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import KubeadmError, kubeadm
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.registries import with_advice
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import look
 
 
 class PullError(RuntimeError):

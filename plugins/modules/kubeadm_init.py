@@ -139,15 +139,15 @@ import time
 from pathlib import Path
 from typing import Any, Mapping, TypedDict
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils import kubeadm_config as config
-from ansible_collections.quorum.kubeadm.plugins.module_utils.api_server import why_not_ready
-from ansible_collections.quorum.kubeadm.plugins.module_utils.certificates import CertificateError
-from ansible_collections.quorum.kubeadm.plugins.module_utils.command import Runner
-from ansible_collections.quorum.kubeadm.plugins.module_utils.config_files import SilentModule
-from ansible_collections.quorum.kubeadm.plugins.module_utils.kubeadm_output import JoinFacts, join_facts
-from ansible_collections.quorum.kubeadm.plugins.module_utils.kubeadm_run import answer, command, install_kubeconfig, kubeadm, reset, unfinished
-from ansible_collections.quorum.kubeadm.plugins.module_utils.membership import PATIENCE, actual_membership, clear_stale_mark, what_lives_here
-from ansible_collections.quorum.kubeadm.plugins.module_utils.node_state import (
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_config as config
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import why_not_ready
+from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import CertificateError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.config_files import SilentModule
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_output import JoinFacts, join_facts
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import answer, command, install_kubeconfig, kubeadm, reset, unfinished
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.membership import PATIENCE, actual_membership, clear_stale_mark, what_lives_here
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import (
     CA_CERTIFICATE,
     CA_KEY,
     KUBERNETES,

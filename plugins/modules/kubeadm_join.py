@@ -129,13 +129,13 @@ stdout:
 from pathlib import Path
 from typing import Any, Mapping, TypedDict
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils import kubeadm_config as config
-from ansible_collections.quorum.kubeadm.plugins.module_utils.api_server import wait_ready
-from ansible_collections.quorum.kubeadm.plugins.module_utils.certificates import CertificateError
-from ansible_collections.quorum.kubeadm.plugins.module_utils.command import Runner
-from ansible_collections.quorum.kubeadm.plugins.module_utils.config_files import SilentModule
-from ansible_collections.quorum.kubeadm.plugins.module_utils.etcd import EtcdError, forget_own_member
-from ansible_collections.quorum.kubeadm.plugins.module_utils.kubeadm_run import (
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_config as config
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import wait_ready
+from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import CertificateError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.config_files import SilentModule
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import EtcdError, forget_own_member
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import (
     BusyError,
     KubeadmError,
     command,
@@ -145,9 +145,9 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils.kubeadm_run import 
     reset,
     unfinished,
 )
-from ansible_collections.quorum.kubeadm.plugins.module_utils.kubectl import Deadline, Kubectl, KubectlError
-from ansible_collections.quorum.kubeadm.plugins.module_utils.membership import PATIENCE, actual_membership, clear_stale_mark, what_lives_here
-from ansible_collections.quorum.kubeadm.plugins.module_utils.node_state import ADMIN_KUBECONFIG, MEMBER_STATES, State, read_api_server, read_authority
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Deadline, Kubectl, KubectlError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.membership import PATIENCE, actual_membership, clear_stale_mark, what_lives_here
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ADMIN_KUBECONFIG, MEMBER_STATES, State, read_api_server, read_authority
 
 ROOT = Path("/")
 # ErrTooManyLearners in api/v3rpc/rpctypes/error.go of etcd.

@@ -96,11 +96,12 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import Any, Mapping, TypedDict
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils import kept_files, kubelet_server, static_pods
-from ansible_collections.quorum.kubeadm.plugins.module_utils.backups import back_up
-from ansible_collections.quorum.kubeadm.plugins.module_utils.command import Runner
-from ansible_collections.quorum.kubeadm.plugins.module_utils.config_files import SilentModule
-from ansible_collections.quorum.kubeadm.plugins.module_utils.kubeadm_render import (
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet_server, static_pods
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state import kept_files
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.backups import back_up
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.config_files import SilentModule
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import (
     ARGUMENTS,
     NODE_ARGUMENTS,
     RunIn,
@@ -111,10 +112,10 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils.kubeadm_render impo
     render,
     run_in,
 )
-from ansible_collections.quorum.kubeadm.plugins.module_utils.kubeadm_run import BusyError, KubeadmError, exclusively
-from ansible_collections.quorum.kubeadm.plugins.module_utils.reconfiguration import KUBELET, Change, Failed, Trial, component_of, kept_by
-from ansible_collections.quorum.kubeadm.plugins.module_utils.static_pods import COMPONENTS
-from ansible_collections.quorum.kubeadm.plugins.module_utils.text_files import TextFile
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import BusyError, KubeadmError, exclusively
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.reconfiguration import KUBELET, Change, Failed, Trial, component_of, kept_by
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import COMPONENTS
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import TextFile
 
 ROOT = Path("/")
 # For how many seconds each component may come up.

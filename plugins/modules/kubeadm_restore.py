@@ -100,16 +100,18 @@ from datetime import datetime, timezone
 from pathlib import Path
 from typing import Any, Mapping
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils import etcd_snapshot, etcdutl, procedure_lease, restored_node
-from ansible_collections.quorum.kubeadm.plugins.module_utils import kubeadm_config as config
-from ansible_collections.quorum.kubeadm.plugins.module_utils.api_server import wait_ready
-from ansible_collections.quorum.kubeadm.plugins.module_utils.command import Runner
-from ansible_collections.quorum.kubeadm.plugins.module_utils.config_files import SilentModule
-from ansible_collections.quorum.kubeadm.plugins.module_utils.control_plane import local_kubectl
-from ansible_collections.quorum.kubeadm.plugins.module_utils.kubeadm_run import KubeadmError, answer, kubeadm, unfinished
-from ansible_collections.quorum.kubeadm.plugins.module_utils.kubectl import Deadline, KubectlError
-from ansible_collections.quorum.kubeadm.plugins.module_utils.node_state import read_api_server, url_host
-from ansible_collections.quorum.kubeadm.plugins.module_utils.ports import ETCD_PEERS
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster import procedure_lease
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd_snapshot, etcdutl
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node import restored_node
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_config as config
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import wait_ready
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.config_files import SilentModule
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import local_kubectl
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import KubeadmError, answer, kubeadm, unfinished
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Deadline, KubectlError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import read_api_server, url_host
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import ETCD_PEERS
 
 ROOT = Path("/")
 READY_SECONDS = 120

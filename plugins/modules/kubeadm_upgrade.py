@@ -102,17 +102,19 @@ import shutil
 from pathlib import Path
 from typing import Any, Callable, Mapping, NoReturn, Sequence, TypedDict
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils import etcd, kubelet_server, old_manifests
-from ansible_collections.quorum.kubeadm.plugins.module_utils import kubeadm_config as config
-from ansible_collections.quorum.kubeadm.plugins.module_utils.api_server import wait_ready
-from ansible_collections.quorum.kubeadm.plugins.module_utils.command import Result, Runner
-from ansible_collections.quorum.kubeadm.plugins.module_utils.config_files import SilentModule
-from ansible_collections.quorum.kubeadm.plugins.module_utils.kubeadm_run import KubeadmError, answer, command, kubeadm
-from ansible_collections.quorum.kubeadm.plugins.module_utils.kubeconfig_copies import update_copies
-from ansible_collections.quorum.kubeadm.plugins.module_utils.kubectl import Deadline, Kubectl, KubectlError
-from ansible_collections.quorum.kubeadm.plugins.module_utils.machine import parse_version
-from ansible_collections.quorum.kubeadm.plugins.module_utils.node_state import ADMIN_KUBECONFIG, KUBERNETES, image, read_api_server, read_images
-from ansible_collections.quorum.kubeadm.plugins.module_utils.static_pods import last_words
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet_server
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state import old_manifests
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_config as config
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import wait_ready
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result, Runner
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.config_files import SilentModule
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import KubeadmError, answer, command, kubeadm
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.kubeconfig_copies import update_copies
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Deadline, Kubectl, KubectlError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.machine import parse_version
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ADMIN_KUBECONFIG, KUBERNETES, image, read_api_server, read_images
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import last_words
 
 ROOT = Path("/")
 # The components whose images have Kubernetes' own version.

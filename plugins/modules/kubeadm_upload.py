@@ -61,14 +61,15 @@ import json
 from pathlib import Path
 from typing import Any, Mapping, TypedDict
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils import cluster_wait, daemon_rollout
-from ansible_collections.quorum.kubeadm.plugins.module_utils.command import Runner, run
-from ansible_collections.quorum.kubeadm.plugins.module_utils.config_files import SilentModule
-from ansible_collections.quorum.kubeadm.plugins.module_utils.control_plane import NoControlPlane, local_kubectl
-from ansible_collections.quorum.kubeadm.plugins.module_utils.kubeadm_render import ARGUMENTS, described, documents, own_version
-from ansible_collections.quorum.kubeadm.plugins.module_utils.kubeadm_run import KubeadmError, kubeadm
-from ansible_collections.quorum.kubeadm.plugins.module_utils.kubectl import Deadline, Kubectl, KubectlError, KubernetesObject, Reference
-from ansible_collections.quorum.kubeadm.plugins.module_utils.reconfiguration import Failed
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster import daemon_rollout
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube import cluster_wait
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner, run
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.config_files import SilentModule
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import ARGUMENTS, described, documents, own_version
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import KubeadmError, kubeadm
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Deadline, Kubectl, KubectlError, KubernetesObject, Reference
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.reconfiguration import Failed
 
 ROOT = Path("/")
 KUBE_PROXY = "kube-proxy"

@@ -55,11 +55,11 @@ from typing import Any, Callable, Mapping
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils import kubelet
-from ansible_collections.quorum.kubeadm.plugins.module_utils.command import Runner, run
-from ansible_collections.quorum.kubeadm.plugins.module_utils.node_certificates import KUBELET_CLIENT, Certificate, has_expired, read_certificates
-from ansible_collections.quorum.kubeadm.plugins.module_utils.node_state import BOOTSTRAP_KUBECONFIG, CA_CERTIFICATE, KUBELET_KUBECONFIG
-from ansible_collections.quorum.kubeadm.plugins.module_utils.static_pods import NotUp
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner, run
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certificates import KUBELET_CLIENT, Certificate, has_expired, read_certificates
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import BOOTSTRAP_KUBECONFIG, CA_CERTIFICATE, KUBELET_KUBECONFIG
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import NotUp
 
 ROOT = Path("/")
 PAUSE = 0.5

@@ -57,20 +57,20 @@ from typing import Callable, Collection, Mapping
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils.api_server import why_not_ready
-from ansible_collections.quorum.kubeadm.plugins.module_utils.cluster_state import parse_node
-from ansible_collections.quorum.kubeadm.plugins.module_utils.control_plane import NoControlPlane, local_kubectl, read_control_plane
-from ansible_collections.quorum.kubeadm.plugins.module_utils.etcd import Ask, EtcdError, asker, list_members, local_endpoints, with_status
-from ansible_collections.quorum.kubeadm.plugins.module_utils.kubectl import Deadline, Kubectl, KubectlError
-from ansible_collections.quorum.kubeadm.plugins.module_utils.maintenance_gate import (
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import why_not_ready
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import parse_node
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl, read_control_plane
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import Ask, EtcdError, asker, list_members, local_endpoints, with_status
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Deadline, Kubectl, KubectlError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.maintenance_gate import (
     Verdict,
     api_server_problems,
     etcd_verdict,
     leaderless,
     others_serve,
 )
-from ansible_collections.quorum.kubeadm.plugins.module_utils.node_state import MANIFESTS, ApiServer, flag
-from ansible_collections.quorum.kubeadm.plugins.module_utils.static_pods import CONTROLLER_MANAGER, SCHEDULER
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import MANIFESTS, ApiServer, flag
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import CONTROLLER_MANAGER, SCHEDULER
 
 ROOT = Path("/")
 PAUSE = 1.0

@@ -84,10 +84,10 @@ from typing import Any, Callable, Sequence
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils.cluster_state import MAINTENANCE, parse_node
-from ansible_collections.quorum.kubeadm.plugins.module_utils.control_plane import NoControlPlane, local_kubectl
-from ansible_collections.quorum.kubeadm.plugins.module_utils.kubectl import Deadline, Kubectl, KubectlError, KubernetesObject, as_list
-from ansible_collections.quorum.kubeadm.plugins.module_utils.node_drain import (
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import MAINTENANCE, parse_node
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Deadline, Kubectl, KubectlError, KubernetesObject, as_list
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.node_drain import (
     CORDONED_BY,
     COUNTING,
     EVICTED,

@@ -360,29 +360,31 @@ from typing import Any, Iterable
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils import encryption_at_rest, firewall, hosts_file, machine, node_settings, package_proxy, registries
-from ansible_collections.quorum.kubeadm.plugins.module_utils.api_server import metrics, wait_ready
-from ansible_collections.quorum.kubeadm.plugins.module_utils.certificates import CertificateError
-from ansible_collections.quorum.kubeadm.plugins.module_utils.containerd_facts import read_configuration
-from ansible_collections.quorum.kubeadm.plugins.module_utils.command import Runner, run
-from ansible_collections.quorum.kubeadm.plugins.module_utils.host_pods import stale_copies
-from ansible_collections.quorum.kubeadm.plugins.module_utils.interrupted_packages import is_interrupted
-from ansible_collections.quorum.kubeadm.plugins.module_utils.kubeadm_run import wait_for_earlier
-from ansible_collections.quorum.kubeadm.plugins.module_utils.hosts_change import template_edit
-from ansible_collections.quorum.kubeadm.plugins.module_utils.kubelet_server import left_elsewhere
-from ansible_collections.quorum.kubeadm.plugins.module_utils.kubelet_serving import read_serving
-from ansible_collections.quorum.kubeadm.plugins.module_utils.machine_condition import read_condition
-from ansible_collections.quorum.kubeadm.plugins.module_utils.membership import actual_membership
-from ansible_collections.quorum.kubeadm.plugins.module_utils.neighbour import who_has
-from ansible_collections.quorum.kubeadm.plugins.module_utils.node_certificates import read_certificates
-from ansible_collections.quorum.kubeadm.plugins.module_utils.node_ip import read_node_ip
-from ansible_collections.quorum.kubeadm.plugins.module_utils.node_remains import own_proxies
-from ansible_collections.quorum.kubeadm.plugins.module_utils.node_state import PATCHES, UNFINISHED_MARK, ApiServer, read_api_server, read_images
-from ansible_collections.quorum.kubeadm.plugins.module_utils.pod_interfaces import is_pod_interface
-from ansible_collections.quorum.kubeadm.plugins.module_utils.restored_node import BEGUN, data_revision, find
-from ansible_collections.quorum.kubeadm.plugins.module_utils.scheduled_snapshots import read_scheduled
-from ansible_collections.quorum.kubeadm.plugins.module_utils.static_pods import outdated
-from ansible_collections.quorum.kubeadm.plugins.module_utils.upgrade_facts import read_upgrade_facts
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host import firewall, hosts_file, machine, node_settings, registries
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software import package_proxy
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state import encryption_at_rest
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import metrics, wait_ready
+from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import CertificateError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.containerd_facts import read_configuration
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner, run
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.host_pods import stale_copies
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.interrupted_packages import is_interrupted
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import wait_for_earlier
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.hosts_change import template_edit
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.kubelet_server import left_elsewhere
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.kubelet_serving import read_serving
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.machine_condition import read_condition
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.membership import actual_membership
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.neighbour import who_has
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certificates import read_certificates
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_ip import read_node_ip
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_remains import own_proxies
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import PATCHES, UNFINISHED_MARK, ApiServer, read_api_server, read_images
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.pod_interfaces import is_pod_interface
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.restored_node import BEGUN, data_revision, find
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.scheduled_snapshots import read_scheduled
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import outdated
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.upgrade_facts import read_upgrade_facts
 
 ROOT = Path("/")
 # A process that is just being started again has another socket by the time that processes are read.

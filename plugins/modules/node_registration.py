@@ -51,15 +51,15 @@ import time
 from pathlib import Path
 from typing import Any, Callable, Mapping, TypedDict
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils import kubeadm_config as config
-from ansible_collections.quorum.kubeadm.plugins.module_utils import kubelet
-from ansible_collections.quorum.kubeadm.plugins.module_utils.cluster_state import parse_node
-from ansible_collections.quorum.kubeadm.plugins.module_utils.command import Runner
-from ansible_collections.quorum.kubeadm.plugins.module_utils.config_files import SilentModule
-from ansible_collections.quorum.kubeadm.plugins.module_utils.kubeadm_run import answer, kubeadm, own_version
-from ansible_collections.quorum.kubeadm.plugins.module_utils.membership import actual_membership, clear_stale_mark, registered_node
-from ansible_collections.quorum.kubeadm.plugins.module_utils.node_state import KUBELET_CERTIFICATE, read_api_server, read_node_name
-from ansible_collections.quorum.kubeadm.plugins.module_utils.static_pods import NotUp
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_config as config
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import parse_node
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.config_files import SilentModule
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import answer, kubeadm, own_version
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.membership import actual_membership, clear_stale_mark, registered_node
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import KUBELET_CERTIFICATE, read_api_server, read_node_name
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import NotUp
 
 ROOT = Path("/")
 PAUSE = 0.5

@@ -73,11 +73,11 @@ from typing import Any, Mapping
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils import node_remains
-from ansible_collections.quorum.kubeadm.plugins.module_utils.command import Runner
-from ansible_collections.quorum.kubeadm.plugins.module_utils.kubeadm_run import answer, empty, unfinished
-from ansible_collections.quorum.kubeadm.plugins.module_utils.node_cleaning import HOSTS_FILE, ROOT, Cleaning, CleaningError
-from ansible_collections.quorum.kubeadm.plugins.module_utils.node_state import KUBERNETES
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node import node_remains
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import answer, empty, unfinished
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_cleaning import HOSTS_FILE, ROOT, Cleaning, CleaningError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import KUBERNETES
 
 
 def clean(params: Mapping[str, Any], check_mode: bool, runner: Runner, root: Path = ROOT) -> dict[str, Any]:

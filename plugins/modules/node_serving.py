@@ -49,14 +49,22 @@ from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils.command import run
-from ansible_collections.quorum.kubeadm.plugins.module_utils.control_plane import NoControlPlane, local_kubectl
-from ansible_collections.quorum.kubeadm.plugins.module_utils.etcd import CLIENT_CERTIFICATE, Ask, EtcdError, asker, list_members, local_endpoints, with_health
-from ansible_collections.quorum.kubeadm.plugins.module_utils.kubectl import Deadline, Kubectl, KubectlError
-from ansible_collections.quorum.kubeadm.plugins.module_utils.node_serving import behind, node_problems, when_started
-from ansible_collections.quorum.kubeadm.plugins.module_utils.node_state import KUBELET_KUBECONFIG
-from ansible_collections.quorum.kubeadm.plugins.module_utils.static_pods import COMPONENTS, has, started, why_unhealthy
-from ansible_collections.quorum.kubeadm.plugins.module_utils.unit_files import unit_properties
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import run
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import (
+    CLIENT_CERTIFICATE,
+    Ask,
+    EtcdError,
+    asker,
+    list_members,
+    local_endpoints,
+    with_health,
+)
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Deadline, Kubectl, KubectlError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.node_serving import behind, node_problems, when_started
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import KUBELET_KUBECONFIG
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import COMPONENTS, has, started, why_unhealthy
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.unit_files import unit_properties
 
 ROOT = Path("/")
 # Whence the kubelet has it, too (machine/info.go of cAdvisor).

@@ -84,11 +84,11 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils import node_settings as pure
-from ansible_collections.quorum.kubeadm.plugins.module_utils.command import run
-from ansible_collections.quorum.kubeadm.plugins.module_utils.hosts_change import set_entries
-from ansible_collections.quorum.kubeadm.plugins.module_utils.hosts_file import Entry, HostsFileError
-from ansible_collections.quorum.kubeadm.plugins.module_utils.text_files import TextFile, difference, is_as_wanted, look, write
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host import node_settings as pure
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import run
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.hosts_change import set_entries
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.hosts_file import Entry, HostsFileError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import TextFile, difference, is_as_wanted, look, write
 
 HOSTS_FILE = "/etc/hosts"
 MODULES_FILE = "/etc/modules-load.d/quorum-kubeadm.conf"

@@ -62,9 +62,9 @@ from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils.control_plane import NoControlPlane, read_control_plane
-from ansible_collections.quorum.kubeadm.plugins.module_utils.kubectl import Deadline
-from ansible_collections.quorum.kubeadm.plugins.module_utils.object_rewrite import RewriteError, asker, rewrite_all
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, read_control_plane
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Deadline
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.object_rewrite import RewriteError, asker, rewrite_all
 
 ROOT = Path("/")
 

@@ -60,8 +60,8 @@ from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils.package_proxy import APT, HIDDEN, Proxies, wanted
-from ansible_collections.quorum.kubeadm.plugins.module_utils.text_files import TextFile, difference, is_as_wanted, look, write
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.package_proxy import APT, HIDDEN, Proxies, wanted
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import TextFile, difference, is_as_wanted, look, write
 
 ROOT = Path("/")
 

@@ -61,8 +61,8 @@ closed:
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils.haproxy_socket import PATH, ask
-from ansible_collections.quorum.kubeadm.plugins.module_utils.proxied_server import ProxyError, drain, look, put_back
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.haproxy_socket import PATH, ask
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.proxied_server import ProxyError, drain, look, put_back
 
 
 def main() -> None:

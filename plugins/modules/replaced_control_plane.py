@@ -50,10 +50,10 @@ from typing import Any, Mapping
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils.command import Runner
-from ansible_collections.quorum.kubeadm.plugins.module_utils.kubeadm_run import answer
-from ansible_collections.quorum.kubeadm.plugins.module_utils.node_cleaning import CleaningError
-from ansible_collections.quorum.kubeadm.plugins.module_utils.replaced_node import has_anything, set_aside
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import answer
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_cleaning import CleaningError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.replaced_node import has_anything, set_aside
 
 ROOT = Path("/")
 

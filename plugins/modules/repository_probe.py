@@ -82,9 +82,9 @@ import os
 from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.quorum.kubeadm.plugins.module_utils.command import run
-from ansible_collections.quorum.kubeadm.plugins.module_utils.package_proxy import Proxies
-from ansible_collections.quorum.kubeadm.plugins.module_utils.repository_probe import distribution_urls, is_cached, routes, unreachable, without_login
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import run
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.package_proxy import Proxies
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.repository_probe import distribution_urls, is_cached, routes, unreachable, without_login
 
 ROOT = Path("/")
 

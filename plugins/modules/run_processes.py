@@ -48,8 +48,8 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils.kubectl import Deadline
-from ansible_collections.quorum.kubeadm.plugins.module_utils.run_processes import processes
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Deadline
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.run_processes import processes
 
 PAUSE = 0.5
 

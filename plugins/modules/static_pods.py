@@ -50,9 +50,9 @@ from typing import Sequence
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils import kubelet_server
-from ansible_collections.quorum.kubeadm.plugins.module_utils.command import Runner, run
-from ansible_collections.quorum.kubeadm.plugins.module_utils.static_pods import (
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet_server
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner, run
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import (
     COMPONENTS,
     ETCD,
     NotUp,

@@ -114,7 +114,7 @@ from typing import Any  # noqa: E402
 
 from ansible.module_utils.basic import AnsibleModule  # noqa: E402
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils.tls_answer import name_matches, status, subject_alt_names  # noqa: E402
+from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.tls_answer import name_matches, status, subject_alt_names  # noqa: E402
 
 # Between two attempts, seconds.
 INTERVAL = 0.5

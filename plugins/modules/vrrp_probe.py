@@ -59,7 +59,7 @@ blocked:
 import ipaddress
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.quorum.kubeadm.plugins.module_utils.vrrp_probe import echo_in_background, open_socket, unanswered
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.vrrp_probe import echo_in_background, open_socket, unanswered
 
 # Seconds within which the peers have run their next task.
 ECHO_SECONDS = 120

@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 from hypothesis import HealthCheck, settings
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils import backups
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state import backups
 
 # A busy machine is no failure of what is tested.
 settings.register_profile("unhurried", deadline=None, suppress_health_check=[HealthCheck.too_slow])

@@ -20,13 +20,13 @@ from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
 from ansible.vars.manager import VariableManager
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils import kubeadm_config
-from ansible_collections.quorum.kubeadm.plugins.module_utils.kubeadm_output import JoinFacts
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils import cluster_bundle
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.cluster_endpoint import Groups
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.cluster_inputs import PREFIX, ClusterInputs, HostInputs, read_inputs
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.cluster_model import Request
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.cluster_plan import Refused, make_plan
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_config
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_output import JoinFacts
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import cluster_bundle
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.cluster_endpoint import Groups
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import PREFIX, ClusterInputs, HostInputs, read_inputs
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.cluster_model import Request
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import Refused, make_plan
 
 from .samples import clean_machine
 

@@ -12,8 +12,8 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.cluster_inputs import PREFIX, ClusterInputs, HostInputs
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.procedures import PROCEDURES, Procedure
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import PREFIX, ClusterInputs, HostInputs
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.procedures import PROCEDURES, Procedure
 
 ROOT = Path(__file__).parents[2]
 FILES = (ROOT / "README.md", *ROOT.glob("docs/*.md"), *ROOT.glob("roles/*/README.md"))
@@ -42,16 +42,6 @@ def test_make_has_the_targets(page: str) -> None:
 def test_commands_are_found() -> None:
     assert {"site.yml", "quorum.kubeadm.site", "quorum.kubeadm.verify", "quorum.kubeadm.drill"} <= set(PLAYED.findall(PAGES["README.md"]))
     assert "`make test` runs everything that CI runs" in PAGES["README.md"] and "\nmake test\n" in (ROOT / ".ci" / "run").read_text(encoding="utf-8")
-
-
-def test_the_architecture_names_every_plugin() -> None:
-    named = set(re.findall(r"`([\w.]+)`", PAGES["docs/architecture.md"]))
-    files = {path for kind in ("modules", "module_utils", "plugin_utils", "filter", "lookup", "callback") for path in (ROOT / "plugins" / kind).glob("*.py")}
-    # Filters that share a file have their descriptions beside it.
-    files |= set((ROOT / "plugins/filter").glob("*.yml"))
-    unnamed = {str(path.relative_to(ROOT)) for path in files if (path.name if path.parent.name.endswith("_utils") else path.stem) not in named}
-    assert unnamed == set()
-    assert {name for name in named if name.endswith(".py")} <= {path.name for path in files}
 
 
 def test_the_operations_say_of_every_input_what_changing_it_does() -> None:

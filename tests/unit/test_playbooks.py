@@ -17,7 +17,7 @@ import yaml
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar, trust_as_template
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.cluster_inputs import PREFIX, SECRETS, ClusterInputs, HostInputs
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import PREFIX, SECRETS, ClusterInputs, HostInputs
 
 ROOT = Path(__file__).parents[2]
 INPUTS = {PREFIX + definition.name for kind in (ClusterInputs, HostInputs) for definition in fields(kind)}
@@ -80,7 +80,7 @@ def test_every_package_manager_waits_for_its_lock() -> None:
 
 
 def test_kubectl_passes_no_proxy() -> None:
-    """What modules run has no proxy (module_utils/command.py); a command of its own has that of /etc/environment."""
+    """What modules run has no proxy (module_utils/_base/command.py); a command of its own has that of /etc/environment."""
     files = [yaml.safe_load(path.read_text(encoding="utf-8")) for path in WIRING if path.suffix == ".yml" and "tasks" in str(path.parent)]
     asking = [task for file in files for task in tasks(file or []) if "kubectl" in str(task.get("ansible.builtin.command"))]
     assert asking and all(task.get("environment", {}).get("NO_PROXY") == "*" for task in asking)

@@ -14,8 +14,8 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils import etcd_snapshot, scheduled_snapshots
-from ansible_collections.quorum.kubeadm.plugins.module_utils.command import Result
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd_snapshot, scheduled_snapshots
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
 
 SOURCE = Path(__file__).parents[3] / "roles" / "etcd_snapshots" / "files" / "etcd_snapshots.py"
 # On a control plane the two files lie side by side.

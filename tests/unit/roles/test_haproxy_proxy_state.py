@@ -15,7 +15,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.quorum.kubeadm.plugins.module_utils.state_file import Worth
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.state_file import Worth
 
 SOURCE = Path(__file__).parents[3] / "roles" / "haproxy" / "files" / "proxy_state.py"
 SPEC = importlib.util.spec_from_file_location("proxy_state_program", SOURCE)

@@ -27,7 +27,7 @@ from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
 from cryptography.x509.oid import NameOID
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils import certificates
+from ansible_collections.quorum.kubeadm.plugins.module_utils._pki import certificates
 
 ROOT = Path(__file__).parents[3]
 SOURCE = ROOT / "roles" / "kubelet_certificates" / "files" / "kubelet_certificates.py"

@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils.state_file import Worth
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.state_file import Worth
 
 PROGRAM = Path(__file__).parents[3] / "roles/haproxy/files/proxy-leaves"
 VIP = "198.18.64.10"

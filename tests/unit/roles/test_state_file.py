@@ -1,7 +1,7 @@
 # Copyright: Quorum contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What stands alone on a host, and what people read, says the same of the state file as its home, module_utils/state_file.py."""
+"""What stands alone on a host, and what people read, says the same of the state file as its home, module_utils/_endpoint/state_file.py."""
 
 from __future__ import annotations
 
@@ -10,8 +10,8 @@ from pathlib import Path
 
 import pytest
 import yaml
-from ansible_collections.quorum.kubeadm.plugins.module_utils import state_file
-from ansible_collections.quorum.kubeadm.plugins.module_utils.state_file import Worth
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint import state_file
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.state_file import Worth
 from ansible_collections.quorum.kubeadm.plugins.modules import proxy_info
 
 from .test_timings import configured

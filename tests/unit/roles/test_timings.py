@@ -13,9 +13,10 @@ from typing import Any
 
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar, trust_as_template
-from ansible_collections.quorum.kubeadm.plugins.module_utils import drill_timings, state_file
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.cluster_inputs import ClusterInputs
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.failover import SET_BY, Timings
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drill import drill_timings
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint import state_file
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import ClusterInputs
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.failover import SET_BY, Timings
 
 ROLES = Path(__file__).parents[3] / "roles"
 MODEL = asdict(Timings())

@@ -12,7 +12,7 @@ import yaml
 from ansible.errors import AnsibleFilterError
 
 from ansible_collections.quorum.kubeadm.plugins.filter.join_facts import DOCUMENTATION, EXAMPLES, RETURN, FilterModule
-from ansible_collections.quorum.kubeadm.plugins.module_utils.kubeadm_output import JoinFacts
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_output import JoinFacts
 
 join_facts = FilterModule().filters()["join_facts"]
 OUTPUT = (Path(__file__).parents[2] / "fixtures" / "kubeadm_output" / "captured" / "v1.37.2-token-create-control-plane.txt").read_text()

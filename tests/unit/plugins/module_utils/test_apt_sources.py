@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils.apt_sources import Source, missing, parse_deb822, parse_list, render
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.apt_sources import Source, missing, parse_deb822, parse_list, render
 
 DOCKER = "https://download.docker.com/linux/debian"
 OWN = Source("containerd.sources", DOCKER, "bookworm", ("stable",), "/etc/apt/keyrings/containerd.asc")

@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.quorum.kubeadm.plugins.module_utils.balancer import (
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.balancer import (
     Backend,
     Outcome,
     alone,

@@ -15,8 +15,8 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.quorum.kubeadm.plugins.action.balancer_listener import throwaway_certificate
-from ansible_collections.quorum.kubeadm.plugins.module_utils.balancer import USER_AGENT
-from ansible_collections.quorum.kubeadm.plugins.module_utils.balancer_listener import (
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.balancer import USER_AGENT
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.balancer_listener import (
     PROCESS,
     Files,
     Traffic,
@@ -159,7 +159,7 @@ def test_a_broken_pid_file(files: Files, left: str) -> None:
 
 
 def test_one_that_hangs_is_killed(start: Start, files: Files, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("ansible_collections.quorum.kubeadm.plugins.module_utils.balancer_listener.PATIENCE", 0.2)
+    monkeypatch.setattr("ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.balancer_listener.PATIENCE", 0.2)
     _port, pid = start()
     os.kill(pid, signal.SIGSTOP)
     assert stop(files) is None

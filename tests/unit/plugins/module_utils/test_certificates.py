@@ -14,7 +14,7 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils.certificates import (
+from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import (
     CertificateError,
     Requested,
     Validity,

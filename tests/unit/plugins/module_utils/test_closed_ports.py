@@ -14,7 +14,7 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils import closed_ports
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host import closed_ports
 
 
 class Refused:

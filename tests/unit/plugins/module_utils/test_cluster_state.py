@@ -10,9 +10,16 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils.bootstrap_tokens import bootstrap_tokens, make_certificate_key, make_token, revocable
-from ansible_collections.quorum.kubeadm.plugins.module_utils.cluster_state import parse_cluster, parse_node, parse_pools, scalar, strict_budgets, unreachable
-from ansible_collections.quorum.kubeadm.plugins.module_utils.kubeadm_config import TOKEN_DESCRIPTION
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.bootstrap_tokens import bootstrap_tokens, make_certificate_key, make_token, revocable
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import (
+    parse_cluster,
+    parse_node,
+    parse_pools,
+    scalar,
+    strict_budgets,
+    unreachable,
+)
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_config import TOKEN_DESCRIPTION
 
 from ...machines import objects
 

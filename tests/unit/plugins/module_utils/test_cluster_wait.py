@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.quorum.kubeadm.plugins.module_utils.cluster_wait import (
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_wait import (
     Pending,
     crashed,
     explain,
@@ -25,8 +25,8 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils.cluster_wait import
     wait,
     watch,
 )
-from ansible_collections.quorum.kubeadm.plugins.module_utils.command import Result
-from ansible_collections.quorum.kubeadm.plugins.module_utils.kubectl import Deadline, Kubectl, KubectlError, Reference
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Deadline, Kubectl, KubectlError, Reference
 
 # Captured from a cluster of Kubernetes 1.37.2, with what pods and events show of their trouble.
 FOUND: dict[str, Any] = json.loads((Path(__file__).parents[2] / "fixtures/cluster_wait/kubernetes_1.37.json").read_text())

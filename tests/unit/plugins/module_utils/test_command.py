@@ -9,7 +9,7 @@ import os
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils.command import Result, environment, run
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result, environment, run
 
 
 def test_streams_and_status() -> None:

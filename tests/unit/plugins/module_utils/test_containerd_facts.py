@@ -11,8 +11,8 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils.command import Result
-from ansible_collections.quorum.kubeadm.plugins.module_utils.containerd_facts import DATABASE, read_configuration, redacted
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.containerd_facts import DATABASE, read_configuration, redacted
 
 
 def containerd(argv: Sequence[str], stdin: str | None = None) -> Result:

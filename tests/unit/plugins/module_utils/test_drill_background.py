@@ -16,9 +16,9 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.quorum.kubeadm.plugins.module_utils import drill_background, drill_guard
-from ansible_collections.quorum.kubeadm.plugins.module_utils.drill_background import Background, BackgroundError
-from ansible_collections.quorum.kubeadm.plugins.module_utils.drill_guard import Guard, processes
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drill import drill_background, drill_guard
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_background import Background, BackgroundError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_guard import Guard, processes
 
 
 @pytest.fixture
@@ -72,11 +72,11 @@ def test_it_outlives_who_started_it(guard: Background, tmp_path: Path) -> None:
 import os, sys
 os.geteuid = lambda: 1000
 from pathlib import Path
-from ansible_collections.quorum.kubeadm.plugins.module_utils import drill_guard
-from ansible_collections.quorum.kubeadm.plugins.module_utils.drill_background import Background
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drill import drill_guard
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_background import Background
 Background("fault", Path({str(tmp_path / "run")!r})).start(drill_guard, {job(tmp_path, hold=0.5)!r}, 5)
 """
-    collections = str(Path(drill_background.__file__).parents[5])
+    collections = str(Path(drill_background.__file__).parents[6])
     process = subprocess.Popen([sys.executable, "-c", starter], env={**os.environ, "PYTHONPATH": collections}, start_new_session=True)
     assert process.wait() == 0
     # As when a connection ends: whatever is left of its session goes.

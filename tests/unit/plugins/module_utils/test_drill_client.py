@@ -21,9 +21,9 @@ from types import SimpleNamespace
 from typing import Any
 
 import pytest
-from ansible_collections.quorum.kubeadm.plugins.module_utils import drill_client
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.drill_analysis import analyse
-from ansible_collections.quorum.kubeadm.plugins.module_utils.drill_client import Answer, Client, neighbours, read_head, why
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drill import drill_client
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_analysis import analyse
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_client import Answer, Client, neighbours, read_head, why
 from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
@@ -376,7 +376,7 @@ def test_a_write_that_was_acknowledged_and_is_missing_is_lost(certificate: tuple
 
 
 def test_another_authority_is_not_believed(certificate: tuple[Path, str], monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("ansible_collections.quorum.kubeadm.plugins.module_utils.drill_client.PATIENCE", 0.3)
+    monkeypatch.setattr("ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_client.PATIENCE", 0.3)
     _server, records = measure(certificate, 5, server_name="another.example.org")
     assert [one[0] for one in records] == ["x", "z"]
     assert "CERTIFICATE_VERIFY_FAILED" in records[0][2]

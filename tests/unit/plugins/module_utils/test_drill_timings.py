@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.quorum.kubeadm.plugins.module_utils.drill_timings import (
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_timings import (
     milliseconds,
     of_etcd,
     of_haproxy,
@@ -17,7 +17,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils.drill_timings impor
     systemd_milliseconds,
     together,
 )
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.failover import Timings
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.failover import Timings
 
 FIXTURES = Path(__file__).parents[2] / "fixtures" / "drill"
 

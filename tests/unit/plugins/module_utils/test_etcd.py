@@ -12,9 +12,9 @@ from typing import Any, Mapping, Sequence
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils import etcd
-from ansible_collections.quorum.kubeadm.plugins.module_utils.command import Result
-from ansible_collections.quorum.kubeadm.plugins.module_utils.kubectl import Deadline, Kubectl
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Deadline, Kubectl
 
 FIXTURES = Path(__file__).parents[2] / "fixtures"
 MEMBERS = json.loads((FIXTURES / "cluster" / "etcd_members.json").read_text())

@@ -10,8 +10,8 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils import etcdutl
-from ansible_collections.quorum.kubeadm.plugins.module_utils.command import Result
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcdutl
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
 
 IMAGE = "registry.k8s.io/etcd:3.7.0-0"
 PLACE = etcdutl.Place("cp1", "https://198.18.64.11:2380", "new")

@@ -13,9 +13,9 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils import firewall
-from ansible_collections.quorum.kubeadm.plugins.module_utils.firewall import Opening, Wanted
-from ansible_collections.quorum.kubeadm.plugins.module_utils.node_settings import MANAGED
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host import firewall
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.firewall import Opening, Wanted
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.node_settings import MANAGED
 
 
 def opening(purpose: str, port: str, sources: list[str], protocol: str = "tcp") -> Opening:

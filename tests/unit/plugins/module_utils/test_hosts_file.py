@@ -9,7 +9,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils.hosts_file import (
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.hosts_file import (
     Entry,
     HostsFileError,
     addresses,

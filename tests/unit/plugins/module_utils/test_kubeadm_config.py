@@ -13,8 +13,8 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils import kubeadm_config as config
-from ansible_collections.quorum.kubeadm.plugins.module_utils.kubeadm_output import JoinFacts
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_config as config
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_output import JoinFacts
 
 TREE = Path(__file__).parents[4]
 PIN = "sha256:" + "b" * 64

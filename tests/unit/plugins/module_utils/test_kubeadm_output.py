@@ -17,7 +17,7 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils.kubeadm_output import (
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_output import (
     JoinFacts,
     KubeadmOutputError,
     certificate_key,

@@ -12,10 +12,10 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils import kubeadm_render
-from ansible_collections.quorum.kubeadm.plugins.module_utils.command import Result, Runner
-from ansible_collections.quorum.kubeadm.plugins.module_utils.kubeadm_render import Described
-from ansible_collections.quorum.kubeadm.plugins.module_utils.kubeadm_run import KubeadmError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_render
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result, Runner
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import Described
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import KubeadmError
 
 TAINT = {"key": "example.org/gpu", "value": "a100", "effect": "NoSchedule"}
 NODE = {

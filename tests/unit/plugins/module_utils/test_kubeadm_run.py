@@ -16,9 +16,9 @@ from typing import Sequence
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils import kubeadm_run
-from ansible_collections.quorum.kubeadm.plugins.module_utils.command import Result
-from ansible_collections.quorum.kubeadm.plugins.module_utils.kubeadm_run import BusyError, KubeadmError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_run
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import BusyError, KubeadmError
 
 PREFLIGHT = """\
 [preflight] Some fatal errors occurred:
@@ -185,7 +185,7 @@ def test_orphaned_kubeadm_keeps_the_lock_and_is_waited_for(tmp_path: Path) -> No
 import os, sys
 sys.path.insert(0, {str(Path(__file__).parents[4] / "collections")!r})
 from pathlib import Path
-from ansible_collections.quorum.kubeadm.plugins.module_utils.kubeadm_run import exclusively
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import exclusively
 with exclusively(Path({str(tmp_path)!r})) as run:
     run(["sh", "-c", "(until [ -e {tmp_path}/ended ]; do sleep 0.05; done) >/dev/null 2>&1 & kill -9 $PPID"])
 """

@@ -9,8 +9,8 @@ import json
 from collections.abc import Sequence
 
 import pytest
-from ansible_collections.quorum.kubeadm.plugins.module_utils.command import Result
-from ansible_collections.quorum.kubeadm.plugins.module_utils.kubectl import ANSWER, Deadline, Kubectl, KubectlError, as_list, parse_objects
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import ANSWER, Deadline, Kubectl, KubectlError, as_list, parse_objects
 
 REFUSED = 'error validating data: Get "https://127.0.0.1:9/openapi/v2?timeout=32s": dial tcp 127.0.0.1:9: connect: connection refused'
 UNKNOWN_KIND = 'error: unable to recognize no matches for kind "Bar" in version "foo.example/v1"'

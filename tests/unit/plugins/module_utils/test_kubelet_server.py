@@ -11,10 +11,10 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils import kubelet_server
-from ansible_collections.quorum.kubeadm.plugins.module_utils.command import Result
-from ansible_collections.quorum.kubeadm.plugins.module_utils.kubectl import Deadline, Kubectl
-from ansible_collections.quorum.kubeadm.plugins.module_utils.node_state import ApiServer
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet_server
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Deadline, Kubectl
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ApiServer
 
 FIXTURES = Path(__file__).parents[2] / "fixtures"
 OWN, OTHER = "https://198.18.79.11:6443", "https://198.18.79.12:6443"

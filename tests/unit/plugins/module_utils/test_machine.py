@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils import machine
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host import machine
 
 FIXTURES = Path(__file__).parents[2] / "fixtures" / "node"
 

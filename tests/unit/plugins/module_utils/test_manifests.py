@@ -11,9 +11,9 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.quorum.kubeadm.plugins.module_utils.command import Result
-from ansible_collections.quorum.kubeadm.plugins.module_utils.kubectl import Deadline, Kubectl, Reference
-from ansible_collections.quorum.kubeadm.plugins.module_utils.manifests import (
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Deadline, Kubectl, Reference
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.manifests import (
     Change,
     ManifestError,
     absent,

@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils import neighbour
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host import neighbour
 
 MAC = bytes.fromhex("7a8b20264e81")
 ARP_REPLY = "7a8b20264e812e281b72d858080600010800060400022e281b72d858c612c8027a8b20264e8100000000"

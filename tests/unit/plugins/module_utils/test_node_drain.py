@@ -11,8 +11,8 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils.cluster_state import parse_node
-from ansible_collections.quorum.kubeadm.plugins.module_utils.node_drain import (
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import parse_node
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.node_drain import (
     CORDONED_BY,
     EVICTED,
     Workload,

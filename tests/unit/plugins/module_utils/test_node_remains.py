@@ -11,7 +11,8 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils import node_remains, packet_filter
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host import packet_filter
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node import node_remains
 
 FIXTURES = Path(__file__).parents[2] / "fixtures/remains"
 PODS = node_remains.networks(["10.244.0.0/16", "fd00:10:244::/56"])

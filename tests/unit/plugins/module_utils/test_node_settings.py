@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils import node_settings
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host import node_settings
 
 BUILTIN = "kernel/fs/overlayfs/overlay.ko\nkernel/net/bridge/br_netfilter.ko\nkernel/drivers/block/zram-x.ko.xz\n"
 DEBIAN = """# /etc/fstab: static file system information.

@@ -9,8 +9,8 @@ from collections.abc import Sequence
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils.command import Result
-from ansible_collections.quorum.kubeadm.plugins.module_utils.package_proxy import Proxies, apt_text, dnf_text, is_excepted, proxy_of_apt
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.package_proxy import Proxies, apt_text, dnf_text, is_excepted, proxy_of_apt
 
 # Of EL 9.
 DNF_CONF = "[main]\ngpgcheck=1\ninstallonly_limit=3\nclean_requirements_on_remove=True\nbest=True\nskip_if_unavailable=False\n"

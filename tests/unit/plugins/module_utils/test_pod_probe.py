@@ -12,9 +12,20 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.quorum.kubeadm.plugins.module_utils.command import Result
-from ansible_collections.quorum.kubeadm.plugins.module_utils.kubectl import Deadline, Kubectl, KubectlError
-from ansible_collections.quorum.kubeadm.plugins.module_utils.pod_probe import LeftBehind, Pod, Target, objects, pairs, probe, read_pods, said, stale, try_all
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Deadline, Kubectl, KubectlError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.pod_probe import (
+    LeftBehind,
+    Pod,
+    Target,
+    objects,
+    pairs,
+    probe,
+    read_pods,
+    said,
+    stale,
+    try_all,
+)
 
 FOUND: dict[str, Any] = json.loads((Path(__file__).parents[2] / "fixtures/cluster_wait/kubernetes_1.37.json").read_text())
 IMAGE = "registry.k8s.io/e2e-test-images/agnhost:2.66.1"

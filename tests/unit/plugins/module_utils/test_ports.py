@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 import yaml
-from ansible_collections.quorum.kubeadm.plugins.module_utils import ports
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host import ports
 
 ROOT = Path(__file__).parents[4]
 README = (ROOT / "README.md").read_text(encoding="utf-8")

@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils.proxied_server import ProxyError, Server, drain, put_back, servers
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.proxied_server import ProxyError, Server, drain, put_back, servers
 
 FIXTURES = Path(__file__).parents[2] / "fixtures" / "proxy"
 # cp2 drained, as HAProxy 2.6 of the lab says it.

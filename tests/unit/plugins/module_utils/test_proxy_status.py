@@ -9,8 +9,8 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils import proxy_status
-from ansible_collections.quorum.kubeadm.plugins.module_utils.proxy_status import ProxiedServer
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint import proxy_status
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.proxy_status import ProxiedServer
 
 FIXTURES = Path(__file__).parents[2] / "fixtures" / "proxy"
 

@@ -11,11 +11,12 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils import kept_files, kubelet, kubelet_serving, reconfiguration, static_pods
-from ansible_collections.quorum.kubeadm.plugins.module_utils.command import Result
-from ansible_collections.quorum.kubeadm.plugins.module_utils.kubeadm_render import Difference
-from ansible_collections.quorum.kubeadm.plugins.module_utils.reconfiguration import Change, Failed, Trial, component_of, kept_by
-from ansible_collections.quorum.kubeadm.plugins.module_utils.static_pods import NotUp
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet, kubelet_serving, reconfiguration, static_pods
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state import kept_files
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import Difference
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.reconfiguration import Change, Failed, Trial, component_of, kept_by
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import NotUp
 
 MANIFESTS = "etc/kubernetes/manifests"
 API_SERVER, SCHEDULER = f"{MANIFESTS}/kube-apiserver.yaml", f"{MANIFESTS}/kube-scheduler.yaml"

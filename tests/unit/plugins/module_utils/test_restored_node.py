@@ -15,10 +15,13 @@ from types import SimpleNamespace
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils import etcd_snapshot, file_parts, replaced_node, restored_node, shared_keys
-from ansible_collections.quorum.kubeadm.plugins.module_utils.command import Result
-from ansible_collections.quorum.kubeadm.plugins.module_utils.kubectl import Deadline, Kubectl
-from ansible_collections.quorum.kubeadm.plugins.module_utils.node_state import classify, read_traces
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import file_parts
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd_snapshot
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node import replaced_node, restored_node
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state import shared_keys
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Deadline, Kubectl
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import classify, read_traces
 
 FIXTURES = Path(__file__).parents[2] / "fixtures"
 MANIFEST = FIXTURES / "node" / "kube-apiserver.yaml"

@@ -15,9 +15,9 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils import static_pods
-from ansible_collections.quorum.kubeadm.plugins.module_utils.certificates import der_certificate
-from ansible_collections.quorum.kubeadm.plugins.module_utils.node_state import ApiServer, flag
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node import static_pods
+from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import der_certificate
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ApiServer, flag
 
 FIXTURES = Path(__file__).parents[2] / "fixtures" / "node"
 # As the kernel tells it of a container of the kubelet, cgroup v1 and v2.

@@ -10,8 +10,8 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils import text_files
-from ansible_collections.quorum.kubeadm.plugins.module_utils.text_files import FileState, TextFile
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import text_files
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import FileState, TextFile
 
 WANTED = TextFile("/etc/x", "text\n", 0o644)
 

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils import upgrade_facts
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state import upgrade_facts
 
 FIXTURES = Path(__file__).parents[2] / "fixtures" / "upgrade"
 

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils import vrrp
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint import vrrp
 
 # With a priority of 200, and a track file that says 1 with a weight of 127; of an IPv4 and of an IPv6 address.
 ADVERTISEMENTS = ["3105fe01000a2617c612c80a", "3105fe01000ad921fd000005000000000000000000000010"]

@@ -17,7 +17,8 @@ import pytest
 from ansible.module_utils.testing import patch_module_args
 from ansible.release import __version__
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils import kubelet_server, text_files
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import text_files
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet_server
 
 from ...machines import lay_out
 

@@ -11,7 +11,7 @@ from typing import Any
 import pytest
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils import backups
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state import backups
 
 from .conftest import RunModule
 

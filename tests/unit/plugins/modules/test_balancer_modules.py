@@ -17,8 +17,8 @@ from typing import Any, NamedTuple
 
 import pytest
 from ansible_collections.quorum.kubeadm.plugins.action.balancer_listener import throwaway_certificate
-from ansible_collections.quorum.kubeadm.plugins.module_utils import balancer_listener
-from ansible_collections.quorum.kubeadm.plugins.module_utils.balancer import Outcome, greeting
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint import balancer_listener
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.balancer import Outcome, greeting
 from ansible_collections.quorum.kubeadm.plugins.modules import balancer_listener as listener_module
 from ansible_collections.quorum.kubeadm.plugins.modules import balancer_probe
 

@@ -12,7 +12,7 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils.unit_files import Units
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.unit_files import Units
 from ansible_collections.quorum.kubeadm.plugins.modules import bundle_files
 
 from .conftest import RunModule

@@ -12,10 +12,11 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils import control_plane, etcd
-from ansible_collections.quorum.kubeadm.plugins.module_utils.cluster_state import Cluster
-from ansible_collections.quorum.kubeadm.plugins.module_utils.command import Result
-from ansible_collections.quorum.kubeadm.plugins.module_utils.kubectl import Deadline, Kubectl, KubectlError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube import control_plane
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import Cluster
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Deadline, Kubectl, KubectlError
 from ansible_collections.quorum.kubeadm.plugins.modules import cluster_info
 
 FIXTURES = Path(__file__).parents[2] / "fixtures" / "cluster"

@@ -15,7 +15,7 @@ from unittest.mock import MagicMock
 
 import pytest
 from ansible.module_utils.testing import patch_module_args
-from ansible_collections.quorum.kubeadm.plugins.module_utils.drill_background import Background
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_background import Background
 
 PLUGINS = "ansible_collections.quorum.kubeadm.plugins"
 FIXTURES = Path(__file__).parents[2] / "fixtures" / "drill"

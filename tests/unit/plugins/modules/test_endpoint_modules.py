@@ -15,7 +15,7 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils.command import Result
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
 from ansible_collections.quorum.kubeadm.plugins.modules import proxy_info
 
 FIXTURES = Path(__file__).parents[2] / "fixtures" / "proxy"

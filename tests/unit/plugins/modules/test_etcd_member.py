@@ -11,7 +11,7 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils.etcd import EtcdError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import EtcdError
 from ansible_collections.quorum.kubeadm.plugins.modules import etcd_member
 
 Node = Callable[[str], Path]

@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils.kubeadm_run import exclusively
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import exclusively
 from ansible_collections.quorum.kubeadm.plugins.modules import etcd_snapshot
 
 from .conftest import RunModule

@@ -9,8 +9,8 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils.command import Result
-from ansible_collections.quorum.kubeadm.plugins.module_utils.interrupted_packages import JOURNAL
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.interrupted_packages import JOURNAL
 from ansible_collections.quorum.kubeadm.plugins.modules import interrupted_packages
 
 from .conftest import RunModule

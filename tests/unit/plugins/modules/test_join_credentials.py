@@ -14,12 +14,13 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils import bootstrap_tokens, control_plane
-from ansible_collections.quorum.kubeadm.plugins.module_utils.command import Result
-from ansible_collections.quorum.kubeadm.plugins.module_utils.control_plane import NoControlPlane
-from ansible_collections.quorum.kubeadm.plugins.module_utils.kubeadm_config import TOKEN_DESCRIPTION
-from ansible_collections.quorum.kubeadm.plugins.module_utils.kubeadm_run import KubeadmError
-from ansible_collections.quorum.kubeadm.plugins.module_utils.kubectl import Deadline, Kubectl, KubectlError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube import control_plane
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import bootstrap_tokens
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_config import TOKEN_DESCRIPTION
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import KubeadmError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Deadline, Kubectl, KubectlError
 from ansible_collections.quorum.kubeadm.plugins.modules import join_credentials
 
 PIN = "sha256:1428bdb174c5554a24f7c98fa30f25066859370d868ce873809d0fcca3462d64"

@@ -14,11 +14,11 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils.command import Result
-from ansible_collections.quorum.kubeadm.plugins.module_utils.kubeadm_run import KubeadmError
-from ansible_collections.quorum.kubeadm.plugins.module_utils.node_certificates import PLACES, RENEWED_BY_KUBEADM, embedded_certificate, read_certificates
-from ansible_collections.quorum.kubeadm.plugins.module_utils.node_state import read_node_name
-from ansible_collections.quorum.kubeadm.plugins.module_utils.static_pods import NotUp
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import KubeadmError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certificates import PLACES, RENEWED_BY_KUBEADM, embedded_certificate, read_certificates
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import read_node_name
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import NotUp
 from ansible_collections.quorum.kubeadm.plugins.modules import kubeadm_certificates, kubelet_bootstrap, static_pods
 
 from .authority import Authority, authority, served

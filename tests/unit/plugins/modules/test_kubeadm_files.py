@@ -11,8 +11,8 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils.command import Result, Runner
-from ansible_collections.quorum.kubeadm.plugins.module_utils.kubeadm_render import Described
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result, Runner
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import Described
 from ansible_collections.quorum.kubeadm.plugins.modules import kubeadm_files
 
 from ...machines import lay_out
@@ -77,7 +77,7 @@ def test_documents_that_kubeadm_refuses_are_no_failure(tmp_path: Path, tmp_path_
 
 
 def test_main_where_there_is_no_kubeadm(run_module: Callable[..., dict[str, Any]], monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("ansible_collections.quorum.kubeadm.plugins.module_utils.command.SEARCH_PATH", "/nowhere")
+    monkeypatch.setattr("ansible_collections.quorum.kubeadm.plugins.module_utils._base.command.SEARCH_PATH", "/nowhere")
     monkeypatch.setenv("PATH", "/nowhere")
     answer = run_module("kubeadm_files", patches=[{"path": "/etc/x/kubeletconfiguration.yaml", "content": "{}"}])
     assert (answer["changed"], answer["kubeadm"], answer["files"], answer["served_names"]) == (False, None, [], None)

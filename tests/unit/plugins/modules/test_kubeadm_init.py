@@ -15,9 +15,10 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils import kubeadm_run, membership
-from ansible_collections.quorum.kubeadm.plugins.module_utils.command import Result
-from ansible_collections.quorum.kubeadm.plugins.module_utils.kubeadm_run import KubeadmError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster import membership
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_run
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import KubeadmError
 from ansible_collections.quorum.kubeadm.plugins.modules import kubeadm_init
 
 FIXTURES = Path(__file__).parents[2] / "fixtures"

@@ -13,10 +13,10 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils import kubeadm_run
-from ansible_collections.quorum.kubeadm.plugins.module_utils.command import Result
-from ansible_collections.quorum.kubeadm.plugins.module_utils.kubeadm_run import KubeadmError
-from ansible_collections.quorum.kubeadm.plugins.module_utils.kubectl import Deadline, Kubectl
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_run
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import KubeadmError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Deadline, Kubectl
 from ansible_collections.quorum.kubeadm.plugins.modules import kubeadm_upgrade
 from ansible_collections.quorum.kubeadm.plugins.modules.kubeadm_upgrade import OLD_MANIFESTS, Refused, Stopped
 

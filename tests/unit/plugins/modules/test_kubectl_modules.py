@@ -11,8 +11,8 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.quorum.kubeadm.plugins.module_utils import kubectl
-from ansible_collections.quorum.kubeadm.plugins.module_utils.command import Result
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube import kubectl
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
 
 FIXTURES = Path(__file__).parents[2] / "fixtures"
 APPLIED: dict[str, Any] = json.loads((FIXTURES / "apply/kubectl_1.37.json").read_text())["cases"]

@@ -10,7 +10,7 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils.maintenance_gate import leaderless
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.maintenance_gate import leaderless
 from ansible_collections.quorum.kubeadm.plugins.modules.maintenance_gate import renewals
 
 from ...machines import objects

@@ -15,9 +15,10 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.quorum.kubeadm.plugins.module_utils import repository_probe, vrrp, vrrp_probe
-from ansible_collections.quorum.kubeadm.plugins.module_utils.command import Result
-from ansible_collections.quorum.kubeadm.plugins.module_utils.package_proxy import DIRECT, Proxies
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint import vrrp, vrrp_probe
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software import repository_probe
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.package_proxy import DIRECT, Proxies
 from ansible_collections.quorum.kubeadm.plugins.modules import repository_probe as module
 
 RunModule = Callable[..., dict[str, Any]]

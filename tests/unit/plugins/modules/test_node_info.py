@@ -18,8 +18,9 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils import api_server, machine
-from ansible_collections.quorum.kubeadm.plugins.module_utils.command import Result
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host import machine
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube import api_server
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
 from ansible_collections.quorum.kubeadm.plugins.modules import node_info
 
 from ...machines import DEBIAN, lay_out, nothing_special

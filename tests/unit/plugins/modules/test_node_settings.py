@@ -11,10 +11,10 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils import node_settings as pure
-from ansible_collections.quorum.kubeadm.plugins.module_utils import text_files
-from ansible_collections.quorum.kubeadm.plugins.module_utils.command import Result
-from ansible_collections.quorum.kubeadm.plugins.module_utils.hosts_file import Entry
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host import node_settings as pure
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import text_files
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.hosts_file import Entry
 from ansible_collections.quorum.kubeadm.plugins.modules import node_settings
 from ansible_collections.quorum.kubeadm.plugins.modules.node_settings import SettingError, Settings
 

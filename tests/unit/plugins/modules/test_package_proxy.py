@@ -10,8 +10,8 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils import text_files
-from ansible_collections.quorum.kubeadm.plugins.module_utils.package_proxy import APT, DNF, is_configured
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import text_files
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.package_proxy import APT, DNF, is_configured
 from ansible_collections.quorum.kubeadm.plugins.modules import package_proxy
 
 from .conftest import RunModule

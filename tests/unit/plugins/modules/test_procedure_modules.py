@@ -16,12 +16,12 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils.cluster_state import parse_lease
-from ansible_collections.quorum.kubeadm.plugins.module_utils.command import Result
-from ansible_collections.quorum.kubeadm.plugins.module_utils.etcd import EtcdError
-from ansible_collections.quorum.kubeadm.plugins.module_utils.kubectl import Deadline, Kubectl, KubectlError
-from ansible_collections.quorum.kubeadm.plugins.module_utils.run_processes import VARIABLE, processes
-from ansible_collections.quorum.kubeadm.plugins.module_utils import procedure_lease
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import parse_lease
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import EtcdError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Deadline, Kubectl, KubectlError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.run_processes import VARIABLE, processes
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster import procedure_lease
 from ansible_collections.quorum.kubeadm.plugins.modules import etcd_leader
 
 NOW = datetime(2026, 11, 28, 16, 53, 28, tzinfo=timezone.utc)

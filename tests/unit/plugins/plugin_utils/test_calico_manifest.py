@@ -14,8 +14,8 @@ from typing import Any
 import pytest
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
-from ansible_collections.quorum.kubeadm.plugins.module_utils.manifests import workloads
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.calico_manifest import (
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.manifests import workloads
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.calico_manifest import (
     ENCAPSULATIONS,
     MTU,
     CalicoManifestError,
@@ -24,7 +24,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils.calico_manifest imp
     edit_calico,
     untested,
 )
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.manifest_source import parse_manifest
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources.manifest_source import parse_manifest
 
 # The scenario's manifest has upstream's shape.
 ROOT = Path(__file__).parents[4]

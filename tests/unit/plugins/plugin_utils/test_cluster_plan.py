@@ -16,15 +16,16 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.filter.hostvars import planned_hosts
-from ansible_collections.quorum.kubeadm.plugins.module_utils.upgrade_facts import parse_deprecated_apis
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils import cluster_bundle, cluster_inputs
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.cluster_endpoint import Groups
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.cluster_inputs import Untemplated
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.cluster_model import Request
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.cluster_plan import Plan, Refused, make_plan, router_id
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.failover import priorities
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.procedure_run import Verdict
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.procedures import PROCEDURES
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.upgrade_facts import parse_deprecated_apis
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs import cluster_inputs
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import cluster_bundle
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.cluster_endpoint import Groups
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import Untemplated
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.cluster_model import Request
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import Plan, Refused, make_plan, router_id
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.failover import priorities
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.procedure_run import Verdict
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.procedures import PROCEDURES
 
 from ...machines import FIXTURES
 from ...samples import clean_machine

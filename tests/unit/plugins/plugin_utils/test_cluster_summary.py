@@ -10,7 +10,7 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.cluster_summary import summary, verify_command
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_summary import summary, verify_command
 
 COMMAND = "ansible-playbook quorum.kubeadm.verify -i inventory"
 

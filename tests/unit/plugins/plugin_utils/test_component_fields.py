@@ -11,14 +11,14 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.component_fields import (
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.component_fields import (
     CFS_PERIOD,
     KUBE_PROXY_CONFIGURATION,
     KUBELET_CONFIGURATION,
     kube_proxy_faults,
     kubelet_faults,
 )
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.kubeadm_fields import DURATION, TAINTS, ListOf, Number, OneOf, Pattern, Shape
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.kubeadm_fields import DURATION, TAINTS, ListOf, Number, OneOf, Pattern, Shape
 
 FIXTURES = Path(__file__).parents[2] / "fixtures" / "components"
 STRUCTS = {

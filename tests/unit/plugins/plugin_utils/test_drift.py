@@ -13,7 +13,7 @@ from typing import Any
 import pytest
 import yaml
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.drift import Difference, Drift, Seen, api_server_names, compare
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.drift import Difference, Drift, Seen, api_server_names, compare
 
 FIXTURES = Path(__file__).parents[2] / "fixtures" / "drift"
 LIVING = json.loads((FIXTURES / "living.json").read_text())

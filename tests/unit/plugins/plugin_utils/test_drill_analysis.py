@@ -8,8 +8,18 @@ from __future__ import annotations
 from typing import Any, Sequence
 
 import pytest
-from ansible_collections.quorum.kubeadm.plugins.module_utils.drill_faults import Notice
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.drill_analysis import Figures, Window, analyse, doubt, outage, requests_of, row, table, windows
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_faults import Notice
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_analysis import (
+    Figures,
+    Window,
+    analyse,
+    doubt,
+    outage,
+    requests_of,
+    row,
+    table,
+    windows,
+)
 
 EVER = Window("fault", float("-inf"), float("inf"))
 CLOSED = "object: closed"

@@ -9,10 +9,10 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.quorum.kubeadm.plugins.module_utils import drill_guard
-from ansible_collections.quorum.kubeadm.plugins.module_utils.drill_faults import FAULTS
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.drill_overload import connections
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.drill_scene import targets_of
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drill import drill_guard
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_faults import FAULTS
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_overload import connections
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_scene import targets_of
 
 RESET = "ConnectionResetError: [Errno 104] Connection reset by peer"
 

@@ -12,12 +12,12 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils.encryption_at_rest import FILE, Layout, Provider, layout, mark
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.cluster_inputs import read_inputs
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.cluster_model import look
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.cluster_plan import Plan, Refused, make_plan
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.encryption import files, planned
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.restoration import Snapshot
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import FILE, Layout, Provider, layout, mark
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import read_inputs
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.cluster_model import look
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import Plan, Refused, make_plan
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.encryption import files, planned
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restoration import Snapshot
 
 from .test_cluster_plan import CLUSTER, CONTROL_PLANES, LEASE, SIX, living, node, plan, request
 from .test_restoration import DEAD, SNAPSHOT, WORKING, restored

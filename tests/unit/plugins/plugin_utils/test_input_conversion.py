@@ -8,9 +8,9 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.cluster_inputs import DEFINITIONS, read, read_inputs
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.cluster_questions import questions
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.input_conversion import CONVERSIONS
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import DEFINITIONS, read, read_inputs
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.cluster_questions import questions
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_conversion import CONVERSIONS
 
 ACCEPTED = [
     ("drain_timeout", "900", 900),

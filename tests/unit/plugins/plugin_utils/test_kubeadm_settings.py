@@ -14,11 +14,11 @@ import yaml
 from ansible.parsing.dataloader import DataLoader
 
 from ansible_collections.quorum.kubeadm.plugins.action import cluster_preservation
-from ansible_collections.quorum.kubeadm.plugins.module_utils.kubeadm_config import without_etcd_tag
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.ansible_values import plain
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.drift import Seen
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.preservation import Verdict, judge
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.procedures import RECONFIGURE
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_config import without_etcd_tag
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.ansible_values import plain
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.drift import Seen
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.preservation import Verdict, judge
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.procedures import RECONFIGURE
 
 from ..action.conftest import run_action
 from .test_cluster_plan import CLUSTER, CONTROL_PLANES, INPUTS, SIX, at, living, plan, upgrade

@@ -11,10 +11,10 @@ from typing import Any
 
 import pytest
 import yaml
-from ansible_collections.quorum.kubeadm.plugins.module_utils.drain_facts import read_drain_facts
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.cluster_plan import Refused, make_plan
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.procedure_run import Run
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.procedures import PROCEDURES
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.drain_facts import read_drain_facts
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import Refused, make_plan
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.procedure_run import Run
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.procedures import PROCEDURES
 
 from ...machines import objects
 from .test_cluster_plan import CONTROL_PLANES, SIX, WORKERS, at, node, plan, request

@@ -12,7 +12,7 @@ import pytest
 import yaml
 
 from ansible_collections.quorum.kubeadm.plugins.modules import cluster_plan
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.procedures import (
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.procedures import (
     DRILL,
     GUIDE,
     PROCEDURES,

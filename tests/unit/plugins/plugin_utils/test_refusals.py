@@ -13,17 +13,13 @@ from typing import Any
 import pytest
 import yaml
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils import (
-    calico_manifest,
-    cluster_bundle,
-    inventory_groups,
-    manifest_source,
-    package_repository,
-)
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.cluster_inputs import Untemplated
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.cluster_model import Request
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.cluster_plan import Refused, make_plan
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.inventory_groups import Started
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import inventory_groups
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render import calico_manifest
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import cluster_bundle, manifest_source, package_repository
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import Untemplated
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.cluster_model import Request
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import Refused, make_plan
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.inventory_groups import Started
 
 from ...samples import condition
 from .test_cluster_plan import ADDRESSES, CLUSTER, CONTROL_PLANES, SIX, WORKERS, at, living, node, request

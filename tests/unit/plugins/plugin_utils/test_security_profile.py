@@ -10,10 +10,10 @@ from typing import Any
 import pytest
 import yaml
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils import security_profile
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.api_server_files import AUDIT_POLICY
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.cluster_inputs import ClusterInputs, HostInputs, read_inputs
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.cluster_plan import Plan, Refused
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs import security_profile
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.api_server_files import AUDIT_POLICY
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import ClusterInputs, HostInputs, read_inputs
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import Plan, Refused
 
 from .test_cluster_plan import CLUSTER, LEAVING, living, plan
 

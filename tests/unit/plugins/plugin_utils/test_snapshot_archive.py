@@ -19,9 +19,9 @@ import pytest
 from ansible.parsing.dataloader import DataLoader
 from ansible.parsing.vault import VaultSecret
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils import etcd_snapshot
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils import vault
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils.snapshot_archive import (
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd_snapshot
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import vault
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.snapshot_archive import (
     Archive,
     ArchiveError,
     Contents,

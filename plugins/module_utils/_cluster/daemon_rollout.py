@@ -1,0 +1,61 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Roll a DaemonSet out while some of its nodes are down.
+
+The controller counts the pod of such a node against maxUnavailable (rollingUpdate in pkg/controller/daemon/update.go), so with the default of 1 it
+replaces no other pod, and the rollout never ends.
+"""
+
+from __future__ import annotations
+
+import json
+import time
+from collections.abc import Callable, Iterable, Iterator
+from contextlib import contextmanager
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import parse_node
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_wait import Pending, read
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Deadline, Kubectl, KubernetesObject, Reference
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.node_drain import is_ready
+
+PAUSE = 1.0
+
+
+def nodes_down(pods: Iterable[KubernetesObject], nodes: Iterable[KubernetesObject]) -> int:
+    """Return on how many nodes one of these pods is not ready while the node itself is not Ready."""
+    down = {node["name"] for node in map(parse_node, nodes) if not node["ready"]}
+    return len(down & {pod.get("spec", {}).get("nodeName") for pod in pods if not is_ready(pod)})
+
+
+def _allow_unavailable(kubectl: Kubectl, target: Reference, pods: int) -> None:
+    kubectl("patch", *target.arguments, "--type=merge", "--patch", json.dumps({"spec": {"updateStrategy": {"rollingUpdate": {"maxUnavailable": pods}}}}))
+
+
+@contextmanager
+def passing_over(kubectl: Kubectl, target: Reference, down: int) -> Iterator[None]:
+    """Let the rollout replace one pod at a time besides those that are down; afterwards maxUnavailable is 1 again, as kubeadm writes it."""
+    if down:
+        _allow_unavailable(kubectl, target, 1 + down)
+    try:
+        yield
+    finally:
+        if down:
+            kubectl.deadline = Deadline(kubectl.deadline.seconds)
+            _allow_unavailable(kubectl, target, 1)
+
+
+def _is_done(daemon_set: KubernetesObject, down: int) -> bool:
+    status = daemon_set.get("status", {})
+    wanted = status.get("desiredNumberScheduled", 0) - down
+    observed = status.get("observedGeneration", 0) >= daemon_set["metadata"].get("generation", 0)
+    return bool(observed and min(status.get("updatedNumberScheduled", 0), status.get("numberAvailable", 0)) >= wanted)
+
+
+def wait(kubectl: Kubectl, target: Reference, down: int, sleep: Callable[[float], None] = time.sleep) -> list[Pending]:
+    """Wait until all pods but that many are updated and available, or until the deadline; return the DaemonSet if they are not."""
+    while True:
+        missing = [one for one in read(kubectl, [target]) if one.found is None or not _is_done(one.found, down)]
+        if not missing or kubectl.deadline.left <= PAUSE:
+            return missing
+        sleep(PAUSE)

@@ -1,0 +1,90 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What would stop the drain of each node: pods without a controller, and pods that a PodDisruptionBudget protects, with the nodes that could take them."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping, Sequence
+from typing import Any, TypedDict
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import MAINTENANCE
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import KubernetesObject
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.node_drain import CORDONED_BY, is_ready, leaves, lost_for_ever, selects
+
+CORDON = "node.kubernetes.io/unschedulable"
+# The taints by which the control plane keeps pods from a node that is down.
+DOWN = ("node.kubernetes.io/not-ready", "node.kubernetes.io/unreachable")
+
+
+class ProtectedPods(TypedDict):
+    """The pods of one PodDisruptionBudget on one node."""
+
+    budget: str
+    """Its namespace and name."""
+    node: str
+    ready: int
+    spare: int
+    """How many pods the budget lets be missing when all of them are healthy."""
+    destinations: list[str]
+    """The nodes that the scheduler could choose for their replacements while this node is cordoned."""
+
+
+class DrainFacts(TypedDict):
+    """What a plan has to know of pods before nodes are drained."""
+
+    unmanaged: dict[str, list[str]]
+    """The pods without a controller, by node."""
+    protected: list[ProtectedPods]
+
+
+def _tolerates(tolerations: Iterable[Mapping[str, Any]], taint: Mapping[str, Any]) -> bool:
+    """ToleratesTaint in k8s.io/api/core/v1/toleration.go; an operator other than Equal counts as a match."""
+    return any(
+        one.get("effect", "") in ("", taint["effect"])
+        and one.get("key", "") in ("", taint["key"])
+        and (one.get("operator", "Equal") != "Equal" or one.get("value", "") == taint.get("value", ""))
+        for one in tolerations
+    )
+
+
+def _accepts(node: KubernetesObject, pod: KubernetesObject) -> bool:
+    """Tell whether taints and nodeSelector let a pod's replacement onto a node. Affinity and resources are left to the scheduler."""
+    metadata, spec = node["metadata"], node.get("spec", {})
+    annotations = metadata.get("annotations", {})
+    # A node that an interrupted run has left out of service is put back first.
+    passing = (CORDON, *(DOWN if MAINTENANCE in annotations else ()))
+    taints = [taint for taint in spec.get("taints", []) if taint["effect"] != "PreferNoSchedule" and taint["key"] not in passing]
+    if metadata["name"] == pod["spec"]["nodeName"] or (spec.get("unschedulable") and CORDONED_BY not in annotations):
+        taints.append({"key": CORDON, "effect": "NoSchedule"})
+    selected = selects({"matchLabels": pod["spec"].get("nodeSelector", {})}, metadata.get("labels", {}))
+    return selected and all(_tolerates(pod["spec"].get("tolerations", []), taint) for taint in taints)
+
+
+def read_drain_facts(nodes: Sequence[KubernetesObject], pods: Iterable[KubernetesObject], budgets: Iterable[KubernetesObject]) -> DrainFacts:
+    """Read the Nodes, and the Pods and PodDisruptionBudgets of all namespaces."""
+    unmanaged: dict[str, list[str]] = {}
+    by_namespace: dict[str, list[KubernetesObject]] = {}
+    for pod in pods:
+        if leaves(pod) and pod["spec"].get("nodeName") and not pod["metadata"].get("deletionTimestamp"):
+            by_namespace.setdefault(pod["metadata"]["namespace"], []).append(pod)
+            for name in lost_for_ever([pod]):
+                unmanaged.setdefault(pod["spec"]["nodeName"], []).append(name)
+    protected = []
+    for budget in budgets:
+        metadata, status = budget["metadata"], budget.get("status", {})
+        by_node: dict[str, list[KubernetesObject]] = {}
+        for pod in by_namespace.get(metadata["namespace"], []):
+            if selects(budget["spec"].get("selector"), pod["metadata"].get("labels", {})):
+                by_node.setdefault(pod["spec"]["nodeName"], []).append(pod)
+        protected += [
+            ProtectedPods(
+                budget=f"{metadata['namespace']}/{metadata['name']}",
+                node=name,
+                ready=sum(map(is_ready, there)),
+                spare=max(0, status.get("expectedPods", 0) - status.get("desiredHealthy", 0)),
+                destinations=[node["metadata"]["name"] for node in nodes if any(_accepts(node, pod) for pod in there)],
+            )
+            for name, there in by_node.items()
+        ]
+    return DrainFacts(unmanaged=unmanaged, protected=protected)

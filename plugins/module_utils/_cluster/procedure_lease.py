@@ -1,0 +1,83 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The Lease by which procedures keep out of each other's way."""
+
+from __future__ import annotations
+
+import json
+import re
+from datetime import datetime
+from typing import Any
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import FAILED, LEASE, PROCEDURE, STEPS
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError, KubernetesObject
+
+NAMESPACE = "--namespace=kube-system"
+# Each visit has a few; the last ones tell where a run was.
+KEPT_STEPS = 20
+
+
+def lease(run: str, procedure: str, step: str, failed: str, before: KubernetesObject | None, now: datetime) -> KubernetesObject:
+    """Return the Lease as it has to be; one that was there keeps its version, so that nobody else's change is lost, and its steps."""
+    metadata = before["metadata"] if before else {}
+    steps = metadata.get("annotations", {}).get(STEPS, "").splitlines()
+    if step:
+        steps = [*steps, f"{now:%Y-%m-%dT%H:%M:%SZ} {step}"][-KEPT_STEPS:]
+    moment = now.strftime("%Y-%m-%dT%H:%M:%S.%fZ")
+    same = before is not None and before["spec"].get("holderIdentity") == run
+    return {
+        "apiVersion": "coordination.k8s.io/v1",
+        "kind": "Lease",
+        "metadata": {
+            "name": LEASE,
+            "namespace": "kube-system",
+            **({"resourceVersion": metadata["resourceVersion"]} if before else {}),
+            "annotations": {PROCEDURE: procedure, STEPS: "\n".join(steps), **({FAILED: failed} if failed else {})},
+        },
+        "spec": {
+            "holderIdentity": "" if failed else run,
+            "acquireTime": before["spec"].get("acquireTime", moment) if before and same else moment,
+            "renewTime": moment,
+        },
+    }
+
+
+def refusal(before: KubernetesObject | None, run: str, takes_over: str) -> str:
+    """Say why the run cannot have the Lease; nothing where it can."""
+    holder = (before["spec"].get("holderIdentity") or "") if before else ""
+    if holder in ("", run, takes_over):
+        return ""
+    procedure = before["metadata"].get("annotations", {}).get(PROCEDURE, "a procedure") if before else ""
+    return f"{procedure} is at work on this cluster meanwhile, begun by {holder}: wait until it has ended"
+
+
+def work(kubectl: Kubectl, given: dict[str, Any], check_mode: bool, now: datetime) -> bool:
+    """Bring the Lease into the state; return whether that changed it. Raises KubectlError, also when another run was quicker."""
+    while True:
+        try:
+            return _work(kubectl, given, check_mode, now)
+        except KubectlError as error:
+            # Somebody has written it since it was read: another run, or this one for another worker that is visited at the same time.
+            if not re.search(r"\((?:Conflict|AlreadyExists)\)", str(error)) or not kubectl.deadline.left:
+                raise
+
+
+def _work(kubectl: Kubectl, given: dict[str, Any], check_mode: bool, now: datetime) -> bool:
+    found = kubectl.objects(NAMESPACE, "get", "lease", LEASE, "--ignore-not-found")
+    before = found[0] if found else None
+    why = refusal(before, given["run"], given["takes_over"])
+    if given["state"] == "free":
+        if before is None or why:
+            return False
+        if not check_mode:
+            kubectl(NAMESPACE, "delete", "lease", LEASE, "--ignore-not-found")
+        return True
+    if why:
+        raise KubectlError(why)
+    failed = given["failed"] if given["state"] == "marked" else ""
+    if not check_mode:
+        wanted = lease(given["run"], given["procedure"], given["step"], failed, before, now)
+        # Neither overwrites what another run has written since it was read.
+        kubectl("replace" if before else "create", "-f", "-", stdin=json.dumps(wanted))
+    return before is None or before["spec"].get("holderIdentity") != given["run"] or bool(given["step"] or failed)

@@ -1,0 +1,39 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The snapshots that a control plane takes by itself; the role etcd_snapshots has their schedule."""
+
+from __future__ import annotations
+
+from datetime import datetime, timezone
+from pathlib import Path
+from typing import TypedDict
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.unit_files import unit_properties
+
+TIMER, SERVICE = "quorum-etcd-snapshots.timer", "quorum-etcd-snapshots.service"
+DIRECTORY = "var/lib/quorum.kubeadm/snapshots"
+
+
+class ScheduledSnapshots(TypedDict):
+    """What is known of them on a host."""
+
+    scheduled: bool
+    last: str | None
+    """When the newest was complete, in UTC, ISO 8601."""
+    failed: bool
+    """Whether the last attempt gave none."""
+
+
+def read_scheduled(runner: Runner, root: Path) -> ScheduledSnapshots:
+    """Tell whether there is a schedule, and what came of it."""
+    times = [path.stat().st_mtime for path in (root / DIRECTORY).glob("timer-*.db")]
+    last = f"{datetime.fromtimestamp(max(times), timezone.utc):%Y-%m-%dT%H:%M:%SZ}" if times else None
+    if not (root / "etc/systemd/system" / TIMER).exists():
+        return ScheduledSnapshots(scheduled=False, last=last, failed=False)
+    shown = unit_properties(runner(["systemctl", "show", "--property=Id,ActiveState,Result", TIMER, SERVICE]).stdout)
+    units = {unit.get("Id"): unit for unit in shown}
+    return ScheduledSnapshots(
+        scheduled=units.get(TIMER, {}).get("ActiveState") == "active", last=last, failed=units.get(SERVICE, {}).get("Result", "success") != "success"
+    )

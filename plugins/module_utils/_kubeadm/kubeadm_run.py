@@ -1,0 +1,208 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Run kubeadm so that a run killed anywhere is recognised and can be taken up again."""
+
+from __future__ import annotations
+
+import contextlib
+import fcntl
+import functools
+import os
+import shutil
+from pathlib import Path
+from typing import Any, Callable, Iterator, Mapping, Sequence, Tuple, Type
+
+from ansible.module_utils.basic import AnsibleModule
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result, Runner, run
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_config import Document, render, reset_configuration
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_output import redact
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import (
+    ADMIN_KUBECONFIG,
+    CA_CERTIFICATE,
+    CA_KEY,
+    ETCD_DATA,
+    KUBELET_FILES,
+    KUBERNETES,
+    PKI,
+    UNFINISHED_MARK,
+    Work,
+)
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.registries import with_advice
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.run_processes import having_open, take_lock
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import replace
+
+LOCK = "run/quorum.kubeadm.lock"
+# For how many seconds a kubeadm is waited for that an earlier run has left at work. Each of its phases has a bound of its own, of five minutes at most.
+PATIENCE = 600.0
+_ERRORS = ("error", "Error", "[preflight] Some fatal errors")
+_NOISE = ("To see the stack trace of this error", "[preflight] If you know what you are doing")
+
+
+class KubeadmError(RuntimeError):
+    """kubeadm failed; its words are in ``result``, free of secrets."""
+
+    def __init__(self, what: str, result: Result) -> None:
+        """Say what failed in kubeadm's own last words."""
+        how = f"was killed by signal {-result.rc}" if result.rc < 0 else f"failed (exit status {result.rc})"
+        super().__init__(with_advice(f"{what} {how}: {last_words(result)}"))
+        self.result = Result(result.rc, redact(result.stdout), redact(result.stderr))
+
+    @property
+    def returned(self) -> dict[str, Any]:
+        """What a module returns of kubeadm beside its message: exit status and output."""
+        return self.result._asdict()
+
+
+class BusyError(RuntimeError):
+    """A kubeadm of an earlier run is still at work."""
+
+    def __init__(self, processes: Sequence[str], patience: float) -> None:
+        """Name what is at work, which has been waited for so many seconds."""
+        super().__init__(
+            f"a kubeadm that an earlier run has started is still at work after {patience:g} seconds: {', '.join(processes)}. Wait for it or end it, and run"
+            " again"
+        )
+        self.processes = list(processes)
+
+
+def last_words(result: Result, lines: int = 12) -> str:
+    """Return what explains a failure, without secrets: kubeadm's error, or the end of what it said when it could not say one."""
+    said = [line.rstrip() for line in result.stderr.splitlines() if line.strip() and not line.strip().startswith(_NOISE)]
+    errors = [number for number, line in enumerate(said) if line.startswith(_ERRORS)]
+    if errors:
+        return redact("\n".join(said[errors[0] :]))
+    steps = [line.rstrip() for line in result.stdout.splitlines() if line.strip()]
+    return redact("\n".join(steps[-lines // 2 :] + said[-lines // 2 :])) or "it said nothing"
+
+
+@contextlib.contextmanager
+def exclusively(root: Path = Path("/"), patience: float = PATIENCE, lock: str = LOCK) -> Iterator[Runner]:
+    """Yield a runner, with the lock held that one kubeadm at a time may hold, or another lock that is waited for like it.
+
+    When a connection breaks, kubeadm goes on alone: it inherits the lock, and the next run waits for its end
+    instead of resetting a node under it.
+    """
+    path = root / lock
+    path.parent.mkdir(parents=True, exist_ok=True)
+    descriptor = os.open(path, os.O_RDWR | os.O_CREAT | os.O_CLOEXEC, 0o600)
+    try:
+        if not take_lock(fcntl.flock, descriptor, patience):
+            raise BusyError(having_open(path), patience)
+        yield functools.partial(run, pass_fds=(descriptor,))
+    finally:
+        os.close(descriptor)
+
+
+def wait_for_earlier(root: Path = Path("/"), patience: float = 0.0) -> list[str]:
+    """Wait until no kubeadm is at work here that an earlier run has started, with the module around it; return what still is.
+
+    What a node is, it tells only then: a join that goes on alone ends well, and whoever has seen half of it would take it back.
+    """
+    if not (root / LOCK).exists():
+        return []
+    try:
+        with exclusively(root, patience):
+            return []
+    except BusyError as error:
+        return error.processes
+
+
+def answer(module: AnsibleModule, work: Callable[[Mapping[str, Any], bool, Runner], Mapping[str, Any]], *refusals: Type[Exception]) -> None:
+    """Do the work of a module while no other kubeadm runs, and end the module with what it returns, or with what went wrong.
+
+    refusals: what the work raises, besides kubeadm's failure, with a text that says all there is to say. What the module is to return
+    beside that text, an error has as `returned`.
+    """
+    explained: Tuple[Type[Exception], ...] = (BusyError, KubeadmError, OSError, *refusals)
+    try:
+        with exclusively() as runner:
+            module.exit_json(**work(module.params, module.check_mode, runner))
+    except explained as error:
+        module.fail_json(msg=str(error), **getattr(error, "returned", {}))
+
+
+@contextlib.contextmanager
+def unfinished(work: Work, root: Path = Path("/")) -> Iterator[None]:
+    """Mark the node as being worked on; the mark stays when the work fails or is killed."""
+    mark = root / UNFINISHED_MARK
+    mark.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
+    mark.write_text(f"{work}\n", encoding="utf-8")
+    yield
+    # kubeadm lets everybody read them.
+    for path in (root / name for name in KUBELET_FILES.values()):
+        if path.exists():
+            path.chmod(0o600)
+    mark.unlink()
+
+
+def command(arguments: Sequence[str], must_reset: bool) -> str:
+    """Return what is run on a node, for a person to read."""
+    return ("kubeadm reset && " if must_reset else "") + " ".join(["kubeadm", *arguments])
+
+
+def kubeadm(runner: Runner, arguments: Sequence[str], documents: Sequence[Document]) -> Result:
+    """Run kubeadm with its configuration on standard input, and raise its own words when it fails."""
+    result = runner(["kubeadm", *arguments, "--config", "/dev/stdin"], render(documents))
+    if result.rc != 0:
+        raise KubeadmError("kubeadm " + " ".join(arguments), result)
+    return Result(result.rc, redact(result.stdout), redact(result.stderr))
+
+
+def own_version(runner: Runner) -> str:
+    """Return the version of the kubeadm on this node, for its documents: where they name none, it asks the internet for the newest."""
+    answer = runner(["kubeadm", "version", "--output", "short"])
+    if answer.rc != 0:
+        raise KubeadmError("kubeadm version", answer)
+    return answer.stdout.strip()
+
+
+def empty(directory: Path, keep: Sequence[Path] = ()) -> None:
+    """Remove what is in a directory, but not the directory: it may be a mount point."""
+    if not directory.is_dir():
+        return
+    for entry in directory.iterdir():
+        if entry in keep:
+            continue
+        if entry.is_dir() and not entry.is_symlink():
+            shutil.rmtree(entry)
+        else:
+            entry.unlink()
+
+
+def reset(runner: Runner, cri_socket: str, keep_authority: bool, root: Path = Path("/"), keep_data: Path | None = None) -> Result:
+    """Take a node back to where kubeadm had not yet been, the cluster's CA aside when it is to be kept.
+
+    The CA that was made beforehand is trusted by proxies on other machines already. kubeadm is pointed at a
+    directory that does not exist instead of the certificates, so that a kill in between never loses the CA.
+    Its etcd phase is skipped: it wants an API server that answers, and leaves the data when there is none.
+    keep_data: where etcd's data go instead of being removed.
+    """
+    nowhere = root / KUBERNETES / "quorum.kubeadm.nowhere"
+    result = kubeadm(runner, ["reset"], [reset_configuration(cri_socket, str(nowhere), ["remove-etcd-member"])])
+    if keep_data and (root / ETCD_DATA / "member").exists():
+        keep_data.mkdir(mode=0o700, parents=True, exist_ok=True)
+        # Not the directory itself, which may be a disk of its own; then this copies.
+        shutil.move(str(root / ETCD_DATA / "member"), str(keep_data / "member"))
+    empty(root / ETCD_DATA)
+    empty(root / PKI, keep=(root / UNFINISHED_MARK, *([root / CA_CERTIFICATE, root / CA_KEY] if keep_authority else [])))
+    return result
+
+
+def install_kubeconfig(target: Path, root: Path = Path("/"), check_mode: bool = False) -> bool:
+    """Copy admin.conf for a user who has none or an old one, mode 0600; return whether that changed anything."""
+    source = root / ADMIN_KUBECONFIG
+    if not source.exists():  # check mode on a node that is still to be initialised or joined
+        return True
+    content = source.read_bytes()
+    if target.exists() and target.read_bytes() == content and target.stat().st_mode & 0o777 == 0o600:
+        return False
+    if not check_mode:
+        target.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
+        temporary = target.with_name(f".{target.name}.quorum")
+        descriptor = os.open(temporary, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600)
+        with os.fdopen(descriptor, "wb") as file:
+            file.write(content)
+        replace(temporary, target)
+    return True

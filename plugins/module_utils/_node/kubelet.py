@@ -1,0 +1,55 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The kubelet of a node: its restart, and whether it is well."""
+
+from __future__ import annotations
+
+import http.client
+import re
+import time
+from pathlib import Path
+from typing import Callable
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_output import redact
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import KUBELET_FILES
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import NotUp
+
+CONFIGURATION = KUBELET_FILES["config.yaml"]
+PAUSE = 0.5
+
+
+def restart(runner: Runner) -> None:
+    """Restart the kubelet; the containers that it runs go on. Raise NotUp with systemd's words."""
+    done = runner(["systemctl", "restart", "kubelet.service"])
+    if done.rc != 0:
+        raise NotUp(f"the kubelet cannot be restarted: {done.stderr.strip()} (`journalctl -u kubelet` tells more)")
+
+
+def wait_up(timeout: float, runner: Runner, root: Path, sleep: Callable[[float], None] = time.sleep) -> None:
+    """Wait until the kubelet is well; raise NotUp with what it said last."""
+    configuration = (root / CONFIGURATION).read_text(encoding="utf-8")
+    port = re.search(r"^healthzPort: (\d+)$", configuration, re.MULTILINE)
+    if port and port.group(1) == "0":
+        return
+    address = re.search(r"^healthzBindAddress: \"?([0-9a-fA-F.:]+)\"?$", configuration, re.MULTILINE)
+    own = {"0.0.0.0": "127.0.0.1", "::": "::1"}.get(address.group(1), address.group(1)) if address else "127.0.0.1"
+    deadline = time.monotonic() + timeout
+    while True:
+        connection = http.client.HTTPConnection(own, int(port.group(1)) if port else 10248, timeout=2)
+        try:
+            connection.request("GET", "/healthz")
+            answer = connection.getresponse()
+            reason = "" if answer.status == 200 else f"its /healthz answers {answer.status}"
+        except (OSError, http.client.HTTPException) as error:
+            reason = f"its /healthz does not answer: {error}"
+        finally:
+            connection.close()
+        if not reason:
+            return
+        if time.monotonic() >= deadline:
+            said = runner(["journalctl", "--unit", "kubelet.service", "--lines", "40", "--output", "cat", "--no-pager"]).stdout.splitlines()
+            errors = [line for line in said if re.match(r"[EF]\d{4} |Error:", line)] or said
+            raise NotUp(f"the kubelet is not up after {timeout:g} seconds: {reason}. Its last words: {redact(chr(10).join(errors[-4:]))}")
+        sleep(PAUSE)

@@ -1,0 +1,113 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The API server that a control plane's kubelet talks to: another one than its own, while etcd on that node is started anew.
+
+Before the kubelet starts a static pod, it has its mirror pod deleted and made anew. It asks the API server beside it (locked since Kubernetes 1.36), which
+waits 34 seconds for the very etcd that is to be started, and again for each further question. Measured: etcd was away for 41 seconds at each upgrade of a
+control plane, and for 114 when its certificates were renewed. With another API server it is away for 6.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import re
+import time
+from pathlib import Path
+from typing import Callable, Iterator, Optional
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state import kept_files
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import static_pods_of, why_not_ready
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import parse_node
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Deadline, Kubectl, KubectlError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import (
+    ADMIN_KUBECONFIG,
+    KUBELET_KUBECONFIG,
+    MANIFESTS,
+    STATIC_PODS,
+    ApiServer,
+    read_api_server,
+)
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import NotUp
+
+NotReady = Callable[[Path, ApiServer], Optional[str]]
+# Seconds for each of the two questions, which control planes there are and which pods the kubelet has. Where no API server serves, nobody answers them.
+PATIENCE = 10.0
+PAUSE = 0.2
+# The comment has the kubelet's own server, so that a run that was killed meanwhile loses nothing: the next one puts it back.
+_SERVER = re.compile(r"^( +server: )(\S+)(?: # at other times (\S+))?$", re.MULTILINE)
+
+
+def pointed(kubeconfig: str, own: str, other: str | None) -> str:
+    """Return a kubelet's kubeconfig with another server than its own, or with its own again; one that names neither stays as it is."""
+
+    def line(found: re.Match[str]) -> str:
+        if own not in (found[2], found[3]):
+            return found[0]
+        return f"{found[1]}{other} # at other times {own}" if other else f"{found[1]}{own}"
+
+    return _SERVER.sub(line, kubeconfig)
+
+
+def left_elsewhere(root: Path) -> list[str]:
+    """Return the API server that a killed run has left the kubelet with, and its own one after it; nothing where it talks to its own."""
+    path = root / KUBELET_KUBECONFIG
+    found = _SERVER.search(path.read_text(encoding="utf-8")) if path.exists() else None
+    return [found[2], found[3]] if found and found[3] else []
+
+
+def another_ready(kubectl: Kubectl, own: ApiServer, root: Path, not_ready: NotReady = why_not_ready) -> ApiServer | None:
+    """Return the API server of another control plane that is ready, or None where there is none, or nobody tells."""
+    try:
+        nodes = [parse_node(node) for node in kubectl.objects("get", "nodes")]
+    except KubectlError:
+        return None
+    others = [node["addresses"][0] for node in nodes if node["control_plane"] and node["addresses"] and own.address not in node["addresses"]]
+    return next((server for server in (ApiServer(address, own.port) for address in others) if not_ready(root, server) is None), None)
+
+
+@contextlib.contextmanager
+def elsewhere(runner: Runner, root: Path, when: bool, kubectl: Kubectl | None = None, not_ready: NotReady = why_not_ready) -> Iterator[None]:
+    """Let the kubelet of this control plane talk to another API server meanwhile, where there is one. `when` not, only make good what a killed run has left."""
+    own = read_api_server(root)
+    if own is None:
+        yield
+        return
+    # By the endpoint, since traffic has been led away from the API server on this node.
+    other = another_ready(kubectl or Kubectl(str(root / ADMIN_KUBECONFIG), Deadline(PATIENCE)), own, root, not_ready) if when else None
+    try:
+        if _point(own.url, other.url if other else None, runner, root) and other:
+            wait_for_static_pods(root, own.address)
+        yield
+    finally:
+        _point(own.url, None, runner, root)
+
+
+def _point(own: str, other: str | None, runner: Runner, root: Path) -> bool:
+    """Restart the kubelet with another server than its own, or with its own again; return whether it had to be."""
+    path = root / KUBELET_KUBECONFIG
+    there = path.read_text(encoding="utf-8") if path.exists() else ""
+    wanted = pointed(there, own, other)
+    if wanted != there:
+        kept_files.write(path, wanted.encode(), path.stat().st_mode & 0o777)
+        # It reads the file when it starts; what it runs goes on. Whether it runs itself, everybody asks who waits for the node afterwards.
+        with contextlib.suppress(NotUp):
+            kubelet.restart(runner)
+    return wanted != there
+
+
+def wait_for_static_pods(root: Path, address: str, sleep: Callable[[float], None] = time.sleep) -> None:
+    """Wait until a kubelet that was restarted has taken on the static pods of its manifests, for a while.
+
+    Of a manifest that changes before, it starts the new pod beside the old one, which it does not know: the new etcd finds its port taken until the old one
+    has ended. That costs time alone, so a kubelet that tells nobody of its pods does not end the work.
+    """
+    deadline = time.monotonic() + PATIENCE
+    components = [component for component in STATIC_PODS if (root / MANIFESTS / f"{component}.yaml").exists()]
+    while time.monotonic() < deadline:
+        known = static_pods_of(root, address)
+        if all(any(pod.startswith(component) for pod in known) for component in components):
+            return
+        sleep(PAUSE)

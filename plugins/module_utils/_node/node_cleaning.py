@@ -1,0 +1,149 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Take off a host what Kubernetes, a pod network and this collection have left there."""
+
+from __future__ import annotations
+
+import os
+import shutil
+from pathlib import Path
+from typing import Any, Callable, Iterable, Sequence
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host import packet_filter
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node import node_remains
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner, run
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.hosts_change import set_entries
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_config import REGISTRATION
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import reset
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.kubeconfig_copies import find_copies
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import KUBE_APISERVER, end, processes
+
+ROOT = Path("/")
+FAMILIES = ("iptables", "ip6tables")
+# A kernel may have rules of both kinds, and kube-proxy chooses by what it finds.
+FILTERS = [f"{family}{kind}" for kind in ("-nft", "-legacy", "") for family in FAMILIES]
+CTR = ("ctr", "--namespace", "k8s.io")
+RULES = "run/quorum.kubeadm.rules"
+IN_CONTAINER = (
+    *("run", "--rm", "--net-host", "--cap-add", "CAP_NET_ADMIN", "--cap-add", "CAP_NET_RAW"),
+    *("--mount", f"type=bind,src=/{RULES.partition('/')[0]},dst=/{RULES.partition('/')[0]},options=rbind:rw"),
+)
+# Whose lines in /etc/hosts: those of the roles node and endpoint.
+OWNERS = ("nodes", "endpoint")
+HOSTS_FILE = "etc/hosts"
+
+
+class CleaningError(Exception):
+    """Something does not go; the text is for the operator."""
+
+
+class Cleaning:
+    """A host and what is taken off it, one thing after the other as it is found; in check mode it is only named."""
+
+    def __init__(self, check_mode: bool, runner: Runner = run, root: Path = ROOT) -> None:
+        self.changes: list[str] = []
+        self._check_mode, self._run, self._root = check_mode, runner, root
+
+    def _change(self, what: str, make: Callable[..., Any], *arguments: Any) -> None:
+        self.changes.append(what)
+        if not self._check_mode:
+            make(*arguments)
+
+    def _must(self, argv: Sequence[str]) -> str:
+        done = self._run(argv)
+        if done.rc:
+            raise CleaningError(f"`{' '.join(argv)}` failed: {done.stderr.strip() or done.stdout.strip()}")
+        return done.stdout
+
+    def stop(self, *units: str) -> None:
+        """Stop units, and let them not start at boot."""
+        for unit in node_remains.to_be_stopped(self._run, units):
+            self._change(f"stop {unit}", self._must, ["systemctl", "disable", "--now", unit])
+
+    def leave(self, timeout: float) -> None:
+        """Stop the kubelet, which would start everything anew, and let the API server end in order."""
+        self.stop(node_remains.KUBELET)
+        if processes(KUBE_APISERVER, self._root):
+            self._change("let the API server leave", end, KUBE_APISERVER, timeout, self._root)
+
+    def proxies(self) -> None:
+        """Stop HAProxy and keepalived where they are ours, and the units that are."""
+        self.stop(*node_remains.own_proxies(self._root))
+        self.stop(*(path.name for path in sorted((self._root / node_remains.SYSTEMD).glob("quorum-*")) if path.is_file()))
+
+    def kubernetes(self) -> None:
+        """Undo what kubeadm did. The CA stays for now: by it and a mark the host is known as one that is not clean yet."""
+        # They are known by a file that kubeadm removes.
+        for copy in find_copies(self._root, every=True):
+            self._change(f"remove {copy}", copy.unlink)
+        if node_remains.has_node(self._root):
+            self._change("run kubeadm reset", reset, self._run, REGISTRATION["criSocket"], True, self._root)
+        self.stop(node_remains.KUBELET)
+
+    def network(self, pod_subnets: Sequence[str]) -> None:
+        """Remove what the pod network and kube-proxy have set up in the kernel."""
+        subnets = node_remains.networks(pod_subnets)
+        for name in node_remains.interfaces(self._must(["ip", "-json", "-details", "address"]), subnets):
+            self._change(f"remove interface {name}", self._remove_interface, name)
+        shown = {family: self._run(["ip", "-json", family, "route"]).stdout for family in ("-4", "-6")}
+        for route in node_remains.routes(shown, subnets):
+            self._change(f"remove the route to {route.destination}", self._run, ["ip", route.family, "route", "delete", route.destination])
+        self._rules()
+
+    def pod_network(self, pod_subnets: Sequence[str]) -> None:
+        """Remove all that a pod network has left; a node that joins anew gets other addresses for its pods."""
+        self.network(pod_subnets)
+        self._remove_all(node_remains.files_of_pod_network(self._root))
+
+    def _rules(self) -> None:
+        """Remove the rules of kube-proxy and pod networks, with the host's own programs or, where it has none, with those of kube-proxy's image."""
+        tools: list[str] = []
+        programs = [program for program in FILTERS if self._run([program, "--version"]).rc == 0]
+        if not programs:
+            image = next((name for name in self._run([*CTR, "images", "list", "--quiet"]).stdout.split() if "/kube-proxy:" in name), None)
+            tools, programs = ([*CTR, *IN_CONTAINER, image, f"quorum-reset-{os.getpid()}"], list(FAMILIES)) if image else (tools, programs)
+        found: dict[tuple[str, str], str] = {}
+        for program in programs:
+            rules = packet_filter.removal(self._run([*tools, f"{program}-save"]).stdout)
+            if rules:
+                # Of two names of the same program the first is enough.
+                found.setdefault((program.partition("-")[0], rules), program)
+        for (family, rules), program in found.items():
+            self._change(f"remove rules of Kubernetes from {family}", self._restore, [*tools, f"{program}-restore", "--noflush"], rules)
+        for table in packet_filter.tables(self._run([*tools, "nft", "list", "tables"]).stdout) if programs else ():
+            self._change(f"remove table {table}", self._must, [*tools, "nft", "delete", "table", *table.split()])
+
+    def _restore(self, argv: Sequence[str], rules: str) -> None:
+        # ctr never ends the standard input of a container.
+        file = self._root / RULES
+        file.write_text(rules, encoding="utf-8")
+        self._must([*argv, str(file)])
+        file.unlink()
+
+    def _remove_interface(self, name: str) -> None:
+        # tunl0 goes with its kernel module alone. Others may have gone with the pod at their other end.
+        if self._run(["ip", "link", "delete", name]).rc:
+            self._run(["ip", "address", "flush", "dev", name])
+
+    def files(self, given: Sequence[str]) -> None:
+        """Remove the files and lines that are there for the node alone."""
+        found = node_remains.files(self._root, given)
+        self._remove_all(found)
+        if any(str(path.relative_to(self._root)).startswith(node_remains.SYSTEMD) for path in found) and not self._check_mode:
+            self._must(["systemctl", "daemon-reload"])
+        for owner in OWNERS:
+            change = set_entries(owner, [], (), str(self._root / HOSTS_FILE), str(self._root), self._check_mode)
+            if change.edits:
+                self.changes.append(f"remove the lines of {owner} from /{HOSTS_FILE}")
+
+    def _remove_all(self, paths: Iterable[Path]) -> None:
+        for path in paths:
+            self._change(f"remove {path}", self._remove, path)
+
+    @staticmethod
+    def _remove(path: Path) -> None:
+        if path.is_dir() and not path.is_symlink():
+            shutil.rmtree(path)
+        else:
+            path.unlink()

@@ -1,0 +1,134 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What Kubernetes, a pod network and this collection leave on a host: by looking, so that it can go, and so that a second look finds nothing."""
+
+from __future__ import annotations
+
+import ipaddress
+import json
+import re
+from pathlib import Path
+from typing import Any, Iterable, Iterator, Mapping, NamedTuple, Sequence
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ETCD_DATA, KUBERNETES
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.restored_node import BEGUN, STAGED
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.unit_files import PROPERTIES, unit_properties
+
+SYSTEMD = "etc/systemd/system"
+KUBELET = "kubelet.service"
+KUBELET_DATA = "var/lib/kubelet"
+# Units of the system's packages that the roles haproxy and keepalived configure, each with the files of it; by the last one a host tells that they are
+# ours. HAProxy stops first: it hands the endpoint's address over.
+PROXIES = {
+    "haproxy.service": ("etc/haproxy/haproxy.cfg", "etc/haproxy/kubernetes-*", f"{SYSTEMD}/haproxy.service.d/quorum-kubeadm.conf"),
+    "keepalived.service": ("etc/keepalived/keepalived.conf", f"{SYSTEMD}/keepalived.service.d/quorum-kubeadm.conf"),
+}
+# Patterns of what a pod network leaves.
+POD_NETWORK_FILES = (
+    "var/lib/cni",
+    "var/lib/calico",
+    "run/calico",
+    "run/flannel",
+    # Whoever joins another pod network would still get pods of this one.
+    "etc/cni/net.d/*",
+)
+# Patterns of what else is there for a node alone. What belongs to programs, such as the kubelet's unit and containerd's configuration, stays with them.
+FILES = (
+    "run/quorum-kubeadm",
+    "var/lib/quorum-kubeadm",
+    # Keys and data that a restore began with which was killed.
+    *(place.lstrip("/") for place in (STAGED, BEGUN)),
+    "usr/local/libexec/quorum-kubeadm",
+    f"{SYSTEMD}/{KUBELET}.d/20-quorum-kubeadm.conf",
+    "etc/modules-load.d/quorum-kubeadm.conf",
+    "etc/sysctl.d/99-zz-quorum-kubeadm.conf",
+    "etc/NetworkManager/conf.d/90-quorum-kubeadm.conf",
+)
+# Those that have no address of the pod network: Calico's towards each pod, kube-proxy's for IPVS, NodeLocal DNSCache's,
+# and those of Cilium, Weave Net and kube-router.
+INTERFACES = re.compile(
+    r"cni0|flannel(-v6)?\.1|vxlan(-v6)?\.calico|wireguard\.cali|wg-v6\.cali|cali[0-9a-f]{11}|kube-ipvs0|nodelocaldns|cilium_[a-z]+|weave|kube-bridge"
+)
+
+Network = Any  # ipaddress' classes for the two families have no common one that is public
+
+
+class Route(NamedTuple):
+    """A route of the main table."""
+
+    family: str
+    destination: str
+
+
+def networks(subnets: Iterable[str]) -> list[Network]:
+    """Return the pod networks; raise ValueError for what is none."""
+    return [ipaddress.ip_network(subnet) for subnet in subnets]
+
+
+def _inside(address: str, subnets: Iterable[Network]) -> bool:
+    try:
+        found: Any = ipaddress.ip_network(address, strict=False)
+    except ValueError:  # `default`
+        return False
+    return any(found.version == subnet.version and found.subnet_of(subnet) for subnet in subnets)
+
+
+def interfaces(shown: str, subnets: Sequence[Network]) -> list[str]:
+    """Return the interfaces of pod networks, out of what ``ip -json -details address`` prints: by their names, or by an address of the pods' on one that is
+    no hardware."""
+
+    def has_pods_address(link: Mapping[str, Any]) -> bool:
+        return "linkinfo" in link and any(_inside(address["local"], subnets) for address in link.get("addr_info", []) if "local" in address)
+
+    links = [link for link in json.loads(shown or "[]") if "ifname" in link]
+    return [link["ifname"] for link in links if INTERFACES.fullmatch(link["ifname"]) or has_pods_address(link)]
+
+
+def routes(shown: Mapping[str, str], subnets: Sequence[Network]) -> list[Route]:
+    """Return the routes into pod networks, out of what ``ip -json route`` prints for each family, ``-4`` and ``-6``."""
+    return [Route(family, one["dst"]) for family, text in shown.items() for one in json.loads(text or "[]") if _inside(one["dst"], subnets)]
+
+
+def _lease_directories(root: Path) -> Iterator[str]:
+    """Yield where the CNI plugin host-local keeps the addresses that pods have, when that is no usual place."""
+    for path in sorted((root / "etc/cni/net.d").glob("*.conf*")):
+        try:
+            configuration = json.loads(path.read_text(encoding="utf-8"))
+            plugins = configuration.get("plugins", [configuration])
+            kept = [plugin.get("ipam", {}).get("dataDir") for plugin in plugins]
+        except (OSError, ValueError, AttributeError):  # somebody else's
+            continue
+        yield from (directory.lstrip("/") for directory in kept if directory and re.match(r"/(run|var/lib|var/run)/[^./]", directory))
+
+
+def own_proxies(root: Path) -> list[str]:
+    """Return the units of HAProxy and keepalived where this collection has configured them."""
+    return [unit for unit, paths in PROXIES.items() if (root / paths[-1]).exists()]
+
+
+def _found(root: Path, patterns: Iterable[str]) -> list[Path]:
+    return list(dict.fromkeys(path for pattern in patterns for path in sorted(root.glob(pattern))))
+
+
+def files_of_pod_network(root: Path) -> list[Path]:
+    """Return the files and directories that a pod network has left."""
+    return _found(root, [*_lease_directories(root), *POD_NETWORK_FILES])
+
+
+def files(root: Path, given: Iterable[str] = ()) -> list[Path]:
+    """Return the files and directories that go, those given among them."""
+    of_proxies = [path for unit in own_proxies(root) for path in PROXIES[unit]]
+    return [*files_of_pod_network(root), *_found(root, [*FILES, *(path.lstrip("/") for path in given), f"{SYSTEMD}/quorum-*", *of_proxies])]
+
+
+def has_node(root: Path) -> bool:
+    """Tell whether there is any file of a node; packages leave empty directories."""
+    return any(not path.is_dir() for directory in (KUBERNETES, KUBELET_DATA, ETCD_DATA) for path in (root / directory).rglob("*"))
+
+
+def to_be_stopped(runner: Runner, units: Sequence[str]) -> list[str]:
+    """Return those of the units that run, or would after a reboot."""
+    shown = unit_properties(runner(["systemctl", "show", f"--property={PROPERTIES}", *units]).stdout) if units else []
+    return [unit["Id"] for unit in shown if unit.get("ActiveState") not in ("inactive", "failed") or unit.get("UnitFileState") == "enabled"]

@@ -1,0 +1,42 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Stop a control plane whose cluster is restored from a snapshot, and keep what it had: it may be the only copy."""
+
+from __future__ import annotations
+
+import shutil
+from pathlib import Path
+from typing import Sequence
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import empty, reset, unfinished
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_cleaning import Cleaning
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ETCD_DATA, KUBERNETES, PKI, classify, read_traces
+
+# Each time what was there goes into a directory of its own, so that nothing that was kept is ever overwritten.
+KEPT = "/var/lib/quorum.kubeadm/replaced"
+
+
+def has_anything(root: Path) -> bool:
+    """Tell whether the machine has something of a cluster, or data of etcd."""
+    return classify(read_traces(root)) != "clean" or (root / ETCD_DATA / "member").exists()
+
+
+def set_aside(root: Path, runner: Runner, cri_socket: str, time: str, pod_subnets: Sequence[str] = ()) -> Path | None:
+    """Stop everything that kubeadm has brought to a control plane, and move it away; return where it is kept now, or None where there was nothing.
+
+    time: names the directory. A run that is killed here is followed by one that finds less, and keeps that beside.
+    """
+    if not has_anything(root):
+        return None
+    kept = root / KEPT.lstrip("/") / time
+    kept.mkdir(mode=0o700, parents=True, exist_ok=True)
+    if (root / KUBERNETES).is_dir():
+        shutil.copytree(root / KUBERNETES, kept / "kubernetes", symlinks=True, dirs_exist_ok=True)
+    # Until its pod network is gone, too, it is no clean machine to the next run.
+    with unfinished("join", root):
+        reset(runner, cri_socket, keep_authority=True, root=root, keep_data=kept / "etcd")
+        Cleaning(False, runner, root).pod_network(pod_subnets)
+    empty(root / PKI)
+    return kept

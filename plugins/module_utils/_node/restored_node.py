@@ -1,0 +1,182 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The first control plane of a cluster that is restored: what it begins with, and what of the past is not true any more."""
+
+from __future__ import annotations
+
+import filecmp
+import json
+import os
+import shutil
+from datetime import datetime, timezone
+from pathlib import Path
+from typing import Mapping, TypedDict
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd_snapshot
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state import shared_keys
+from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import CertificateError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import LEASE, MAINTENANCE, parse_node
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import client, local_endpoints
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.node_drain import CORDONED_BY, EVICTED
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ETCD_DATA, UNFINISHED_MARK, read_authority
+
+# All that the control plane begins with is made ready here, before anything is stopped ...
+STAGED = "/var/lib/quorum.kubeadm/restore"
+# ... and is here while it begins. With the mark of an unfinished `init` it says that a cluster which lives already is one that is just being restored.
+BEGUN = "/var/lib/quorum.kubeadm/restoring"
+# What a member of etcd has.
+DATABASE = f"{ETCD_DATA}/member/snap/db"
+SNAPSHOT, DATA, FILES = "etcd.db", "data", "files"
+# The path of a snapshot that was on this node before, so that a run which goes on with a killed one knows it by its name.
+ORIGIN = "origin"
+
+
+class FoundSnapshot(TypedDict):
+    """A file on this node that a cluster may be restored from, and the cluster's CA that is here."""
+
+    path: str
+    problem: str | None
+    """Why that cannot be."""
+    taken: str | None
+    """In UTC, ISO 8601."""
+    revision: int | None
+    """etcd's, of the last change in a snapshot; None of a member's own data, which go on changing."""
+    ca_hash: str | None
+    ca_certificate: str | None
+
+
+def _staged_before(root: Path, path: str) -> Path | None:
+    """Return where a killed run has staged this file, when it has, and has gone so far that the node does not have it with its keys any more."""
+    if (root / path.lstrip("/")).exists() and not shared_keys.missing(shared_keys.read(root)) and not (root / UNFINISHED_MARK).exists():
+        return None
+    for place in (root / STAGED.lstrip("/"), root / BEGUN.lstrip("/")):
+        origin = place / ORIGIN
+        if origin.exists() and origin.read_text(encoding="utf-8") == path and (place / SNAPSHOT).exists():
+            return place
+    return None
+
+
+def data_revision(root: Path) -> int | None:
+    """Return the revision of the last change in the data of this node's member of etcd, which need not be at work; None where there is none."""
+    try:
+        return etcd_snapshot.revision(root / DATABASE)
+    except (OSError, etcd_snapshot.SnapshotError):
+        return None
+
+
+def has_no_hash(path: str) -> bool:
+    """Tell whether a file is the database of a member, behind which etcd writes no hash."""
+    return path.endswith("/member/snap/db")
+
+
+def find(root: Path, path: str) -> FoundSnapshot:
+    """Look at a file on this node, and at the keys that belong to it."""
+    staged = _staged_before(root, path)
+    file = staged / SNAPSHOT if staged else root / path.lstrip("/")
+    keys = staged / FILES if staged else root
+    found = FoundSnapshot(path=path, problem=None, taken=None, revision=None, ca_hash=None, ca_certificate=None)
+    try:
+        found["taken"] = f"{datetime.fromtimestamp(file.stat().st_mtime, timezone.utc):%Y-%m-%dT%H:%M:%SZ}"
+        if not has_no_hash(path):
+            etcd_snapshot.verify(file)
+            found["revision"] = etcd_snapshot.revision(file)
+        elif not etcd_snapshot.is_database(file):
+            found["problem"] = f"{path} is no database of etcd"
+        authority = read_authority(keys)
+        if authority:
+            found["ca_certificate"], found["ca_hash"] = authority
+    except (OSError, CertificateError, etcd_snapshot.SnapshotError) as error:
+        found["problem"] = str(error)
+    lacking = shared_keys.missing(shared_keys.read(keys))
+    if lacking and not found["problem"]:
+        found["problem"] = f"this node lacks {', '.join(lacking)}, without which etcd's data are of no use; an archive has them"
+    return found
+
+
+def require_room(root: Path, size: int) -> None:
+    """Raise NoRoomError unless there is room for a snapshot of this size, and for the data that are made of it: there, and where etcd has them."""
+    staged, data = root / STAGED.lstrip("/"), root / ETCD_DATA
+    # Of an archive, a killed run has left what is brought anew. A member's own data may be the only ones.
+    if not (staged / ORIGIN).exists():
+        shutil.rmtree(staged, ignore_errors=True)
+    staged.parent.mkdir(parents=True, exist_ok=True)
+    etcd_snapshot.require_room(staged.parent, size, copies=2)
+    # It may be a disk of its own; what is on it makes way.
+    if data.is_dir() and not (data / "member").exists():
+        etcd_snapshot.require_room(data, size, copies=0)
+
+
+def stage_own(root: Path, path: str) -> None:
+    """Stage a file of this node, and the cluster's keys that are here. The data of a member that runs are taken from that member."""
+    staged, before = root / STAGED.lstrip("/"), _staged_before(root, path)
+    if before:
+        if before != staged:
+            shutil.rmtree(staged, ignore_errors=True)
+            os.rename(before, staged)
+        return
+    shutil.rmtree(staged, ignore_errors=True)
+    require_room(root, (root / path.lstrip("/")).stat().st_size)
+    stage_files(root, shared_keys.read(root))
+    endpoints = local_endpoints(root) if has_no_hash(path) else []
+    try:
+        if not endpoints:
+            raise etcd_snapshot.SnapshotError("nobody to ask")
+        etcd_snapshot.fetch(endpoints[0], staged / SNAPSHOT, client(root))
+    except etcd_snapshot.SnapshotError as error:
+        shutil.copyfile(root / path.lstrip("/"), staged / SNAPSHOT)
+        (staged / SNAPSHOT).chmod(0o600)
+        # What is the same at a second look was so at the moment between both, and a database of etcd is whole at each moment.
+        if not filecmp.cmp(root / path.lstrip("/"), staged / SNAPSHOT, shallow=False):
+            raise etcd_snapshot.SnapshotError(f"{path} was written to while it was copied, and its etcd gives no snapshot ({error}): run again") from None
+        # The run after a killed one takes the snapshot's age from this copy.
+        taken = (root / path.lstrip("/")).stat().st_mtime
+        os.utime(staged / SNAPSHOT, (taken, taken))
+    (staged / ORIGIN).write_text(path, encoding="utf-8")
+
+
+def stage_files(root: Path, files: Mapping[str, str]) -> None:
+    """Keep the cluster's keys until the control plane is made. The file of encryption at rest is not kubeadm's: who describes the cluster writes it."""
+    staged = root / STAGED.lstrip("/")
+    staged.mkdir(mode=0o700, parents=True, exist_ok=True)
+    (staged / ORIGIN).unlink(missing_ok=True)
+    shared_keys.write({path: text for path, text in files.items() if path.lstrip("/") in shared_keys.SHARED}, staged / FILES)
+
+
+def begin(root: Path) -> None:
+    """Bring keys and data to where kubeadm and etcd look for them."""
+    staged, begun = root / STAGED.lstrip("/"), root / BEGUN.lstrip("/")
+    shutil.rmtree(begun, ignore_errors=True)
+    os.rename(staged, begun)
+    staged_files = (path for path in (begun / FILES).rglob("*") if path.is_file())
+    shared_keys.write({str(path.relative_to(begun / FILES)): path.read_text(encoding="utf-8") for path in staged_files}, root)
+    data = root / ETCD_DATA
+    data.mkdir(mode=0o700, parents=True, exist_ok=True)
+    shutil.move(str(begun / DATA / "member"), str(data / "member"))
+
+
+def end(root: Path) -> None:
+    """Forget what the control plane began with, and what another run has staged that was killed before it used it: it runs."""
+    shutil.rmtree(root / BEGUN.lstrip("/"))
+    shutil.rmtree(root / STAGED.lstrip("/"), ignore_errors=True)
+
+
+def forget_the_past(kubectl: Kubectl, own_name: str) -> None:
+    """Delete what is no longer true: the other control planes, the Lease and the marks of a procedure, and static pods.
+
+    kubeadm refuses to let a control plane join by the name of one that reads Ready, and looks for etcd's members in the static pods, whose kubelets
+    write them anew.
+    """
+    nodes = [parse_node(node) for node in kubectl.objects("get", "nodes")]
+    gone = [node["name"] for node in nodes if node["control_plane"] and node["name"] != own_name]
+    if gone:
+        kubectl("delete", "node", "--ignore-not-found", "--wait=true", *gone)
+    kubectl("--namespace=kube-system", "delete", "lease", LEASE, "--ignore-not-found")
+    kubectl("--namespace=kube-system", "delete", "pods", "--selector=tier=control-plane", "--force", "--grace-period=0", "--wait=false")
+    for node in nodes:
+        if node["name"] not in gone and MAINTENANCE in node["annotations"]:
+            # As the procedure would have done that was at work on it then.
+            cordoned = {"spec": {"unschedulable": None}} if CORDONED_BY in node["annotations"] else {}
+            patch = {"metadata": {"annotations": dict.fromkeys((MAINTENANCE, CORDONED_BY, EVICTED))}, **cordoned}
+            kubectl("patch", "node", node["name"], "--type=merge", "--patch", json.dumps(patch))

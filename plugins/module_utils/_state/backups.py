@@ -1,0 +1,98 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Backups of files that are about to be replaced, unless their content is what this collection wrote.
+
+A header proves nothing, since it survives an edit. So the checksums of what was written are recorded on the host.
+"""
+
+from __future__ import annotations
+
+import hashlib
+import os
+import shutil
+import socket
+from pathlib import Path
+from typing import Iterable
+
+from ansible.module_utils.basic import AnsibleModule
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import FILE as ENCRYPTION_FILE
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import TextFile, replace
+
+# Far from the originals: many daemons read every file of their directory.
+DIRECTORY = Path("/var/lib/quorum.kubeadm")
+BACKUPS, CHECKSUMS = "backups", "checksums"
+# More than the last one: a run can be killed between record and file, and a change can be rolled back.
+REMEMBERED = 4
+
+
+def _checksum(content: bytes) -> str:
+    return hashlib.sha256(content).hexdigest()
+
+
+def _record(path: str) -> Path:
+    return DIRECTORY / CHECKSUMS / _checksum(os.fsencode(path))
+
+
+def _recorded(path: str) -> list[str]:
+    try:
+        return _record(path).read_text(encoding="ascii").split()
+    except (FileNotFoundError, PermissionError):
+        return []
+
+
+def is_unedited(path: str, content: bytes) -> bool | None:
+    """Tell whether the collection wrote this content to a path; None where it has no record of the path."""
+    recorded = _recorded(path)
+    return _checksum(content) in recorded if recorded else None
+
+
+def _backup_path(file: TextFile) -> Path | None:
+    """Return where the present content has to be copied to; None where replacing it loses nothing."""
+    # Retired keys must not stay on the disk, and the plan refuses a file at this path that somebody else wrote.
+    if file.path == ENCRYPTION_FILE or not os.path.isfile(file.path):
+        return None
+    content = Path(file.path).read_bytes()
+    if content == file.content.encode() or is_unedited(file.path, content):
+        return None
+    return DIRECTORY / BACKUPS / f"{os.path.abspath(file.path).lstrip('/')}.{_checksum(content)[:8]}"
+
+
+def _private_directory(name: str) -> None:
+    (DIRECTORY / name).mkdir(mode=0o700, parents=True, exist_ok=True)
+
+
+def _copy(source: str, backup: Path) -> None:
+    _private_directory(BACKUPS)
+    backup.parent.mkdir(parents=True, exist_ok=True)
+    beside, status = f"{backup}.new", os.stat(source)
+    shutil.copyfile(source, beside)
+    os.chown(beside, status.st_uid, status.st_gid)
+    shutil.copystat(source, beside)
+    replace(beside, backup)
+
+
+def _remember(file: TextFile) -> None:
+    _private_directory(CHECKSUMS)
+    checksums = list(dict.fromkeys([_checksum(file.content.encode()), *_recorded(file.path)]))
+    beside = _record(file.path).with_suffix(".new")
+    beside.write_text("\n".join(checksums[:REMEMBERED]) + "\n", encoding="ascii")
+    replace(beside, _record(file.path))
+
+
+def back_up(module: AnsibleModule, files: Iterable[TextFile]) -> dict[str, str]:
+    """Call before the files are written: copy what they replace, say where, and return the backups by path. Check mode only says it."""
+    backups = {}
+    for file in files:
+        backup = _backup_path(file)
+        if not module.check_mode:
+            if backup:
+                _copy(file.path, backup)
+            _remember(file)
+        if backup:
+            backups[file.path] = str(backup)
+            kept = "would be kept" if module.check_mode else "is kept"
+            # With the host's name, since Ansible prints equal warnings once.
+            module.warn(f"{socket.gethostname()}: {file.path} has content that quorum.kubeadm has no record of writing; a copy {kept} as {backup}")
+    return backups

@@ -1,0 +1,96 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The file by which an API server encrypts what it writes to etcd, and what of it may be known without its secrets.
+
+The file is JSON, which is YAML as well, so that hosts read it with the standard library. The API server reads it again every minute
+(pkg/server/options/encryptionconfig/controller/controller.go of k8s.io/apiserver).
+"""
+
+from __future__ import annotations
+
+import base64
+import binascii
+import hashlib
+import json
+from pathlib import Path
+from typing import Any, Dict, List, Mapping, Optional, Tuple, TypedDict
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import API_SERVER_FILES, API_SERVER_MANIFEST, flag
+
+FILE = f"/{API_SERVER_FILES}/encryption.json"
+FILE_FLAG, RELOAD_FLAG = "encryption-provider-config", "encryption-provider-config-automatic-reload"
+IDENTITY, KMS = "identity", "kms"
+# The bytes that a key of each kind may have (pkg/apis/apiserver/validation/validation_encryption.go).
+KEY_SIZES = {"secretbox": (32,), "aescbc": (16, 24, 32), "aesgcm": (16, 24, 32)}
+
+
+class Provider(TypedDict):
+    """What encrypts, or only decrypts, objects in etcd."""
+
+    kind: str
+    """``secretbox``, ``aescbc``, ``aesgcm``, ``kms``, or ``identity``, which leaves objects as they are."""
+    name: str
+    """The key's name; of a KMS that of the provider. Both stand before each object that it has encrypted."""
+    mark: str
+    """Tells keys of one name apart, and does not tell the secret."""
+
+
+Layout = Dict[str, List[Provider]]
+"""The providers of each resource, such as ``secrets``. The first one writes, all of them read."""
+Secrets = Mapping[Tuple[str, str], str]
+"""The secrets of keys, base64, by name and mark."""
+
+PLAIN = Provider(kind=IDENTITY, name="", mark="")
+
+
+class EncryptionAtRest(TypedDict):
+    """What a control plane has for encryption at rest."""
+
+    flag: Optional[str]
+    """The file that the API server's flag names."""
+    layout: Optional[Layout]
+    """What is in this collection's file; None without the file."""
+
+
+def decoded(secret: str) -> Optional[bytes]:
+    """Return the bytes of a key; None where its secret is no base64. A line break at its end, as `base64` prints it, is none to API servers either."""
+    try:
+        return base64.b64decode(secret.strip(), validate=True)
+    except (binascii.Error, ValueError):
+        return None
+
+
+def mark(name: str, secret: str) -> str:
+    """Return the mark of a key, 32 bits of a hash: too few to try guesses of a weak secret with."""
+    return hashlib.sha256(name.encode() + b"\0" + (decoded(secret) or secret.encode())).hexdigest()[:8]
+
+
+def layout(configuration: Mapping[str, Any]) -> Layout:
+    """Return the providers in an EncryptionConfiguration."""
+    found: Layout = {}
+    for entry in configuration.get("resources") or []:
+        providers = [one for provider in entry.get("providers") or [] for kind, settings in provider.items() for one in _providers(kind, settings or {})]
+        for resource in entry.get("resources") or []:
+            found.setdefault(resource, []).extend(providers)
+    return found
+
+
+def _providers(kind: str, settings: Mapping[str, Any]) -> List[Provider]:
+    if kind == IDENTITY:
+        return [PLAIN]
+    if kind == KMS:
+        return [Provider(kind=kind, name=settings["name"], mark="")]
+    return [Provider(kind=kind, name=key["name"], mark=mark(key["name"], key["secret"])) for key in settings.get("keys") or []]
+
+
+def read(root: Path) -> EncryptionAtRest:
+    """Return what this node has."""
+    manifest, file = root / API_SERVER_MANIFEST, root / FILE.lstrip("/")
+    named = flag(manifest.read_text(encoding="utf-8"), FILE_FLAG) if manifest.exists() else None
+    try:
+        found = layout(json.loads(file.read_text(encoding="utf-8"))) if file.exists() else None
+    except (ValueError, KeyError, TypeError, AttributeError):
+        # Somebody else has written it. No provider is one that anybody knows.
+        found = {}
+    return EncryptionAtRest(flag=named, layout=found)

@@ -1,0 +1,47 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What the actions share that bring secrets to and from a host by modules."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any
+
+from ansible.errors import AnsibleActionFail
+from ansible.plugins.action import ActionBase
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_config import without_secrets
+
+
+class SecretAction(ActionBase):  # type: ignore[misc]  # the base class is untyped
+    """An action whose modules nobody sees at work, and whose own errors are shown."""
+
+    TRANSFERS_FILES = False
+
+    def secretly(self, module: str, arguments: Mapping[str, Any], task_vars: dict[str, Any] | None) -> dict[str, Any]:
+        """Run a module and return what it returns; raise AnsibleActionFail with its message when it fails.
+
+        With -vvv the connection shows what a command printed; with no_log on the task, nobody would see why it failed.
+        """
+        shown, self._play_context.no_log = self._play_context.no_log, True
+        try:
+            found: dict[str, Any] = self._execute_module(module_name=f"quorum.kubeadm.{module}", module_args=dict(arguments), task_vars=task_vars)
+        finally:
+            self._play_context.no_log = shown
+        if found.get("failed"):
+            raise AnsibleActionFail(str(found.get("msg")))
+        return found
+
+
+class DocumentsAction(SecretAction):
+    """Runs the module of its name, which returns kubeadm's documents as they are: they are registered, and shown to nobody where they have secrets."""
+
+    def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
+        result: dict[str, Any] = super().run(tmp, task_vars)
+        return hidden({**result, **self.secretly(self._task.action.rpartition(".")[2], self._task.args, task_vars)})
+
+
+def hidden(result: dict[str, Any]) -> dict[str, Any]:
+    """Return the result of an action so that Ansible shows it only where kubeadm's documents in it have no secrets."""
+    return {**result, "_ansible_no_log": without_secrets(result) != result}

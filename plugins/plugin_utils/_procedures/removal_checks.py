@@ -1,0 +1,120 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What keeps nodes from leaving their cluster, and a cluster from its machines' being reset: one small check each."""
+
+from __future__ import annotations
+
+import difflib
+from collections.abc import Iterator
+
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures import removal
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import Problem
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.cluster_model import Situation, grouped, may_serve
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.phrases import listed, shortened
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.procedures import RESET, SITE
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.removal import dead_members, remove_command
+
+
+def check_members(situation: Situation) -> Iterator[Problem]:
+    """etcd takes in no further member while one is dead, and kubeadm would find out after minutes."""
+    for name in dead_members(situation) if situation.joining_as(control_plane=True) else ():
+        yield Problem(
+            f"etcd member {name}",
+            f"does not answer, and meanwhile etcd does not take in {listed(situation.joining_as(control_plane=True))}",
+            f"if its machine is gone, run `{remove_command([name])}`; else repair it",
+        )
+
+
+def check_removed_names(situation: Situation) -> Iterator[Problem]:
+    request, living = situation.request, situation.request.cluster
+    known = {name for host in [*situation.hosts.values(), *situation.leaving] for name in (host.host, host.name)}
+    known |= {node["name"] for node in living["nodes"]} if living else set()
+    if not request.removed:
+        yield Problem("-e remove", "does not say which node", "write its name, as in -e remove=w3, or several with commas between them")
+    # What an earlier run has done to its end before it was killed, nobody knows any more.
+    done = [step.rpartition(" ")[2] for step in situation.lease["steps"]] if situation.lease else []
+    for name in request.removed:
+        if name not in {*known, *done}:
+            nearest = difflib.get_close_matches(name, known, n=3, cutoff=0.5)
+            yield Problem(
+                f"-e remove={name}", "neither the inventory nor the cluster has a node of this name", f"did you mean {listed(nearest or sorted(known))}?"
+            )
+
+
+def check_removed_hosts(situation: Situation) -> Iterator[Problem]:
+    in_inventory = {host for group in situation.inventory for host in group}
+    left_out = [host.host for host in situation.leaving if host.host in in_inventory and not host.in_run]
+    if left_out:
+        yield Problem(listed(left_out), "is to leave the cluster, but this run excludes it", "add it to --limit, or run without")
+    dead = [host.host for host in situation.leaving if host.found is None]
+    if dead and not any(host.in_run and host.found for host in situation.nodes):
+        yield Problem(listed(dead), "does not answer, and this run excludes all who could tell whether it is dead", "run without --limit")
+    for host in situation.leaving:
+        if host.state not in (None, "clean") and host.ca_hash not in (None, situation.course.ca_hash) and not situation.course.initialise:
+            yield Problem(
+                host.host,
+                f"belongs to another cluster ({shortened(host.ca_hash)}, not {shortened(situation.course.ca_hash)})",
+                "remove it by the inventory of that cluster",
+            )
+
+
+def check_last_control_plane(situation: Situation) -> Iterator[Problem]:
+    """Also where the inventory has others that do not belong to the cluster yet."""
+    leaving = [host.host for host in situation.leaving if host.control_plane]
+    staying = [host for host in situation.control_planes if host.host not in leaving and may_serve(host)]
+    if leaving and not staying and not situation.course.initialise:
+        yield Problem(
+            listed(leaving),
+            f"{'is' if len(leaving) == 1 else 'are'} all that the cluster has of control planes, and it would be gone",
+            f"add another one first, by `ansible-playbook {SITE.playbook}`; the whole cluster is taken off its machines by `ansible-playbook {RESET.playbook}`",
+        )
+
+
+def check_quorum(situation: Situation) -> Iterator[Problem]:
+    for rest in removal.rests(removal.known_members(situation), removal.in_order(situation)):
+        if rest.voters and not rest.has_quorum:
+            yield Problem(
+                listed(rest.without),
+                f"without {'it' if len(rest.without) == 1 else 'them'}, etcd would have {rest.voters - len(rest.sick)} healthy of {rest.voters} voters and lose"
+                f" its quorum, since {listed(rest.sick)} {'does' if len(rest.sick) == 1 else 'do'} not answer",
+                f"repair {listed(rest.sick)}, or take it out first: `{remove_command(rest.sick)}`",
+            )
+            return
+
+
+def check_endpoint_without(situation: Situation) -> Iterator[Problem]:
+    """Whether the others go on serving the endpoint, and all of them learn that somebody has left."""
+    if situation.inventory.proxies and not situation.request.groups.proxies:
+        yield Problem(listed(situation.inventory.proxies), "would leave nobody in the group proxies", "add another proxy first")
+    left_out = [proxy for proxy, answers in situation.proxies_left_out.items() if answers]
+    if left_out and removal.changes_endpoint(situation):
+        yield Problem(listed(left_out), "has to forget who leaves, but this run excludes it", "add it to --limit, or run without")
+
+
+def check_reset(situation: Situation) -> Iterator[Problem]:
+    """Whether the cluster is the one that is meant, and all of it."""
+    name, said, living = situation.inputs.name, situation.request.words.get("reset"), situation.request.cluster
+    if str(said or "") != name:
+        everybody = listed(host.host for host in situation.hosts.values() if host.in_run)
+        yield Problem(
+            "-e reset",
+            f"is {said!r}, and the cluster is {name!r}" if said else "does not say which cluster",
+            f"write -e reset={name} if all of it is to be taken off {everybody}, with everything that it keeps",
+        )
+    if living and living["reachable"] and living["name"] not in (None, name):
+        yield Problem("cluster_name", f"is {name}, but the cluster on these hosts is {living['name']}", "take the inventory of the cluster that you mean")
+    clusters = grouped((host for host in situation.nodes if host.ca_hash), lambda host: host.ca_hash)
+    here = {host.ca_hash for host in situation.nodes if host.in_run}
+    if len(here - {None}) > 1:
+        wrong = "; ".join(f"{listed(hosts)}: {shortened(ca_hash)}" for ca_hash, hosts in clusters.items())
+        yield Problem(
+            listed(host for hosts in clusters.values() for host in hosts), f"belong to different clusters ({wrong})", "choose those of one by --limit"
+        )
+    staying = [host.host for host in situation.nodes if not host.in_run and host.ca_hash in here - {None}]
+    if staying:
+        yield Problem(
+            listed(staying),
+            "belongs to the cluster, but this run excludes it",
+            f"run without --limit, or take single nodes out by `{remove_command(['NAME'])}`",
+        )

@@ -1,0 +1,194 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What a cluster is restored from, and what its machines are meanwhile."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass
+from datetime import datetime, timedelta, timezone
+from pathlib import Path
+from typing import Any, TypedDict
+
+import yaml
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state import encryption_at_rest
+from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import first_certificate
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import Cluster
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcdutl import BUMP
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import CA_CERTIFICATE, Membership
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import PORTS
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.restored_node import FoundSnapshot
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.shared_keys import SHARED, missing
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import Problem
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.snapshot_archive import Archive, ArchiveError, Cipher, taken_at
+
+TIME = "%Y-%m-%d %H:%M UTC"
+# Revisions a second: more than any cluster writes on average. The Leases of 5,000 nodes, the most that Kubernetes supports, make 500.
+FASTEST = 10_000
+# Seconds that a living cluster may go on writing at that rate between the plan and its stop.
+UNTIL_STOPPED = 1_000
+# What module node_info tells of a machine that belongs to no cluster.
+OF_NO_CLUSTER: Mapping[str, Any] = {
+    "state": "clean",
+    "ca_hash": None,
+    "ca_certificate": None,
+    "endpoint": None,
+    "node_name": None,
+    "api_ready": False,
+    "api_problem": None,
+}
+
+
+class Snapshot(TypedDict):
+    """What a cluster is restored from."""
+
+    path: str
+    host: str
+    """The control plane that has the file; empty for an archive on the controller."""
+    taken: str
+    """ISO 8601, with the zone."""
+    revision: int | None
+    """etcd's, of the last change in it; None where that is not known."""
+    ca_hash: str
+    ca_certificate: str
+    cluster: Cluster | None
+    """What the cluster was; None where the file is etcd's data alone."""
+    encryption: dict[str, str]
+    """The file by which Secrets in it are encrypted, by its path on control planes; nothing where they are not, or it is not known."""
+
+
+@dataclass(frozen=True)
+class Restoration:
+    """A cluster that is to be restored, and what is there in its place."""
+
+    snapshot: Snapshot | None
+    problem: Problem | None
+    """What is wrong with the snapshot, or why there is none."""
+    replaced: Mapping[str, Membership]
+    """The control planes that belong to a cluster, or have something of one, by host."""
+    serving: tuple[str, ...]
+    """Those of them whose API server is ready, but one that a run has just begun to restore."""
+    restored: Mapping[str, str | None]
+    """Those of them that have what an earlier run has made of this snapshot, where the cluster itself tells nothing, and why: the one that has most first."""
+    bump: int
+    """How many revisions after the snapshot etcd begins."""
+
+
+def from_archive(path: str, decrypt: Cipher) -> Snapshot:
+    """Read an archive and check all of it; raise ArchiveError with the reason why no cluster can be restored from it."""
+    archive = Archive(Path(path), decrypt)
+    files = archive.contents["files"]
+    lacking = missing(files)
+    if lacking:
+        raise ArchiveError(f"{path} has no {', '.join(lacking)}, which a control plane needs")
+    archive.verify()
+    return Snapshot(
+        path=path,
+        host="",
+        taken=taken_at(archive.description).isoformat(),
+        revision=archive.description["revision"] or None,
+        ca_hash=archive.description["ca_hash"],
+        ca_certificate=first_certificate(files[f"/{CA_CERTIFICATE}"]),
+        cluster=archive.contents["cluster"],  # type: ignore[typeddict-item]  # as module cluster_info returned it
+        encryption={name: text for name, text in files.items() if name.lstrip("/") not in SHARED},
+    )
+
+
+def place(restore: str) -> tuple[str, str]:
+    """Where the file is that the user has named: the host, empty for the controller, and the path there."""
+    host, colon, path = restore.partition(":")
+    return (host, path) if colon and path.startswith("/") and "/" not in host else ("", restore)
+
+
+def from_host(host: str, found: FoundSnapshot | None) -> Snapshot:
+    """A file that a control plane has, as module node_info told of it; raise ArchiveError with the reason why no cluster can be restored from it."""
+    if found is None:
+        raise ArchiveError(f"{host} is no control plane of this run that answers")
+    if found["problem"] or not (found["ca_hash"] and found["ca_certificate"] and found["taken"]):
+        raise ArchiveError(f"{host}: {found['problem'] or 'it has no CA'}")
+    return Snapshot(
+        path=found["path"],
+        host=host,
+        taken=found["taken"].replace("Z", "+00:00"),
+        revision=found["revision"],
+        ca_hash=found["ca_hash"],
+        ca_certificate=found["ca_certificate"],
+        cluster=None,
+        encryption={},
+    )
+
+
+def _keys(encryption: str) -> Iterator[tuple[str, str, str]]:
+    """Provider, name and secret of each key in an EncryptionConfiguration."""
+    for resource in (yaml.safe_load(encryption) or {}).get("resources") or []:
+        for provider in resource.get("providers") or []:
+            for kind, settings in provider.items():
+                yield from ((kind, key["name"], key["secret"]) for key in (settings or {}).get("keys") or [])
+
+
+def lacking_keys(snapshot: Snapshot, described: Mapping[str, str]) -> Problem | None:
+    """Whether the control planes would lack keys by which Secrets in the snapshot are encrypted; described: the content of each of cluster_files.
+
+    That is for files of the user's own. Of the one that cluster_encryption_keys is in, check_encryption_keys tells.
+    """
+    for path, text in snapshot["encryption"].items():
+        if path == encryption_at_rest.FILE:
+            continue
+        lacking = [name for kind, name, secret in _keys(text) if (kind, name, secret) not in set(_keys(described.get(path, "")))]
+        archived = f"`tar -xf {snapshot['path']} files{path}` and `ansible-vault view files{path}` show the file as it was"
+        if path not in described:
+            return Problem("cluster_files", f"lacks {path}, by which Secrets in the snapshot are encrypted", f"write it there; {archived}")
+        if lacking:
+            return Problem(
+                "cluster_files", f"{path} lacks the key {lacking[0]}, by which Secrets in the snapshot are encrypted", f"add it after yours; {archived}"
+            )
+    return None
+
+
+def restored_from(snapshot: Snapshot, control_planes: Mapping[str, Mapping[str, Any]]) -> dict[str, str | None]:
+    """The control planes whose data were restored from a snapshot, each with what is wrong with its API server; the one with the last change first.
+
+    A restored etcd begins so many revisions later that nothing else leads there. One that has only begun to be a control plane has nothing of anybody's yet.
+    """
+    first = snapshot["revision"] + BUMP if snapshot["revision"] else math.inf
+    found = {host: node["etcd_revision"] or 0 for host, node in control_planes.items() if node["state"] == "control_plane"}
+    return {host: control_planes[host]["api_problem"] for host in sorted(found, key=lambda host: -found[host]) if found[host] >= first}
+
+
+def revision_bump(snapshot: Snapshot, control_planes: Mapping[str, Mapping[str, Any]], now: datetime) -> int:
+    """How many revisions after a snapshot etcd has to begin, so that no watch has seen them.
+
+    A watch that continues from a revision of the future gets no event until etcd is there. The number grows with the age of the snapshot faster than a
+    cluster writes, so a second restore begins after the first one also where the data of that one are gone.
+    """
+    age = max(int((now - datetime.fromisoformat(snapshot["taken"])).total_seconds()), 0)
+    seen: int = max((node["etcd_revision"] or 0 for node in control_planes.values()), default=0)
+    return max(BUMP + FASTEST * age, seen - (snapshot["revision"] or 0) + FASTEST * UNTIL_STOPPED)
+
+
+def taken_out(node: Mapping[str, Any]) -> dict[str, Any]:
+    """What module node_info will tell of a control plane when what it had is set aside."""
+    ours = {(port.number, port.process) for port in PORTS if port.on in ("node", "control_plane", "etcd_member")}
+    return {
+        **node,
+        **OF_NO_CLUSTER,
+        "certificates": [],
+        "images": {},
+        "listening": [listener for listener in node["listening"] if (listener["port"], listener["process"]) not in ours],
+    }
+
+
+def _span(span: timedelta) -> str:
+    minutes = round(span.total_seconds() / 60)
+    if minutes < 120:
+        return f"{minutes} minute{'' if minutes == 1 else 's'}"
+    return f"{minutes / 60:.0f} hours ({minutes} minutes)" if minutes < 48 * 60 else f"{minutes / 1440:.0f} days ({minutes} minutes)"
+
+
+def lost(snapshot: Snapshot, now: datetime) -> str:
+    """What a person reads of the time that a restored cluster has lost."""
+    taken = datetime.fromisoformat(snapshot["taken"]).astimezone(timezone.utc)
+    return f"what was written since {taken:{TIME}}, {_span(now - taken)} ago"

@@ -1,0 +1,193 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What stands in the way of an upgrade: one small check each."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+import yaml
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import UNFINISHED_STATES
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks import drain_checks, machine_checks
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures import upgrade
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render import calico_manifest
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas import feature_gates
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import Problem, release
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.cluster_model import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.phrases import listed
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.procedures import DESPITE_BUDGETS, RECONFIGURE, SITE
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.removal import remove_command
+
+# The first release of Calico that is tested with a minor of Kubernetes (docs.tigera.io, system requirements of each release).
+OLDEST_CALICO = {35: (3, 30), 36: (3, 32), 37: (3, 33)}
+# What kubeadm-config may hold of earlier versions: the first minor that refuses it, the text, what it is, and what to do (CHANGELOG-1.36 and 1.37).
+REMOVED_SETTINGS = (
+    (36, "ControlPlaneKubeletLocalMode", "the feature gate ControlPlaneKubeletLocalMode", "take it out by `kubectl -n kube-system edit cm kubeadm-config`"),
+    (37, "kubeadm.k8s.io/v1beta3", "the API version v1beta3", "write it anew in v1beta4 by `kubeadm config migrate` of Kubernetes 1.36"),
+    (
+        37,
+        "name: experimental-",
+        "a flag of etcd that begins with experimental-",
+        "delete it from cluster_kubeadm_config, and run `ansible-playbook quorum.kubeadm.reconfigure`",
+    ),
+)
+
+
+def _raises_minor(following: upgrade.Upgrade | None) -> bool:
+    """Whether the control plane gets another minor version: one that has it in part is worse off where it is, and a patch release takes nothing away."""
+    return following is not None and upgrade.minor(following["version"]) > upgrade.minor(following["there"])
+
+
+def check_upgrade_path(situation: Situation) -> Iterator[Problem]:
+    if situation.configured_version and not situation.refused_inputs & {"cluster_kubernetes_version", "cluster_upgrade_path"}:
+        there = upgrade.control_plane_version(situation.versions, situation.configured_version)
+        yield from upgrade.path_problems(there, situation.inputs.kubernetes_version, situation.inputs.upgrade_path)
+
+
+def check_upgrade_hosts(situation: Situation) -> Iterator[Problem]:
+    living, following = situation.request.cluster, situation.upgrade
+    if living is None or following is None:
+        return
+    unfinished = [host.host for host in situation.nodes if host.state in UNFINISHED_STATES]
+    if unfinished:
+        yield Problem(listed(unfinished), "has an unfinished kubeadm", f"run `ansible-playbook {SITE.playbook}` first, which ends it")
+    known = {host.name for host in situation.nodes}.union(*situation.inventory)
+    strangers = [node["name"] for node in living["nodes"] if node["control_plane"] and node["name"] not in known]
+    if strangers:
+        yield Problem(listed(strangers), "is a control plane of the cluster, and not in the inventory", f"add it there, or run `{remove_command(strangers)}`")
+    left_out = [host.host for host in situation.control_planes if host.host in following["nodes"] and not host.in_run]
+    if left_out:
+        yield Problem(listed(left_out), "would keep the old version, since this run excludes it", "run without --limit")
+
+
+def check_upgrade_health(situation: Situation) -> Iterator[Problem]:
+    """Others than nodes at which an earlier run stopped: those are the next to be worked on."""
+    living, following = situation.request.cluster, situation.upgrade
+    if living is None or following is None or not following["nodes"]:
+        return
+    excused = [situation.hosts[host].name for host in situation.left_in_maintenance]
+    for host in situation.control_planes:
+        if host.state == "control_plane" and host.found and not host.found["api_ready"] and host.name not in excused:
+            problem = host.found["api_problem"] or "no reason given"
+            yield Problem(host.host, f"its API server is not ready ({problem})", "repair it: see `journalctl -u kubelet` and /var/log/pods there")
+    if living["etcd_problem"]:
+        yield Problem("etcd", f"does not answer: {living['etcd_problem']}", "repair it: see /var/log/pods on the control planes")
+    sick = [member["name"] or member["id"] for member in living["etcd_members"] if not member["healthy"] and member["name"] not in excused]
+    learners = [member["name"] or member["id"] for member in living["etcd_members"] if member["learner"]]
+    if sick:
+        yield Problem(f"etcd member {listed(sick)}", "is not healthy", "repair it, or replace its machine: without it, no other may stop")
+    if learners:
+        yield Problem(f"etcd member {listed(learners)}", "is a learner, which has no vote", "wait until it is promoted, or remove it")
+
+
+def check_upgrade_budgets(situation: Situation) -> Iterator[Problem]:
+    """Before the first node rather than at the third; where a run goes on, a pod may wait for just the node that it has to put back."""
+    living, following = situation.request.cluster, situation.upgrade
+    if living is None or following is None or situation.left_in_maintenance or not any(visit["drain"] for visit in following["nodes"].values()):
+        return
+    if situation.said(DESPITE_BUDGETS):
+        return
+    for budget in drain_checks.strict_budgets(situation, [situation.hosts[host] for host in following["nodes"]]):
+        counts = f"{budget['healthy']} are healthy, {budget['required']} have to be"
+        yield Problem(
+            f"PodDisruptionBudget {budget['namespace']}/{budget['name']}",
+            f"lets none of its {budget['pods']} pods go ({counts}), so no node that has one can be emptied",
+            f"repair its pods, run more of them, or allow one to be missing; or add -e {DESPITE_BUDGETS}=yes, if an operator moves them at a cordon",
+        )
+
+
+def check_upgrade_etcd(situation: Situation) -> Iterator[Problem]:
+    following = situation.upgrade
+    if following:
+        tags = {one.host: one.components[upgrade.ETCD] for one in situation.versions if upgrade.ETCD in one.components}
+        yield from upgrade.etcd_problems(tags, [following["version"], *following["further"]])
+
+
+def check_etcd_tag(situation: Situation) -> Iterator[Problem]:
+    """A member does not start with the data of a later minor, nor with those of the one before the last (etcd's guides on upgrades and downgrades)."""
+    wanted = upgrade.etcd_release(situation.etcd_tag or "") if situation.request.procedure is RECONFIGURE else None
+    there = [found for one in situation.versions if (found := upgrade.etcd_release(one.components.get(upgrade.ETCD, "")))]
+    # The cluster has the version of its oldest member.
+    if wanted and there and wanted[1] - min(there)[1] not in (0, 1):
+        yield Problem(
+            "cluster_kubeadm_config",
+            f"has etcd.local.imageTag {situation.etcd_tag}, which cannot run with the data of the cluster's etcd {'.'.join(map(str, min(there)))}",
+            "write a tag of the same minor version or of the next one, or leave it out",
+        )
+
+
+def check_upgrade_settings(situation: Situation) -> Iterator[Problem]:
+    living, following = situation.request.cluster, situation.upgrade
+    text = living["documents"]["cluster"] or "" if living and following else ""
+    target = upgrade.minor(following["version"]) if following else 0
+    for first, phrase, subject, write in REMOVED_SETTINGS:
+        if target >= first and phrase in text:
+            yield Problem(f"kubeadm-config in kube-system: {subject}", f"Kubernetes 1.{first} no longer has it", write)
+
+
+def check_upgrade_gates(situation: Situation) -> Iterator[Problem]:
+    """Feature gates that the new version no longer has, or no longer lets anybody switch: its components would not start."""
+    living, following = situation.request.cluster, situation.upgrade
+    if living is None or following is None:
+        return
+    documents = {name: yaml.safe_load(living["documents"][name] or "") or {} for name in ("cluster", "kubelet", "kube_proxy")}
+    there = (
+        ("kubeadm-config", "cluster_kubeadm_config", feature_gates.of_control_planes(documents["cluster"])),
+        ("kubelet-config", "cluster_kubelet_config", documents["kubelet"].get("featureGates") or {}),
+        ("kube-proxy", "cluster_kube_proxy_config", documents["kube_proxy"].get("featureGates") or {}),
+    )
+    for name, variable, gates in there:
+        for wrong, _write in feature_gates.faults(gates, upgrade.minor(following["version"])):
+            yield Problem(f"{name} in kube-system", wrong, f"take it out of {variable}, and run `ansible-playbook {RECONFIGURE.playbook}` first")
+
+
+def check_upgrade_apis(situation: Situation) -> Iterator[Problem]:
+    """The metric counts from the start of an API server, and does not say who asked; only an audit log would."""
+    following = situation.upgrade
+    if following is None or not _raises_minor(following):
+        return
+    # Of the whole path: its first step restarts the API servers, after which they have forgotten who asks once a day.
+    last = [following["version"], *following["further"]][-1]
+    used: dict[str, list[str]] = {}
+    for host in situation.control_planes:
+        facts = host.found["upgrade"] if host.found else None
+        if facts and facts["metrics_problem"]:
+            yield Problem(host.host, f"does not tell which deprecated APIs are in use ({facts['metrics_problem']})", "repair its API server, and run again")
+        for group, version, resource, removed in facts["deprecated_apis"] if facts else ():
+            if (release(f"{removed}.0") or ()) <= (1, upgrade.minor(last), 0):
+                used.setdefault(f"{resource} of {group or 'core'}/{version} (removed in {removed})", []).append(host.host)
+    for api, hosts in used.items():
+        yield Problem(
+            listed(hosts),
+            f"somebody uses {api}, which Kubernetes {last} does not have",
+            "find who asks for it (an audit log tells), move them to a later API, and restart that API server, which counts since its start",
+        )
+
+
+def check_upgrade_calico(situation: Situation) -> Iterator[Problem]:
+    living, following = situation.request.cluster, situation.upgrade
+    there = release(calico_manifest.node_release(living["addons"].get("calico-node", ""))) if living and _raises_minor(following) else None
+    oldest = OLDEST_CALICO.get(upgrade.minor(following["version"])) if following else None
+    if there and oldest and there[:2] < oldest and following:
+        yield Problem(
+            "cluster_calico_version",
+            f"the cluster has Calico {'.'.join(map(str, there))}, which is not tested with Kubernetes {following['version']}",
+            f"raise it to {oldest[0]}.{oldest[1]} first, by `ansible-playbook {SITE.playbook}`",
+        )
+
+
+def check_upgrade_room(situation: Situation) -> Iterator[Problem]:
+    following = situation.upgrade
+    for host in situation.nodes:
+        facts = host.found["upgrade"] if host.found and following and host.host in following["nodes"] else None
+        for disk in machine_checks.disks(host) if facts else ():
+            needed = {place["path"]: upgrade.room_mb(place["path"], host.control_plane, facts["etcd_mb"] if facts else 0) for place in disk}
+            if disk[0]["free_mb"] < sum(needed.values()):
+                yield Problem(
+                    host.host,
+                    f"{listed(path for path, size in needed.items() if size)} has {disk[0]['free_mb']} MB left, and the upgrade takes up to "
+                    f"{sum(needed.values())} MB",
+                    "make room there",
+                )

@@ -1,0 +1,192 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Which hosts of a cluster have to reach which others: what each firewall lets in, and what is tried before machines join."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Any, TypedDict
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host import ports
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.firewall import EVERYBODY, Opening
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import NodeTraffic, Peer, Port
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.calico_manifest import ENCAPSULATIONS
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import FIREWALL_PEERS, Problem, as_address
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.cluster_model import Host, Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.kubeadm_documents import node_addresses
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.phrases import listed
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.procedures import VERIFY
+
+NODES, PODS, CONTROL_PLANES, PROXIES = FIREWALL_PEERS
+SOURCES: dict[Peer, list[str]] = {
+    "control planes": [CONTROL_PLANES],
+    # A pod comes to its own node by its own address, and to others mostly by its node's.
+    "every node": [NODES, PODS],
+    "proxies": [PROXIES],
+    "client": [EVERYBODY],
+    # Only the user knows where that is: cluster_firewall_ports.
+    "monitoring": [],
+    # It runs on any node, if there is one.
+    "metrics-server": [NODES, PODS],
+}
+
+
+# Its ufw is 0.36.1.
+UFW_WITHOUT_VRRP = ("ubuntu", "22.04")
+
+
+class Place(TypedDict):
+    """A port that a host has to reach."""
+
+    host: str
+    address: str
+    port: int
+    purpose: str
+
+
+class PlannedFirewall(TypedDict):
+    """What the firewalls let in; see RETURN of the module cluster_plan."""
+
+    peers: dict[str, list[str]]
+    openings: dict[str, list[Opening]]
+    ssh_ports: dict[str, list[int]]
+
+
+def _addresses(hosts: Sequence[Host], situation: Situation) -> list[str]:
+    """The addresses from which hosts speak to each other; of those that this run does not reach, the cluster knows them."""
+    living = situation.request.cluster
+    known = {node["name"]: node["addresses"] for node in living["nodes"]} if living else {}
+    every = [address for host in hosts for address in [*node_addresses(host, situation), *known.get(host.name, [])]]
+    return list(dict.fromkeys(address for address in every if as_address(address)))
+
+
+def _node_traffic(situation: Situation) -> Iterator[NodeTraffic]:
+    """What Calico sends from node to node; of another pod network, the user knows that."""
+    inputs = situation.inputs
+    if inputs.pod_network != "calico":
+        return
+    encapsulation = ENCAPSULATIONS[inputs.calico_encapsulation]
+    backend = encapsulation.backends[0] if inputs.calico_backend == "auto" else inputs.calico_backend
+    if encapsulation.vxlan != "Never":
+        yield ports.VXLAN
+    if encapsulation.ipip != "Never":
+        yield ports.IP_IN_IP
+    if backend == "bird":
+        yield ports.BGP
+    yield from ports.CALICO_OPTIONS
+
+
+def _reached(host: Host, situation: Situation) -> Iterator[Port]:
+    """The ports of a host that others have to reach."""
+    # Without an endpoint of ours that can be reached from outside, clients come to the API servers themselves.
+    is_entrance = situation.endpoint_type.proxy_address != "*"
+    for port in situation.ports(host):
+        if port.reached_from and port.address != "127.0.0.1":
+            yield port._replace(reached_from=(*port.reached_from, "client")) if port.number == ports.API_SERVER and is_entrance else port
+
+
+def _openings(host: Host, situation: Situation, vrrp_peers: Sequence[str]) -> Iterator[Opening]:
+    for port in _reached(host, situation):
+        sources = list(dict.fromkeys(source for peer in port.reached_from for source in SOURCES[peer]))
+        yield Opening(purpose=port.purpose, protocol="tcp", port=str(port.number), sources=[EVERYBODY] if EVERYBODY in sources else sources)
+    if vrrp_peers:
+        yield Opening(purpose="VRRP", protocol="vrrp", port="", sources=list(vrrp_peers))
+    for traffic in _node_traffic(situation) if host.node else ():
+        yield Opening(purpose=traffic.purpose, protocol=traffic.protocol, port=traffic.port, sources=[NODES])
+    for given in host.inputs.firewall_ports:
+        number, _slash, protocol = given["port"].partition("/")
+        yield Opening(purpose="cluster_firewall_ports", protocol=protocol, port=number, sources=given.get("from", [EVERYBODY]))
+
+
+def _ssh_ports(host: Host, variables: Mapping[str, Any]) -> list[int]:
+    """Where SSH can be reached: on some systems no sshd listens, but systemd for it (ssh.socket), also at a port that a router translates."""
+    listening = host.found["listening"] if host.found else []
+    sshd, systemd = ([one["port"] for one in listening if one["process"] == name] for name in ("sshd", "systemd"))
+    return sorted({int(variables.get("ansible_port") or 22), *(sshd or systemd)})
+
+
+def plan_firewall(situation: Situation, vrrp_peers: Mapping[str, Sequence[str]]) -> PlannedFirewall:
+    """What each host lets in; `vrrp_peers` are the addresses from which a proxy hears the others."""
+    hosts = list(situation.hosts.values())
+    return PlannedFirewall(
+        peers={
+            NODES: _addresses(situation.nodes, situation),
+            PODS: list(situation.inputs.pod_subnets),
+            CONTROL_PLANES: _addresses(situation.control_planes, situation),
+            PROXIES: _addresses(situation.proxies, situation),
+        },
+        openings={host.host: list(_openings(host, situation, vrrp_peers.get(host.host, ()))) for host in hosts},
+        ssh_ports={host.host: _ssh_ports(host, situation.request.variables.get(host.host, {})) for host in hosts},
+    )
+
+
+def _is_new(port: Port, host: Host) -> bool:
+    """Whether a member is about to get a health reporter, on which HAProxy then depends."""
+    return port.process == ports.REPORTER and host.found is not None and all(one["port"] != port.number for one in host.found["listening"])
+
+
+def plan_places(situation: Situation) -> dict[str, list[Place]]:
+    """What is tried from each host of the run: of a machine that joins all that it has to reach, and all who have to reach it; to verify, everything.
+
+    Workers need nothing of each other that cannot wait. A host that does not answer has another problem.
+    """
+    procedure = situation.request.procedure
+    joining = {host for host, step in situation.course.steps.items() if step != "none"}
+    hosts = [host for host in situation.hosts.values() if host.found and host.address]
+    # What a cluster does without is not tried: monitoring, metrics-server, clients on other machines.
+    peers: dict[Peer, set[str]] = {
+        "every node": {host.host for host in situation.nodes},
+        "control planes": {host.host for host in situation.control_planes},
+        "proxies": {host.host for host in situation.proxies},
+    }
+    serving = peers["control planes"] | peers["proxies"]
+    places: dict[str, list[Place]] = {host.host: [] for host in hosts}
+    if procedure is not VERIFY and not procedure.gives_steps:
+        return places
+    for target in hosts:
+        for port in _reached(target, situation):
+            for source in hosts:
+                pair = {source.host, target.host}
+                needed = source is not target and any(source.host in peers.get(peer, ()) for peer in port.reached_from)
+                if needed and pair & serving and (procedure is VERIFY or pair & joining or _is_new(port, target)):
+                    places[source.host].append(Place(host=target.host, address=str(target.address), port=port.number, purpose=port.purpose))
+    return places
+
+
+def _unaware(situation: Situation) -> list[Host]:
+    """The hosts that this run excludes, and whose firewalls therefore do not let in who joins."""
+    joins = situation.inputs.firewall != "none" and situation.course.joining and not situation.course.initialise
+    return [host for host in situation.hosts.values() if not host.in_run] if joins else []
+
+
+def check_firewall(situation: Situation) -> Iterator[Problem]:
+    """What cannot be opened."""
+    if situation.inputs.firewall == "ufw" and ports.IP_IN_IP in _node_traffic(situation):
+        yield Problem(
+            "cluster_calico_encapsulation",
+            f"{situation.inputs.calico_encapsulation} needs IP in IP, which ufw cannot let in",
+            "write vxlan, or another cluster_firewall",
+        )
+    old = [host.host for host in situation.proxies if host.found and (host.found["system"]["id"], host.found["system"]["version_id"]) == UFW_WITHOUT_VRRP]
+    if situation.inputs.firewall == "ufw" and situation.endpoint_type.floating and old:
+        yield Problem(f"cluster_firewall: ufw on {listed(old)}", "ufw before 0.36.2 cannot let VRRP in", "write nftables")
+    serving = [host.host for host in _unaware(situation) if host.found and (host.control_plane or host in situation.proxies)]
+    if serving:
+        yield Problem(
+            listed(situation.course.joining),
+            f"joins, but this run excludes {listed(serving)}, whose firewall has to let it in",
+            "add them to --limit, or run without it",
+        )
+
+
+def warn_of_firewalls(situation: Situation) -> Iterator[str]:
+    """Firewalls that are left to somebody."""
+    unaware = [host.host for host in _unaware(situation)]
+    if unaware:
+        yield f"{listed(unaware)}: excluded from this run, so its firewall does not let in {listed(situation.course.joining)}. Run again without --limit."
+    if situation.inputs.firewall != "none" and situation.inputs.pod_network != "calico" and not any(host.inputs.firewall_ports for host in situation.nodes):
+        yield (
+            f"cluster_firewall is {situation.inputs.firewall}, and which ports your pod network needs between nodes is not known here. Write them into "
+            'cluster_firewall_ports, such as [{port: 8472/udp, from: [nodes]}].'
+        )

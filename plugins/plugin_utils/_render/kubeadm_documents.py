@@ -1,0 +1,117 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The documents that kubeadm is given (API v1beta4), but for what is secret: the inputs and what follows from them, in kubeadm's words."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host import ports
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import CA_CERTIFICATE
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render import api_server_files, kubeadm_patches, node_marks
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.cluster_model import ETCD_PREFLIGHT, Host, Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.kubeadm_fields import merged
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.kubelet_certificates import kubelet_certificates
+
+Document = dict[str, Any]
+
+# How long an API server that is told to stop still serves while its /readyz already fails, so that proxies turn away first.
+SHUTDOWN_DELAY = "5s"
+# How long it may take after that to end its watches. Unless it is told so it ends none, waits for all of them, and the kubelet kills it after 30 seconds:
+# measured with Kubernetes 1.36.5, an API server that is told to stop is gone after 5.2 seconds with this flag, and after 30.2 without.
+WATCH_TERMINATION = "10s"
+# kubeadm's own default, which it wants to be told where anything else of etcd.local is set.
+ETCD_DATA = "/var/lib/etcd"
+
+
+def _arguments(**flags: object) -> list[dict[str, str]]:
+    """Flags as kubeadm lists them; one without a value is left out."""
+    return [{"name": name.replace("_", "-"), "value": str(value)} for name, value in flags.items() if value not in (None, "")]
+
+
+def cluster_configuration(situation: Situation) -> Document:
+    """What all control planes share."""
+    inputs = situation.inputs
+    etcd = _arguments(election_timeout=inputs.etcd_election_timeout)
+    flags = _arguments(
+        shutdown_delay_duration=SHUTDOWN_DELAY,
+        shutdown_watch_termination_grace_period=WATCH_TERMINATION,
+        kubelet_certificate_authority=f"/{CA_CERTIFICATE}" if kubelet_certificates(situation)["required"] else None,
+    )
+    ours = {
+        "kubernetesVersion": f"v{inputs.kubernetes_version}",
+        "clusterName": inputs.name,
+        "controlPlaneEndpoint": situation.endpoint_host_port,
+        "imageRepository": inputs.image_repository,
+        "networking": {
+            "dnsDomain": inputs.dns_domain,
+            "podSubnet": ",".join(inputs.pod_subnets),
+            "serviceSubnet": ",".join(inputs.service_subnets),
+        },
+        "apiServer": {
+            "certSANs": list(dict.fromkeys(san for san in (inputs.endpoint_name, inputs.endpoint_address, *inputs.extra_sans) if san)),
+            **merged({"extraArgs": flags}, api_server_files.kubeadms_fields(inputs)),
+        },
+        **({"etcd": {"local": {"dataDir": ETCD_DATA, **({"extraArgs": etcd} if etcd else {})}}} if etcd or "etcd" in inputs.kubeadm_config else {}),
+    }
+    return merged(ours, inputs.kubeadm_config)
+
+
+def kubelet_configurations(situation: Situation) -> dict[str, Document]:
+    """What the kubelet of each node is told, by host."""
+    shared: Document = {
+        "cgroupDriver": situation.inputs.cgroup_driver,
+        **({"failSwapOn": False} if situation.keeps_swap else {}),
+        **({"serverTLSBootstrap": True} if kubelet_certificates(situation)["requested"] else {}),
+    }
+    return {host.host: {**shared, **host.inputs.kubelet_config} for host in situation.nodes}
+
+
+def node_addresses(host: Host, situation: Situation) -> list[str]:
+    """One address of each family that the pods have, the host's own first."""
+    families = [network.version for name, network in situation.subnets if name == "cluster_pod_subnets"]
+    vip = situation.endpoint_address
+    second = [host.second_address(version, vip) for version in families if host.address and version != host.address.version]
+    return [str(address) for address in (host.address, *second) if address]
+
+
+def _configuration(host: Host, situation: Situation, patched: bool, place: Document) -> Document:
+    # kubeadm takes lost+found for data, which etcd does not mind.
+    own_disk = host in situation.etcd_members and host.etcd_is_empty and host.found and host.found["condition"]["leftovers"]["etcd"]
+    ours = [*(["Swap"] if situation.keeps_swap else []), *([ETCD_PREFLIGHT] if own_disk else [])]
+    given = situation.inputs.ignore_preflight_errors
+    # kubeadm refuses further names beside `all`.
+    ignored = given if "all" in [name.lower() for name in given] else list(dict.fromkeys([*given, *ours]))
+    registration = {
+        "name": host.name,
+        "kubeletExtraArgs": _arguments(node_ip=",".join(node_addresses(host, situation))),
+        # kubeadm refuses further names beside `all`.
+        **({"ignorePreflightErrors": [name for name in ignored if name.lower() == "all"] or ignored} if ignored else {}),
+    }
+    patches = {"patches": {"directory": kubeadm_patches.DIRECTORY}} if patched else {}
+    document = merged({"nodeRegistration": registration, **patches, **place}, host.inputs.kubeadm_node_config)
+    described = node_marks.registered(document["nodeRegistration"], host.inputs.node_labels, host.inputs.node_taints, host.control_plane)
+    return {**document, "nodeRegistration": described}
+
+
+def _local_endpoint(host: Host) -> Document:
+    return {"localAPIEndpoint": {"advertiseAddress": str(host.address or ""), "bindPort": ports.API_SERVER}}
+
+
+def upgrade_configuration(host: Host, situation: Situation, patched: bool) -> Document:
+    """What `kubeadm upgrade` is told on a host: the fields that its two commands share, and timeouts."""
+    joined = _configuration(host, situation, patched, {})
+    registration = joined["nodeRegistration"]
+    shared = {name: registration[name] for name in ("ignorePreflightErrors", "imagePullPolicy", "imagePullSerial") if name in registration}
+    return {**shared, **{name: joined[name] for name in ("patches", "timeouts") if name in joined}}
+
+
+def init_configuration(host: Host, situation: Situation, patched: bool) -> Document:
+    """What makes a host the first control plane, or has kubeadm write a node's files anew; `patched` says whether kubeadm finds patches on it."""
+    return _configuration(host, situation, patched, _local_endpoint(host))
+
+
+def join_configuration(host: Host, situation: Situation, patched: bool) -> Document:
+    """What makes a host a further control plane, or a worker."""
+    return _configuration(host, situation, patched, {"controlPlane": _local_endpoint(host)} if host.control_plane else {})
