@@ -82,6 +82,7 @@ from typing import NamedTuple
 from ansible.module_utils.basic import AnsibleModule
 from ansible.module_utils.urls import fetch_url
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.apt_sources import DIRECTORY, Source, missing, read_sources, render
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner, run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.package_proxy import DIRECT, proxy_of_apt
@@ -92,9 +93,7 @@ ROOT = Path("/")
 KEYRINGS = "etc/apt/keyrings"
 ASK = ["apt-get", "--quiet=2", "--yes", "--print-uris", "--no-install-recommends", "--allow-change-held-packages", "--allow-downgrades", "install"]
 
-
-class NoKey(Exception):
-    """The repository's key cannot be had; the message says why."""
+NoKey = Refused  # its name in earlier releases
 
 
 class Need(NamedTuple):
@@ -124,7 +123,7 @@ def fetch_key(module: AnsibleModule, url: str, there: bool, runner: Runner = run
         return text
     problem = f"{url} leads to no key: {info['msg'] if not text else 'it begins with ' + repr(text[:40])}"
     if not there:
-        raise NoKey(f"{problem}. Write where the repository's key is, or repair the way there")
+        raise Refused(f"{problem}. Write where the repository's key is, or repair the way there")
     module.warn(f"{problem}. The key that is there is used.")
     return None
 
@@ -163,7 +162,7 @@ def main() -> None:
                 write(file)
             if superfluous:
                 path.unlink()
-    except (NoKey, OSError) as error:
+    except (Refused, OSError) as error:
         module.fail_json(msg=str(error))
     module.exit_json(changed=bool(edits) or superfluous, known=known, fetches=needed, diff=[difference(file, found) for file, found in edits])
 

@@ -97,9 +97,10 @@ records:
 from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill import drill_load
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import ports
-from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_background import Background, BackgroundError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_background import Background
 
 JOB = ("address", "port", "server_name", "ca_certificate", "token", "namespace", "api_servers", "seconds")
 # 30 MB: enough to keep an API server busy, and little of etcd's default quota of 2 GB.
@@ -153,7 +154,7 @@ def main() -> None:
         }
         load.start(drill_load, job, START + options["seconds"])
         records = load.wait_started(START, lambda found: any(one[0] in ("begun", "problem") for one in found))
-    except BackgroundError as error:
+    except Refused as error:
         module.fail_json(msg=str(error))
     if not any(one[0] == "begun" for one in records):
         reason = next((one[2] for one in records if one[0] == "problem"), load.words() or "it ended at once")

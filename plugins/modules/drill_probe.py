@@ -138,8 +138,9 @@ from pathlib import Path
 from typing import Any, Iterable, Sequence
 
 from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill import drill_client
-from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_background import Background, BackgroundError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_background import Background
 
 JOB = (
     *("address", "port", "server_name", "ca_certificate", "token", "namespace", "object", "hosts", "readyz"),
@@ -209,7 +210,7 @@ def main() -> None:
             probe.end(END)
         records_text = probe.path.read_text(encoding="utf-8") if probe.path.exists() else ""
         probe.forget()
-    except BackgroundError as error:
+    except Refused as error:
         module.fail_json(msg=str(error))
     given = options["controller_time"]
     module.exit_json(changed=running or bool(records_text), records=records_text, ahead=None if given is None else round(began - given, 3))

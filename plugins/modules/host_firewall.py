@@ -105,6 +105,7 @@ from typing import Any, Mapping, NamedTuple, Optional
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import firewall
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result, Runner, environment, run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.firewall import COMMENT, UNIT, Wanted
@@ -112,10 +113,6 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files im
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.unit_files import look_at_units, run_anew, take_in
 
 DAEMON = "firewalld.service"
-
-
-class Refused(Exception):
-    """There is no such firewall, or it does not take the rules."""
 
 
 class Rules(NamedTuple):

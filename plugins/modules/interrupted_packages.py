@@ -42,7 +42,8 @@ from pathlib import Path
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import run
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software.interrupted_packages import PackageError, complete, is_interrupted
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.interrupted_packages import complete, is_interrupted
 
 ROOT = Path("/")
 
@@ -54,7 +55,7 @@ def main() -> None:
     try:
         if needed and not module.check_mode:
             needed = complete(module.params["patience"], run, ROOT)
-    except (PackageError, OSError) as error:
+    except (Refused, OSError) as error:
         module.fail_json(msg=str(error))
     module.exit_json(changed=needed, interrupted=needed)
 

@@ -81,6 +81,7 @@ from datetime import datetime, timezone
 from pathlib import Path
 from typing import Any, Mapping, TypedDict
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_config as config
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import CertificateError
@@ -107,10 +108,6 @@ ROOT = Path("/")
 SET_ASIDE = f"{SELF_SIGNED}.quorum"
 # RFC 7468; kubeadm writes keys of both kinds.
 _PEM_KEY = re.compile(r"-----BEGIN [A-Z ]*PRIVATE KEY-----")
-
-
-class Refused(Exception):
-    """The certificates of this node cannot be renewed here."""
 
 
 class Outcome(TypedDict):

@@ -63,6 +63,7 @@ import re
 from functools import partial
 from typing import Any, Mapping
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_images import component
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner, run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.config_files import SilentModule
@@ -71,16 +72,14 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_ru
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.registries import with_advice
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import look
 
-
-class PullError(RuntimeError):
-    """An image could not be pulled, or it is not known which there are."""
+PullError = Refused  # its name in earlier releases
 
 
 def ask(runner: Runner, *argv: str) -> str:
-    """Return what a command prints; raise PullError with its own words when it fails."""
+    """Return what a command prints; raise Refused with its own words when it fails."""
     result = runner(list(argv))
     if result.rc != 0:
-        raise PullError(f"`{' '.join(argv)}` failed: {result.stderr.strip() or result.stdout.strip()}")
+        raise Refused(f"`{' '.join(argv)}` failed: {result.stderr.strip() or result.stdout.strip()}")
     return result.stdout
 
 
@@ -105,7 +104,7 @@ def pull(params: Mapping[str, Any], image: str, runner: Runner) -> None:
     if result.rc != 0:
         # Before its last line, ctr tells of what is deprecated.
         said = (result.stderr.strip() or result.stdout.strip()).rpartition("\n")[2]
-        raise PullError(with_advice(f"Failed to pull image {image}: {said}"))
+        raise Refused(with_advice(f"Failed to pull image {image}: {said}"))
 
 
 def main() -> None:
@@ -125,7 +124,7 @@ def main() -> None:
         images = lacking(module.params, run)
         for image in () if module.check_mode else images:
             pull(module.params, image, partial(run, extra_environment=proxies()))
-    except (KubeadmError, PullError) as error:
+    except (KubeadmError, Refused) as error:
         module.fail_json(msg=str(error))
     module.exit_json(changed=bool(images), pulled=images)
 

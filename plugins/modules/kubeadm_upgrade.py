@@ -102,6 +102,7 @@ import shutil
 from pathlib import Path
 from typing import Any, Callable, Mapping, NoReturn, Sequence, TypedDict
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet_server
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state import old_manifests
@@ -123,10 +124,6 @@ COMPONENTS = ("kube-apiserver", "kube-controller-manager", "kube-scheduler")
 OLD_MANIFESTS = f"{KUBERNETES}/quorum.kubeadm/manifests-before-upgrade"
 # What kubeadm leaves on success (phases/upgrade/staticpods.go): every upgrade another copy of the whole of etcd's data.
 ETCD_COPIES = "tmp/kubeadm-backup-etcd-*"
-
-
-class Refused(Exception):
-    """The node cannot be upgraded as it is."""
 
 
 class Stopped(Exception):

@@ -55,6 +55,7 @@ from typing import Any, Callable, Mapping
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner, run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certificates import KUBELET_CLIENT, Certificate, has_expired, read_certificates
@@ -65,10 +66,6 @@ ROOT = Path("/")
 PAUSE = 0.5
 # For how many seconds the certificate is waited for.
 PATIENCE = 120
-
-
-class Refused(Exception):
-    """The kubelet gets no certificate."""
 
 
 def client_certificate(root: Path) -> Certificate:

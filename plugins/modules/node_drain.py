@@ -84,6 +84,7 @@ from typing import Any, Callable, Sequence
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import MAINTENANCE, parse_node
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Deadline, Kubectl, KubectlError, KubernetesObject, as_list
@@ -108,9 +109,7 @@ SIDE_BY_SIDE = 4
 # The deadline is for the pods; what is asked afterwards, to say what keeps them, has a bound of its own.
 LAST_QUESTION = 15.0
 
-
-class DrainError(Exception):
-    """The node cannot be drained, or what was evicted does not run again; the text is for the operator."""
+DrainError = Refused  # its name in earlier releases
 
 
 class Drain:
@@ -186,7 +185,7 @@ class Drain:
             if not left:
                 return [str(pod) for pod in evicted]
             if self.annotations(node).get(MAINTENANCE) != self.run:
-                raise DrainError(f"{self.node}: another run works on it now, so this one evicts nothing more")
+                raise Refused(f"{self.node}: another run works on it now, so this one evicts nothing more")
             if not self._kubectl.deadline.left:
                 break
             waiting = [identity(pod) for pod in left if not pod["metadata"].get("deletionTimestamp")]
@@ -197,7 +196,7 @@ class Drain:
         late = self._kubectl.attempt("get", "poddisruptionbudgets", "--all-namespaces", "--output=json", seconds=LAST_QUESTION, late=True)
         budgets = json.loads(late.stdout)["items"] if late.rc == 0 else []
         kept = "; ".join(why_kept(left, budgets, refused))
-        raise DrainError(
+        raise Refused(
             f"{self.node} is not drained after {self._kubectl.deadline.seconds:g} s. {kept}. Nothing is forced: let the budget go by, with more replicas or by "
             "changing it, allow more time, work on fewer nodes at the same time, or end these pods yourself"
         )
@@ -210,7 +209,7 @@ class Drain:
         pods = self.pods() if drain else []
         bare = lost_for_ever(pods)
         if bare and not evict_unmanaged:
-            raise DrainError(
+            raise Refused(
                 f"{self.node}: nobody would create {', '.join(bare)} anew, so nothing is evicted. Delete what is not needed, or let a Deployment or another "
                 "workload have it"
             )
@@ -247,7 +246,7 @@ class Drain:
         node = self.look()
         missing = [] if check_mode else self.missing_at_last(self.annotations(node))
         if missing:
-            raise DrainError(
+            raise Refused(
                 f"after {self._kubectl.deadline.seconds:g} s not all that was evicted from {self.node} runs elsewhere: {'; '.join(missing)}. See "
                 "`kubectl get events`; the other nodes may have no room for it"
             )
@@ -265,7 +264,7 @@ class Drain:
                 self.patch({CORDONED_BY: None}, unschedulable=None)
             missing = self.missing_at_last(annotations)
             if missing:
-                raise DrainError(
+                raise Refused(
                     f"{self.node} takes pods again, but after {self._kubectl.deadline.seconds:g} s not all that was evicted runs again: "
                     f"{'; '.join(missing)}. See "
                     "`kubectl get events`"
@@ -293,7 +292,7 @@ def main() -> None:
             result = (drain.leave if given["state"] == "left" else drain.moved)(module.check_mode)
         else:
             result = drain.enter(given["state"] == "drained", module.check_mode, given["evict_unmanaged"])
-    except (DrainError, KubectlError, NoControlPlane, OSError) as error:
+    except (Refused, KubectlError, NoControlPlane, OSError) as error:
         module.fail_json(msg=str(error))
     module.exit_json(**result)
 

@@ -51,6 +51,7 @@ import time
 from pathlib import Path
 from typing import Any, Callable, Mapping, TypedDict
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_config as config
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import parse_node
@@ -65,10 +66,6 @@ ROOT = Path("/")
 PAUSE = 0.5
 # For how many seconds the Node is waited for.
 PATIENCE = 60
-
-
-class Refused(Exception):
-    """The node cannot register."""
 
 
 class Outcome(TypedDict):

@@ -73,10 +73,11 @@ from typing import Any, Mapping
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import node_remains
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import answer, empty, unfinished
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_cleaning import HOSTS_FILE, ROOT, Cleaning, CleaningError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_cleaning import HOSTS_FILE, ROOT, Cleaning
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import KUBERNETES
 
 
@@ -117,7 +118,7 @@ def main() -> None:
             module.set_default_selinux_context(f"/{HOSTS_FILE}", False)
         return done
 
-    answer(module, work, CleaningError, ValueError)
+    answer(module, work, Refused, ValueError)
 
 
 if __name__ == "__main__":

@@ -84,6 +84,7 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import node_settings as pure
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.hosts_change import set_entries
@@ -104,9 +105,7 @@ NETWORKD_SETTINGS = "/etc/systemd/networkd.conf.d/90-quorum-kubeadm.conf"
 SWAP_UNITS = ("swap.target", "zramswap.service", "dphys-swapfile.service")
 UNIT_DIRECTORIES = ("/etc/systemd/system", "/usr/lib/systemd/system", "/lib/systemd/system")
 
-
-class SettingError(Exception):
-    """A setting that this host cannot have; the message says which and what to write."""
+SettingError = Refused  # its name in earlier releases
 
 
 class Settings:
@@ -155,7 +154,7 @@ class Settings:
             path = pure.sysctl_path(key)
             now = look(path).content
             if now is None and not self.check_mode:
-                raise SettingError(
+                raise Refused(
                     f"The kernel has no parameter {key} ({path}). Name the module that brings it among the kernel modules, or leave the parameter out."
                 )
             if now is None or not pure.same_value(now, value):
@@ -191,14 +190,14 @@ def must(*argv: str) -> None:
     """Run a command that has to succeed."""
     result = run(argv)
     if result.rc:
-        raise SettingError(f"`{' '.join(argv)}` failed: {result.stderr.strip() or result.stdout.strip()}")
+        raise Refused(f"`{' '.join(argv)}` failed: {result.stderr.strip() or result.stdout.strip()}")
 
 
 def load(name: str) -> None:
     """Load a kernel module."""
     result = run(["modprobe", name])
     if result.rc:
-        raise SettingError(
+        raise Refused(
             f"Kernel module {name} cannot be loaded: {result.stderr.strip()}. Install the modules of kernel {os.uname().release}, "
             "or leave it out of the kernel modules where the host has its features already, as in a container."
         )
@@ -210,7 +209,7 @@ def assign(path: str, value: str) -> None:
         with open(path, "w", encoding="ascii") as file:
             file.write(value)
     except OSError as error:
-        raise SettingError(f"{path} does not take {value!r}: {error.strerror}.") from error
+        raise Refused(f"{path} does not take {value!r}: {error.strerror}.") from error
 
 
 def main() -> None:
@@ -242,7 +241,7 @@ def main() -> None:
             settings.swap_off()
         if params["unmanaged_interfaces"]:
             settings.unmanaged(params["unmanaged_interfaces"])
-    except (HostsFileError, SettingError) as error:
+    except (HostsFileError, Refused) as error:
         module.fail_json(msg=str(error), changes=settings.changes)
     except OSError as error:
         module.fail_json(msg=f"{error.filename}: {error.strerror}", changes=settings.changes)

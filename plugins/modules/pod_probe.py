@@ -141,10 +141,11 @@ import signal
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, read_control_plane
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Deadline, Kubectl, KubectlError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ADMIN_KUBECONFIG
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.pod_probe import PREFIX, LeftBehind, probe
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.pod_probe import PREFIX, probe
 
 
 def stop(*_arguments: Any) -> None:
@@ -176,7 +177,7 @@ def main() -> None:
         kubectl = Kubectl(f"/{ADMIN_KUBECONFIG}", deadline, server=read_control_plane().api_server.url)
         nodes = parameters["nodes"] or [node["metadata"]["name"] for node in kubectl.objects("get", "nodes")]
         result.update(probe(kubectl, namespace, nodes, parameters["image"], parameters["dns_domain"], parameters["start"], parameters["settle"]))
-    except (KubectlError, LeftBehind, NoControlPlane) as error:
+    except (KubectlError, Refused, NoControlPlane) as error:
         result["error"] = str(error)
     module.exit_json(changed=False, namespace=namespace, **result)
 

@@ -61,8 +61,9 @@ closed:
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.haproxy_socket import PATH, ask
-from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.proxied_server import ProxyError, drain, look, put_back
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.proxied_server import drain, look, put_back
 
 
 def main() -> None:
@@ -89,7 +90,7 @@ def main() -> None:
             closed = drain(haproxy, given["name"], given["patience"])
         elif not module.check_mode:
             put_back(haproxy, given["name"], given["patience"])
-    except ProxyError as error:
+    except Refused as error:
         module.fail_json(msg=str(error))
     module.exit_json(changed=changed, closed=closed)
 

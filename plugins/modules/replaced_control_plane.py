@@ -51,8 +51,8 @@ from typing import Any, Mapping
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import answer
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_cleaning import CleaningError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.replaced_node import has_anything, set_aside
 
 ROOT = Path("/")
@@ -76,7 +76,7 @@ def main() -> None:
         },
         supports_check_mode=True,
     )
-    answer(module, work, CleaningError, ValueError)
+    answer(module, work, Refused, ValueError)
 
 
 if __name__ == "__main__":

@@ -21,6 +21,7 @@ from pathlib import Path
 from types import ModuleType
 from typing import IO, Any, Callable, Mapping, Optional, cast
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.run_processes import VARIABLE as RUN_VARIABLE
 
 BOOT = (
@@ -31,9 +32,7 @@ PAUSE = 0.05
 # Beyond its own bound, by which it should have ended.
 GRACE = 60
 
-
-class BackgroundError(RuntimeError):
-    """It could not be started, or did not end."""
+BackgroundError = Refused  # its name in earlier releases
 
 
 def source_of(module: ModuleType) -> str:
@@ -41,7 +40,7 @@ def source_of(module: ModuleType) -> str:
     loader: Any = module.__loader__
     source: Optional[str] = loader.get_source(module.__name__)
     if source is None:
-        raise BackgroundError(f"the source of {module.__name__} is not to be had")
+        raise Refused(f"the source of {module.__name__} is not to be had")
     return source
 
 
@@ -95,7 +94,7 @@ class Background:
     def start(self, program: ModuleType, job: Mapping[str, Any], seconds: float, keep: bool = False) -> None:
         """Start it; it ends by itself at the latest after so many seconds and a grace. `keep`: what earlier ones recorded stays before it."""
         if self.ids():
-            raise BackgroundError(f"{self.name} of another drill is still running on this host: wait, or end it with `systemctl stop 'quorum-drill-*'`")
+            raise Refused(f"{self.name} of another drill is still running on this host: wait, or end it with `systemctl stop 'quorum-drill-*'`")
         self.path.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
         if keep:
             self._before = len(self.whole_records())
@@ -115,7 +114,7 @@ class Background:
             stdin.write(given.encode())
             stdin.close()
         except BrokenPipeError:
-            raise BackgroundError(f"{self.name} did not start: {self.words()}") from None
+            raise Refused(f"{self.name} did not start: {self.words()}") from None
 
     def words(self) -> str:
         """What it had to say for itself."""
@@ -130,7 +129,7 @@ class Background:
             if until(records) or not running:
                 return records
             if time.monotonic() >= end:
-                raise BackgroundError(f"{self.name} is not so far after {seconds:g} s: {records[-1:]} {self.words()}")
+                raise Refused(f"{self.name} is not so far after {seconds:g} s: {records[-1:]} {self.words()}")
             time.sleep(PAUSE)
 
     def wait_started(self, seconds: float, until: Callable[[list[list[Any]]], bool]) -> list[list[Any]]:
@@ -150,7 +149,7 @@ class Background:
         limit = time.monotonic() + seconds
         while self.ids():
             if time.monotonic() >= limit:
-                raise BackgroundError(f"{self.name} does not end: {self.words()}")
+                raise Refused(f"{self.name} does not end: {self.words()}")
             time.sleep(PAUSE)
 
     def forget(self) -> None:

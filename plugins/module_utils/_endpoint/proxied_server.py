@@ -9,13 +9,13 @@ import csv
 import time
 from typing import Callable, NamedTuple
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+
 Ask = Callable[[str], str]
 # HAProxy looks at its servers many times a second.
 PAUSE = 0.1
 
-
-class ProxyError(RuntimeError):
-    """HAProxy does not do what it was told."""
+ProxyError = Refused  # its name in earlier releases
 
 
 class Server(NamedTuple):
@@ -43,11 +43,11 @@ def servers(statistics: str, name: str) -> list[Server]:
 
 
 def look(ask: Ask, name: str) -> list[Server]:
-    """Ask HAProxy for the server; raise ProxyError when it does not answer."""
+    """Ask HAProxy for the server; raise Refused when it does not answer."""
     try:
         return servers(ask("show stat -1 4 -1"), name)
     except (OSError, KeyError, ValueError) as error:
-        raise ProxyError(f"HAProxy does not say what it has of {name}: {error}") from None
+        raise Refused(f"HAProxy does not say what it has of {name}: {error}") from None
 
 
 def tell(ask: Ask, command: str) -> None:
@@ -55,9 +55,9 @@ def tell(ask: Ask, command: str) -> None:
     try:
         answer = ask(command).strip()
     except OSError as error:
-        raise ProxyError(f"`{command}`: {error}") from None
+        raise Refused(f"`{command}`: {error}") from None
     if answer:
-        raise ProxyError(f"`{command}`: {answer}")
+        raise Refused(f"`{command}`: {answer}")
 
 
 def drain(ask: Ask, name: str, patience: float, sleep: Callable[[float], None] = time.sleep, clock: Callable[[], float] = time.monotonic) -> int:
@@ -74,7 +74,7 @@ def drain(ask: Ask, name: str, patience: float, sleep: Callable[[float], None] =
 
 
 def put_back(ask: Ask, name: str, patience: float, sleep: Callable[[float], None] = time.sleep, clock: Callable[[], float] = time.monotonic) -> None:
-    """Give the server connections again, and wait until HAProxy finds it well; raise ProxyError when that takes longer."""
+    """Give the server connections again, and wait until HAProxy finds it well; raise Refused when that takes longer."""
     for server in look(ask, name):
         tell(ask, f"set server {server.backend}/{name} state ready")
     end = clock() + patience
@@ -84,5 +84,5 @@ def put_back(ask: Ask, name: str, patience: float, sleep: Callable[[float], None
             return
         if clock() >= end:
             said = ", ".join(f"{server.status} in {server.backend}" for server in down)
-            raise ProxyError(f"after {patience:g} s HAProxy does not find {name} well: {said}. See `journalctl -u haproxy`, and /readyz of that API server")
+            raise Refused(f"after {patience:g} s HAProxy does not find {name} well: {said}. See `journalctl -u haproxy`, and /readyz of that API server")
         sleep(PAUSE)

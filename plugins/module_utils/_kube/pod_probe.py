@@ -12,6 +12,7 @@ from concurrent.futures import ThreadPoolExecutor
 from datetime import datetime, timedelta, timezone
 from typing import Any, Callable, Dict, Iterable, List, NamedTuple, Sequence, Tuple
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_wait import pod_troubles
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubernetesObject, as_list
 
@@ -53,8 +54,7 @@ class Target(NamedTuple):
     address: str
 
 
-class LeftBehind(Exception):
-    """What the probe made is still there."""
+LeftBehind = Refused  # its name in earlier releases
 
 
 def objects(namespace: str, nodes: Sequence[str], image: str) -> List[KubernetesObject]:
@@ -182,7 +182,7 @@ def remove(kubectl: Kubectl, namespace: str) -> None:
     """Delete the namespace and see it gone; this has time of its own."""
     result = kubectl.attempt("delete", "namespace", namespace, "--ignore-not-found", "--timeout=60s", seconds=65, late=True)
     if result.rc:
-        raise LeftBehind(f"The namespace {namespace} could not be removed: {result.stderr.strip()}. Remove it with `kubectl delete namespace {namespace}`")
+        raise Refused(f"The namespace {namespace} could not be removed: {result.stderr.strip()}. Remove it with `kubectl delete namespace {namespace}`")
 
 
 def _connect(kubectl: Kubectl, namespace: str, target: Target) -> str:

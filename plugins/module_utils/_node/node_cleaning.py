@@ -10,6 +10,7 @@ import shutil
 from pathlib import Path
 from typing import Any, Callable, Iterable, Sequence
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import packet_filter
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import node_remains
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner, run
@@ -33,9 +34,7 @@ IN_CONTAINER = (
 OWNERS = ("nodes", "endpoint")
 HOSTS_FILE = "etc/hosts"
 
-
-class CleaningError(Exception):
-    """Something does not go; the text is for the operator."""
+CleaningError = Refused  # its name in earlier releases
 
 
 class Cleaning:
@@ -53,7 +52,7 @@ class Cleaning:
     def _must(self, argv: Sequence[str]) -> str:
         done = self._run(argv)
         if done.rc:
-            raise CleaningError(f"`{' '.join(argv)}` failed: {done.stderr.strip() or done.stdout.strip()}")
+            raise Refused(f"`{' '.join(argv)}` failed: {done.stderr.strip() or done.stdout.strip()}")
         return done.stdout
 
     def stop(self, *units: str) -> None:

@@ -11,6 +11,7 @@ from pathlib import Path
 from typing import Callable
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.run_processes import take_lock
 
 JOURNAL = "var/lib/dpkg/updates"
@@ -32,9 +33,7 @@ LONGEST = 900.0
 
 Run = Callable[..., Result]
 
-
-class PackageError(Exception):
-    """The packages cannot be completed; the text is for the operator."""
+PackageError = Refused  # its name in earlier releases
 
 
 def is_interrupted(root: Path) -> bool:
@@ -52,7 +51,7 @@ def complete(patience: float, run: Run, root: Path = Path("/")) -> bool:
     """Bring dpkg to its end, and return whether there was need: one that is at work is waited for, and has left nothing then."""
     with (root / LOCK).open("a", encoding="ascii") as lock:
         if not take_lock(fcntl.lockf, lock.fileno(), patience):
-            raise PackageError(f"another package manager is still at work after {patience:g} seconds: see `ps -ef | grep -E 'apt|dpkg'`")
+            raise Refused(f"another package manager is still at work after {patience:g} seconds: see `ps -ef | grep -E 'apt|dpkg'`")
         if not is_interrupted(root):
             return False
         # It may fail for a package that another one needs, which apt then brings.
@@ -60,5 +59,5 @@ def complete(patience: float, run: Run, root: Path = Path("/")) -> bool:
     mended = run([*MEND, f"--option=DPkg::Lock::Timeout={patience:.0f}"], extra_environment={"DEBIAN_FRONTEND": "noninteractive"}, timeout=LONGEST)
     if mended.rc:
         said = " ".join((mended.stderr.strip() or mended.stdout.strip()).splitlines()[-3:])
-        raise PackageError(f"dpkg was killed here, and its packages cannot be completed: {said}. See `dpkg --audit`, and `apt-get --fix-broken install`")
+        raise Refused(f"dpkg was killed here, and its packages cannot be completed: {said}. See `dpkg --audit`, and `apt-get --fix-broken install`")
     return True
