@@ -1,7 +1,7 @@
 ---
-# What every procedure that works on one node after the other does after the look: it says which nodes it visits, and keeps other procedures away.
-# `todo` are the hosts that have something to be done, where the look alone does not know them. A playbook that does so twice names its second `round`,
-# by which its groups end.
+# A building block of procedures, to be imported and not run by itself: quorum.kubeadm.begin.
+# Follows look.yml in a procedure that works on one node at a time: lists the nodes, and acquires the Lease that keeps other procedures out.
+# `todo` are the hosts that need work, if the plan does not know them. A playbook that does this twice names its second `round`, the suffix of its groups.
 - name: Begin
   hosts: "{{ everybody | default('control_planes:workers:proxies') }}"
   gather_facts: false
@@ -10,7 +10,7 @@
     plan: "{{ planned.plan }}"
   tasks:
     - name: Require every host
-      ansible.builtin.import_tasks: nodes/none_failed.yml
+      ansible.builtin.import_tasks: tasks/nodes/none_failed.yml
 
     - name: Say which nodes are visited
       quorum.kubeadm.cluster_visits:
@@ -27,7 +27,7 @@
       block:
         # One that was killed between its last visit and its end still measures.
         - name: Stop the clients of an earlier run
-          ansible.builtin.include_tasks: maintenance/measure.yml
+          ansible.builtin.include_tasks: tasks/maintenance/measure.yml
           vars:
             step: stop
             serving: "{{ plan.primary }}"
@@ -79,7 +79,7 @@
       run_once: true
       block:
         - name: Start the clients
-          ansible.builtin.include_tasks: maintenance/measure.yml
+          ansible.builtin.include_tasks: tasks/maintenance/measure.yml
           vars:
             step: start
             serving: "{{ plan.primary }}"

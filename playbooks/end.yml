@@ -1,6 +1,6 @@
 ---
-# What every procedure that works on one node after the other does at its end, whatever has happened: it says what it cost, lets go of the
-# Lease, and fails where a visit did.
+# A building block of procedures, to be imported and not run by itself: quorum.kubeadm.end.
+# Follows visits.yml, whatever has happened: reports the downtime, releases the Lease, and fails if the work on a node failed.
 - name: End
   hosts: "{{ everybody | default('control_planes:workers:proxies') }}"
   gather_facts: false
@@ -28,7 +28,7 @@
       run_once: true
       block:
         - name: Measure no longer
-          ansible.builtin.include_tasks: maintenance/measure.yml
+          ansible.builtin.include_tasks: tasks/maintenance/measure.yml
           vars:
             step: stop
 

@@ -15,7 +15,7 @@
   ansible.builtin.import_playbook: visits.yml
   vars:
     procedure: etcd_defragment
-    work: ../etcd_defragment_tasks/work.yml
+    work: ../etcd_defragment/work.yml
 
 - name: End
   ansible.builtin.import_playbook: end.yml

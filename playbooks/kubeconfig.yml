@@ -1,5 +1,6 @@
 ---
-# What procedures do that renew the administrator's certificate: the controller's copy of the kubeconfig has it too.
+# A building block of procedures, to be imported and not run by itself: quorum.kubeadm.kubeconfig.
+# Before end.yml in a procedure that renews the administrator's certificate: updates the controller's copy of the kubeconfig.
 - name: Bring the administrator's kubeconfig to the controller
   hosts: "{{ everybody | default('control_planes') }}"
   gather_facts: false

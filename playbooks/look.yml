@@ -1,5 +1,6 @@
 ---
-# How every playbook begins: what each host is, what the cluster is, and, out of both and the inputs, the plan for the playbook's procedure.
+# A building block of procedures, to be imported and not run by itself: quorum.kubeadm.look.
+# Gathers facts about the hosts and the cluster, and makes the plan for `procedure` from them and the inputs. Every playbook begins with it.
 - name: Look at the hosts and plan
   # Fails where the inventory has nobody to look at: Ansible would skip every play and end well.
   hosts: "{{ everybody if everybody is defined else lookup('quorum.kubeadm.cluster_hosts') }}"
@@ -40,5 +41,5 @@
       register: planned
 
     - name: Test the package repositories from the hosts that install from them
-      ansible.builtin.include_tasks: nodes/repository_test.yml
+      ansible.builtin.include_tasks: tasks/nodes/repository_test.yml
       when: planned.plan.repository_tests | length > 0

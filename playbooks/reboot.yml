@@ -14,7 +14,7 @@
   ansible.builtin.import_playbook: visits.yml
   vars:
     procedure: reboot
-    work: ../reboot_tasks/work.yml
+    work: ../reboot/work.yml
 
 - name: End
   ansible.builtin.import_playbook: end.yml

@@ -6,7 +6,7 @@
     procedure: reconfigure
 
 - name: Reconfigure
-  ansible.builtin.import_playbook: reconfigure_tasks/one_step.yml
+  ansible.builtin.import_playbook: tasks/reconfigure/one_step.yml
 
 # API servers must not require what kubelets do not have yet, or have no more: see kubelet_certificates.py. Else there is nobody in the group.
 - name: Look at the hosts and plan again
@@ -16,7 +16,7 @@
     everybody: "{{ groups.reconfigured_further | default([]) }}"
 
 - name: Reconfigure what had to wait
-  ansible.builtin.import_playbook: reconfigure_tasks/one_step.yml
+  ansible.builtin.import_playbook: tasks/reconfigure/one_step.yml
   vars:
     everybody: "{{ groups.reconfigured_further | default([]) }}"
     round: _again

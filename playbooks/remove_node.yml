@@ -42,7 +42,7 @@
   ansible.builtin.import_playbook: visits.yml
   vars:
     procedure: remove_node
-    work: ../remove_node_tasks/work.yml
+    work: ../remove_node/work.yml
 
 - name: Let the others forget them
   hosts: control_planes:workers:proxies
@@ -51,12 +51,12 @@
     plan: "{{ planned.plan }}"
   tasks:
     - name: Serve the endpoint without them
-      ansible.builtin.include_tasks: remove_node_tasks/forget.yml
+      ansible.builtin.include_tasks: tasks/remove_node/forget.yml
       # Who could not be taken out of the cluster goes on serving it.
       when: plan.endpoint_changes and walk.visits.nodes | quorum.kubeadm.failed_visits(hostvars) | length == 0
 
     - name: Close the firewalls to them
-      ansible.builtin.include_tasks: nodes/firewall.yml
+      ansible.builtin.include_tasks: tasks/nodes/firewall.yml
       when:
         - plan.inputs.firewall != 'none' and inventory_hostname in plan.firewall.openings
         - walk.visits.nodes | quorum.kubeadm.failed_visits(hostvars) | length == 0

@@ -26,7 +26,7 @@
       when: inventory_hostname in plan.expired.control_planes
 
     - name: Let workers request certificates
-      ansible.builtin.include_tasks: renew_certificates_tasks/request.yml
+      ansible.builtin.include_tasks: tasks/renew_certificates/request.yml
       when: plan.expired.workers | length > 0
 
     - name: Wait until all of them are Ready
@@ -46,7 +46,7 @@
   ansible.builtin.import_playbook: visits.yml
   vars:
     procedure: renew_certificates
-    work: ../renew_certificates_tasks/work.yml
+    work: ../renew_certificates/work.yml
 
 - name: Bring the administrator's kubeconfig to the controller
   ansible.builtin.import_playbook: kubeconfig.yml

@@ -13,7 +13,7 @@
     plan: "{{ planned.plan }}"
   tasks:
     - name: Take Kubernetes off the machine
-      ansible.builtin.include_tasks: nodes/reset.yml
+      ansible.builtin.include_tasks: tasks/nodes/reset.yml
 
     - name: Say what was done
       quorum.kubeadm.cluster_summary:

@@ -26,24 +26,24 @@
         visit_stage: work
 
     - name: Let all API servers read by the new key
-      ansible.builtin.include_tasks: rotate_encryption_key_tasks/step.yml
+      ansible.builtin.include_tasks: tasks/rotate_encryption_key/step.yml
       vars:
         step: lets API servers read by the new key
         layout: "{{ plan.encryption.readable[inventory_hostname] }}"
 
     - name: Let all API servers write by the new key
-      ansible.builtin.include_tasks: rotate_encryption_key_tasks/step.yml
+      ansible.builtin.include_tasks: tasks/rotate_encryption_key/step.yml
       vars:
         step: lets API servers write by the new key
         layout: "{{ plan.encryption.written }}"
       when: goes_on
 
     - name: Write all objects anew
-      ansible.builtin.include_tasks: rotate_encryption_key_tasks/objects.yml
+      ansible.builtin.include_tasks: tasks/rotate_encryption_key/objects.yml
       when: goes_on and inventory_hostname == plan.primary
 
     - name: Take the old key away
-      ansible.builtin.include_tasks: rotate_encryption_key_tasks/step.yml
+      ansible.builtin.include_tasks: tasks/rotate_encryption_key/step.yml
       vars:
         step: takes the old key away
         layout: "{{ plan.encryption.described }}"

@@ -5,7 +5,7 @@
     procedure: site
 
 - name: Check that no setting is lost
-  ansible.builtin.import_playbook: drift/preserve.yml
+  ansible.builtin.import_playbook: tasks/drift/preserve.yml
   vars:
     preserved_before: site
 
@@ -33,11 +33,11 @@
 
     # What is tried next has to pass them.
     - name: Open the firewalls
-      ansible.builtin.include_tasks: nodes/firewall.yml
+      ansible.builtin.include_tasks: tasks/nodes/firewall.yml
       when: "'firewall' in ways"
 
     - name: Test the ports and VRRP
-      ansible.builtin.import_tasks: nodes/network_test.yml
+      ansible.builtin.import_tasks: tasks/nodes/network_test.yml
 
     - name: Test the load balancer
       ansible.builtin.include_role:
@@ -76,7 +76,7 @@
         node_swap: "{{ node.inputs.swap }}"
 
     - name: Run containerd
-      ansible.builtin.import_tasks: nodes/containerd.yml
+      ansible.builtin.import_tasks: tasks/nodes/containerd.yml
       vars:
         # On members of the cluster; the next plays apply it.
         defer_restart: true
@@ -88,7 +88,7 @@
   any_errors_fatal: true
   tasks:
     - name: Check containerd
-      ansible.builtin.import_tasks: nodes/containerd_serves.yml
+      ansible.builtin.import_tasks: tasks/nodes/containerd_serves.yml
 
 - name: Restart containerd on members, one node at a time
   hosts: "{{ (hostvars | default({}) | quorum.kubeadm.containerd_restarts).pending }}"
@@ -100,12 +100,12 @@
     node: "{{ plan.nodes[inventory_hostname] }}"
   tasks:
     - name: Configure and restart containerd
-      ansible.builtin.include_tasks: nodes/containerd.yml
+      ansible.builtin.include_tasks: tasks/nodes/containerd.yml
       # The difference has been shown.
       when: not ansible_check_mode
 
     - name: Check containerd
-      ansible.builtin.import_tasks: nodes/containerd_serves.yml
+      ansible.builtin.import_tasks: tasks/nodes/containerd_serves.yml
 
 - name: Install Kubernetes on the nodes
   hosts: control_planes:workers
@@ -116,7 +116,7 @@
     node: "{{ plan.nodes[inventory_hostname] }}"
   tasks:
     - name: Install Kubernetes
-      ansible.builtin.import_tasks: nodes/kubernetes.yml
+      ansible.builtin.import_tasks: tasks/nodes/kubernetes.yml
       vars:
         # A snapshot may be of an older version, to which there is no other way back.
         version_change: "{{ plan.restore is not none }}"
@@ -131,7 +131,7 @@
       when: (node.patches + found.node.patches) | length > 0
 
     - name: Write the files of control planes
-      ansible.builtin.import_tasks: nodes/control_plane_files.yml
+      ansible.builtin.import_tasks: tasks/nodes/control_plane_files.yml
       when: plan.restore is none
 
     - name: Take snapshots of etcd on schedule
@@ -153,7 +153,7 @@
   tasks:
     # The one place that branches on cluster_endpoint_type.
     - name: Bring up the endpoint of its type
-      ansible.builtin.include_tasks: endpoint/{{ plan.inputs.endpoint_type }}.yml
+      ansible.builtin.include_tasks: tasks/endpoint/{{ plan.inputs.endpoint_type }}.yml
 
 # Above all for a restore, which would stop the other control planes although the primary has not read the snapshot.
 - name: Require that every host is prepared
@@ -161,7 +161,7 @@
   gather_facts: false
   tasks:
     - name: Require every host
-      ansible.builtin.import_tasks: nodes/none_failed.yml
+      ansible.builtin.import_tasks: tasks/nodes/none_failed.yml
 
 - name: Initialise the cluster
   hosts: control_planes
@@ -172,7 +172,7 @@
     node: "{{ plan.nodes[inventory_hostname] }}"
   tasks:
     - name: Bring back what a snapshot has
-      ansible.builtin.include_tasks: restore_tasks/control_planes.yml
+      ansible.builtin.include_tasks: tasks/restore/control_planes.yml
       when: plan.restore is not none
 
     - name: Initialise the first control plane
@@ -206,7 +206,7 @@
     plan: "{{ planned.plan }}"
   tasks:
     - name: Make room for those that take a place
-      ansible.builtin.include_tasks: join/forget.yml
+      ansible.builtin.include_tasks: tasks/join/forget.yml
       when: (plan.stale_nodes + plan.stale_members) | length > 0
 
     - name: Mint what they need
@@ -237,7 +237,7 @@
     - name: Join, or bring up the pod network
       block:
         - name: Join, all workers and one control plane
-          ansible.builtin.include_tasks: join/node.yml
+          ansible.builtin.include_tasks: tasks/join/node.yml
           when: inventory_hostname in plan.joining_workers + plan.joining_control_planes[:1]
 
         - name: Register again where the cluster has lost the node
@@ -246,7 +246,7 @@
           when: inventory_hostname in plan.registering
 
         - name: Bring up the pod network
-          ansible.builtin.include_tasks: pod_network/{{ plan.inputs.pod_network }}.yml
+          ansible.builtin.include_tasks: tasks/pod_network/{{ plan.inputs.pod_network }}.yml
           when: inventory_hostname == plan.primary
       rescue:
         # A host that failed would be gone from here on, and with the last one the chance to take the credentials back.
@@ -266,7 +266,7 @@
       when: inventory_hostname in plan.joining_control_planes[1:]
       block:
         - name: Join, when it is its turn
-          ansible.builtin.include_tasks: join/node.yml
+          ansible.builtin.include_tasks: tasks/join/node.yml
       rescue:
         # As above.
         - name: Remember what went wrong
@@ -294,7 +294,7 @@
         quiet: true
 
     - name: Require every host
-      ansible.builtin.import_tasks: nodes/none_failed.yml
+      ansible.builtin.import_tasks: tasks/nodes/none_failed.yml
 
     - name: Let every control plane approve them
       ansible.builtin.include_role:
@@ -340,10 +340,10 @@
       delay: 1
 
     - name: Look for what another procedure has to apply
-      ansible.builtin.import_tasks: drift/files.yml
+      ansible.builtin.import_tasks: tasks/drift/files.yml
 
     - name: Look for files of control planes that it has to write
-      ansible.builtin.import_tasks: drift/own_files.yml
+      ansible.builtin.import_tasks: tasks/drift/own_files.yml
 
     - name: Say what was done
       quorum.kubeadm.cluster_summary:

@@ -6,7 +6,7 @@
     procedure: upgrade
 
 - name: Upgrade
-  ansible.builtin.import_playbook: upgrade_tasks/one_version.yml
+  ansible.builtin.import_playbook: tasks/upgrade/one_version.yml
 
 # Where cluster_upgrade_path has a further version: else there is nobody in the group. Three minor versions are supported, so there is seldom a third.
 - name: Look at the hosts and plan again
@@ -16,7 +16,7 @@
     everybody: "{{ groups.upgraded_further | default([]) }}"
 
 - name: Upgrade to the next version
-  ansible.builtin.import_playbook: upgrade_tasks/one_version.yml
+  ansible.builtin.import_playbook: tasks/upgrade/one_version.yml
   vars:
     everybody: "{{ groups.upgraded_further | default([]) }}"
     round: _again

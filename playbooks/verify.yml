@@ -68,7 +68,7 @@
       when: answers and plan.balancer.test != 'skip' and not plan.balancer.listen
 
     - name: Look for what is not as it is described
-      ansible.builtin.import_tasks: drift/files.yml
+      ansible.builtin.import_tasks: tasks/drift/files.yml
 
     - name: Ask each API server whether it encrypts as it is described
       quorum.kubeadm.encryption_in_force:

@@ -1,6 +1,7 @@
 ---
-# What every procedure that works on one node after the other does between its beginning and its end. `work` is the task file of what it does to a node;
-# what that needs beside the plan, the playbook that imports this passes along.
+# A building block of procedures, to be imported and not run by itself: quorum.kubeadm.visits.
+# Between begin.yml and end.yml: takes each node out of service, runs the task file `work` on it, and returns it to service.
+# `work` is an absolute path, or relative to tasks/maintenance/. The importing playbook passes the variables that it needs besides the plan.
 - name: Visit control planes, one after the other
   hosts: "{{ groups['visited_control_planes' ~ round | default('')] | default([]) }}"
   gather_facts: false
@@ -11,7 +12,7 @@
     node: "{{ plan.nodes[inventory_hostname] }}"
   tasks: &visits
     - name: Visit
-      ansible.builtin.include_tasks: maintenance/visit.yml
+      ansible.builtin.include_tasks: tasks/maintenance/visit.yml
       when: walk.visits.nodes | quorum.kubeadm.failed_visits(hostvars) | length == 0
 
 - name: Visit workers in batches

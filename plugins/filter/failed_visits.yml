@@ -28,7 +28,7 @@ DOCUMENTATION:
 
 EXAMPLES: |
   - name: Visit the next node only when all is well
-    ansible.builtin.include_tasks: maintenance/visit.yml
+    ansible.builtin.include_tasks: tasks/maintenance/visit.yml
     when: walk.visits.nodes | quorum.kubeadm.failed_visits(hostvars) | length == 0
 
 RETURN:

@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
 from dataclasses import fields
 from pathlib import Path
 from typing import Any
@@ -19,7 +18,8 @@ from ansible.template import Templar, trust_as_template
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import PREFIX, SECRETS, ClusterInputs, HostInputs
 
-ROOT = Path(__file__).parents[2]
+from .task_files import FILES, ROOT, included, read, tasks
+
 INPUTS = {PREFIX + definition.name for kind in (ClusterInputs, HostInputs) for definition in fields(kind)}
 WIRING = [path for directory in ("playbooks", "roles") for path in sorted((ROOT / directory).rglob("*")) if path.suffix in (".yml", ".j2")]
 
@@ -36,15 +36,14 @@ def test_a_role_knows_no_input_of_the_cluster(path: Path) -> None:
 
 
 def test_nothing_reads_inputs_beside_the_plan_but_what_it_must_not_hold() -> None:
-    read = {name for path in WIRING for name in read_in(path)}
-    assert read == {PREFIX + name for name in SECRETS}
+    assert {name for path in WIRING for name in read_in(path)} == {PREFIX + name for name in SECRETS}
 
 
-def tasks(entries: list[dict[str, Any]]) -> Iterator[dict[str, Any]]:
-    """All tasks, also those within blocks."""
-    for entry in entries:
-        yield entry
-        yield from tasks([task for name in ("block", "rescue", "always") for task in entry.get(name, [])])
+def test_every_included_file_exists_and_every_task_file_is_included() -> None:
+    """A syntax check follows no dynamic include."""
+    targets = {target: path for path in FILES for task in tasks(read(path)) for target in included(path, task)}
+    assert {target: path for target, path in targets.items() if not target.is_file()} == {}
+    assert set(ROOT.glob("playbooks/tasks/**/*.yml")) - set(targets) == set()
 
 
 def test_what_an_assertion_would_say_can_be_said_while_it_holds() -> None:
@@ -107,9 +106,9 @@ def test_what_apt_has_is_installed_while_repositories_are_down() -> None:
 @pytest.mark.parametrize(
     "path",
     [
-        *sorted(ROOT.glob("playbooks/*_tasks/work.yml")),
-        ROOT / "playbooks/reconfigure_tasks/upload.yml",
-        ROOT / "playbooks/upgrade_tasks/prepare.yml",
+        *sorted(ROOT.glob("playbooks/tasks/*/work.yml")),
+        ROOT / "playbooks/tasks/reconfigure/upload.yml",
+        ROOT / "playbooks/tasks/upgrade/prepare.yml",
         ROOT / "roles/kubeadm_patches/tasks/main.yml",
     ],
     ids=lambda path: str(path.relative_to(ROOT)),
@@ -128,7 +127,7 @@ def test_what_a_killed_run_has_left_at_work_ends_though_no_node_is_visited() -> 
     """Its clients go on for twelve hours else, and nobody ever deletes their namespace."""
     (play,) = yaml.safe_load((ROOT / "playbooks/begin.yml").read_text(encoding="utf-8"))
     last = next(number for number, task in enumerate(play["tasks"]) if task.get("ansible.builtin.meta") == "end_play")
-    included = [task for task in tasks(play["tasks"][:last]) if task.get("ansible.builtin.include_tasks") == "maintenance/measure.yml"]
+    included = [task for task in tasks(play["tasks"][:last]) if task.get("ansible.builtin.include_tasks") == "tasks/maintenance/measure.yml"]
     assert [task["vars"]["step"] for task in included] == ["stop"]
 
 
@@ -141,13 +140,13 @@ def holds(condition: str, **variables: Any) -> bool:
 def test_only_a_restore_brings_members_to_another_version(restore: dict[str, str] | None) -> None:
     """The role refuses it else, and a snapshot from before an upgrade would be of no use."""
     plays = yaml.safe_load((ROOT / "playbooks/site.yml").read_text(encoding="utf-8"))
-    (task,) = [task for play in plays for task in tasks(play.get("tasks", [])) if task.get("ansible.builtin.import_tasks") == "nodes/kubernetes.yml"]
+    (task,) = [task for play in plays for task in tasks(play.get("tasks", [])) if task.get("ansible.builtin.import_tasks") == "tasks/nodes/kubernetes.yml"]
     assert holds(task.get("vars", {}).get("version_change", "false"), plan={"restore": restore}) is (restore is not None)
 
 
 def test_two_control_planes_have_the_snapshot_from_before_an_upgrade() -> None:
     (task,) = [
-        task for task in yaml.safe_load((ROOT / "playbooks/upgrade_tasks/prepare.yml").read_text(encoding="utf-8")) if "quorum.kubeadm.etcd_snapshot" in task
+        task for task in yaml.safe_load((ROOT / "playbooks/tasks/upgrade/prepare.yml").read_text(encoding="utf-8")) if "quorum.kubeadm.etcd_snapshot" in task
     ]
     order = ["cp2", "cp3", "cp1", "w1"]
     given: dict[str, Any] = {"walk": {"visits": {"nodes": order}}, "plan": {"upgrade": {"nodes": order}}}

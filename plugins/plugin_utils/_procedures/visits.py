@@ -87,7 +87,7 @@ def lines(made: Visits, procedure: str, drained: Collection[str], notes: Mapping
 
 
 def failures(hosts: Sequence[str], hostvars: Mapping[str, Mapping[str, Any]], at_end: bool = False) -> dict[str, str]:
-    """Why visits did not end as they should, by host, from the facts that `playbooks/maintenance/visit.yml` leaves.
+    """Why visits did not end as they should, by host, from the facts that `playbooks/tasks/maintenance/visit.yml` leaves.
 
     Those that are under way are not among them. `at_end`: whether there are none left, so that those that never began are, when nothing else has failed.
     """

@@ -199,6 +199,6 @@ def test_only_members_wait_for_their_restart_and_workers_go_first() -> None:
 
 def test_site_restarts_containerd_on_one_member_at_a_time() -> None:
     plays = yaml.safe_load((ROOT / "playbooks/site.yml").read_text())
-    running = [(play, task) for play in plays for task in play.get("tasks", []) if "nodes/containerd.yml" in task.values()]
+    running = [(play, task) for play in plays for task in play.get("tasks", []) if "tasks/nodes/containerd.yml" in task.values()]
     assert [(play.get("serial"), task.get("vars")) for play, task in running] == [(None, {"defer_restart": True}), (1, None)]
-    assert running[1][0]["tasks"][-1]["ansible.builtin.import_tasks"] == "nodes/containerd_serves.yml"
+    assert running[1][0]["tasks"][-1]["ansible.builtin.import_tasks"] == "tasks/nodes/containerd_serves.yml"

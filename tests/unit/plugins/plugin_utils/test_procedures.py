@@ -70,7 +70,7 @@ def test_the_drills_words_are_its_roles_inputs_but_for_those_of_the_playbook() -
 
 def test_the_reboots_words_are_its_roles_inputs_and_those_of_the_plan() -> None:
     inputs = set(read(ROOT / "roles/reboot/meta/argument_specs.yml")["argument_specs"]["main"]["options"])
-    given = {name for task in read(ROOT / "playbooks/reboot_tasks/work.yml") for name in task.get("vars", {})}
+    given = {name for task in read(ROOT / "playbooks/tasks/reboot/work.yml") for name in task.get("vars", {})}
     assert given < inputs and set(REBOOT.words) == (inputs - given) | {TAKEOVER, "evict_unmanaged_pods", "skip_drain", "reboot_all", "reboot_update"}
 
 
@@ -78,7 +78,7 @@ def test_the_reboots_words_are_its_roles_inputs_and_those_of_the_plan() -> None:
 def test_a_walk_has_its_parts_in_order(path: Path) -> None:
     # A part of a playbook is in the procedure's own directory.
     parts = [ROOT / "playbooks" / play.get("ansible.builtin.import_playbook", "") for play in read(path)]
-    plays = read(path) + [play for part in dict.fromkeys(parts) if part.parent.name == f"{path.stem}_tasks" for play in read(part)]
+    plays = read(path) + [play for part in dict.fromkeys(parts) if part.parent.name == path.stem for play in read(part)]
     imported = [Path(play["ansible.builtin.import_playbook"]).name for play in plays if "ansible.builtin.import_playbook" in play]
     assert [name for name in imported if name in PARTS and name != "kubeconfig.yml"][-4:] == ["look.yml", "begin.yml", "visits.yml", "end.yml"]
 
@@ -97,7 +97,7 @@ def test_the_gate_is_asked_again_after_pods_have_left() -> None:
     assert modules[0] == modules[-2] == "maintenance_gate" and modules[-1] == "assert"
 
 
-@pytest.mark.parametrize("path", sorted(ROOT.glob("playbooks/*_tasks/work.yml")), ids=lambda path: path.parent.name)
+@pytest.mark.parametrize("path", sorted(ROOT.glob("playbooks/tasks/*/work.yml")), ids=lambda path: path.parent.name)
 def test_work_that_a_broken_connection_has_cut_short_is_no_success(path: Path) -> None:
     roles = [task["ansible.builtin.include_role"]["name"].rpartition(".")[2] for task in read(path) if "ansible.builtin.include_role" in task]
     texts = [path, *(file for role in roles for file in (ROOT / "roles" / role / "tasks").glob("*.yml"))]

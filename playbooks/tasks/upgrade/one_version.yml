@@ -5,7 +5,7 @@
     preserved_before: upgrade
 
 - name: Begin
-  ansible.builtin.import_playbook: ../begin.yml
+  ansible.builtin.import_playbook: ../../begin.yml
   vars:
     procedure: upgrade
 
@@ -19,7 +19,7 @@
     plan: "{{ planned.plan }}"
     node: "{{ plan.nodes[inventory_hostname] }}"
   environment: &found
-    # As in maintenance/visit.yml.
+    # As in ../maintenance/visit.yml.
     QUORUM_KUBEADM_RUN: "{{ plan.lease.run }}"
   tasks: &preparation
     - name: Prepare them
@@ -48,18 +48,18 @@
   tasks: *preparation
 
 - name: Upgrade one node after the other
-  ansible.builtin.import_playbook: ../visits.yml
+  ansible.builtin.import_playbook: ../../visits.yml
   vars:
     procedure: upgrade
-    work: ../upgrade_tasks/work.yml
+    work: ../upgrade/work.yml
     # A node on which nothing was done, or that is again what it was, goes back into service with the kubelet that it has.
     node_maintenance_version: "{{ (visit_stage == 'work' and visit_failed is not defined) | ternary(node.version, '') }}"
 
 - name: Bring the administrator's kubeconfig to the controller
-  ansible.builtin.import_playbook: ../kubeconfig.yml
+  ansible.builtin.import_playbook: ../../kubeconfig.yml
 
 - name: End
-  ansible.builtin.import_playbook: ../end.yml
+  ansible.builtin.import_playbook: ../../end.yml
   vars:
     procedure: upgrade
 

@@ -28,16 +28,16 @@
       run_once: true
 
 - name: Begin
-  ansible.builtin.import_playbook: ../begin.yml
+  ansible.builtin.import_playbook: ../../begin.yml
   vars:
     procedure: reconfigure
     todo: "{{ changes.todo }}"
 
 - name: Change one node after the other
-  ansible.builtin.import_playbook: ../visits.yml
+  ansible.builtin.import_playbook: ../../visits.yml
   vars:
     procedure: reconfigure
-    work: ../reconfigure_tasks/work.yml
+    work: ../reconfigure/work.yml
     change: "{{ changes.hosts[inventory_hostname] }}"
     files: "{{ node.files + encryption_files + own_files }}"
     # Past the plan, as above.
@@ -45,7 +45,7 @@
     own_files: "{{ node.control_plane | ternary(cluster_files | default([], true), []) }}"
 
 - name: End
-  ansible.builtin.import_playbook: ../end.yml
+  ansible.builtin.import_playbook: ../../end.yml
   vars:
     procedure: reconfigure
 
