@@ -1,0 +1,30 @@
+---
+name: Test
+
+"on":
+  push:
+    branches: [main]
+  pull_request:
+
+permissions:
+  contents: read
+
+concurrency:
+  group: ${{ github.workflow }}-${{ github.ref }}
+  cancel-in-progress: true
+
+jobs:
+  test:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    steps:
+      - name: Check out the repository
+        uses: actions/checkout@v4
+        with:
+          # Compatibility tests read earlier releases from the history.
+          fetch-depth: 0
+          persist-credentials: false
+      - name: Run the quick checks
+        run: make unit
+      - name: Run all tests
+        run: make test
