@@ -16,7 +16,7 @@ demo: ## Build a highly available cluster of six local containers and show it
 drill: ## Break the endpoint of the demo's cluster in every way, ten times each, and measure what that costs
 	@lab/drill
 
-audit: ## Have the lab's cluster judged by kube-bench and by Kubernetes' own suite, and compare what they find with docs/security.md
+audit: ## Have the lab's cluster judged by kube-bench and by Kubernetes' own suite, and compare what they find with docs/reference/cis-benchmark.md
 	@lab/audit
 
 clean: ## Take the demo's containers and network away; the cache stays
@@ -63,6 +63,6 @@ files: build ## Write tests/tarball.txt, the list of what may leave the clone, f
 	tar -tzf dist/quorum-kubeadm-$$(sed -n 's/^version: //p' galaxy.yml).tar.gz | grep -v '/$$' | LC_ALL=C sort > tests/tarball.txt
 	git diff --stat -- tests/tarball.txt
 
-tables: setup ## Write docs/inputs.md and the tables of the roles' READMEs from what they describe
+tables: setup ## Write docs/reference/inputs.md and the tables of the roles' READMEs from what they describe
 	python tests/role_tables.py
-	PYTHONPATH=collections python -m ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs > docs/inputs.md
+	PYTHONPATH=collections python -m ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs > docs/reference/inputs.md

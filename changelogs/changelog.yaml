@@ -3,8 +3,7 @@ releases:
   0.1.0:
     changes:
       known_issues:
-      - There are no playbooks yet that upgrade a cluster or remove a node; ``docs/operations.md``
-        says how to do both by hand.
+      - There are no playbooks yet that upgrade a cluster or remove a node.
       major_changes:
       - A load balancer is tested before anything on any host is changed, and the
         message says what is likely to be set wrong (``cluster_balancer_test``).
@@ -16,7 +15,7 @@ releases:
       - Every single fault of a virtual IP costs at most a second, by a documented
         model; timings that could cost more than ``cluster_failover_budget`` are refused.
       - Four types of endpoint, ``vip``, ``load_balancer``, ``node_local`` and ``external``;
-        ``docs/endpoints.md`` has a picture of each.
+        ``docs/install/endpoints.md`` has a picture of each.
       - The drill, ``playbooks/drill.yml``, breaks a cluster's endpoint in every way
         and measures what that costs, with a page to look at.
       release_summary: The first release. ``ansible-playbook site.yml`` makes a highly

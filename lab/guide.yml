@@ -1,5 +1,5 @@
 ---
-# Puts the configuration that guides hand around on the proxies of the demo's cluster, to be drilled beside ours (docs/failover.md).
+# Puts the configuration that guides hand around on the proxies of the demo's cluster, to be drilled beside ours (docs/reference/failover.md).
 # `ansible-playbook site.yml -i inventories/lab` puts ours back.
 - name: Look at the hosts and plan
   ansible.builtin.import_playbook: ../playbooks/look.yml

@@ -1,5 +1,5 @@
 ---
-# Breaks the endpoint of a living cluster in every way there is, one at a time, and measures what that costs: docs/failover.md.
+# Breaks the endpoint of a living cluster in every way there is, one at a time, and measures what that costs: docs/operations/drill.md.
 - name: Look at the hosts and plan
   ansible.builtin.import_playbook: look.yml
   vars:

@@ -1,5 +1,5 @@
 ---
-# Gives back the space that etcd's databases do not use, one member after the other: docs/operations.md.
+# Gives back the space that etcd's databases do not use, one member after the other: docs/operations/etcd.md.
 - name: Look at the hosts and plan
   ansible.builtin.import_playbook: look.yml
   vars:

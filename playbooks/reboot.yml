@@ -1,5 +1,5 @@
 ---
-# Reboots the nodes of a living cluster that ask for it, one after the other: docs/operations.md.
+# Reboots the nodes of a living cluster that ask for it, one after the other: docs/operations/reboot.md.
 - name: Look at the hosts and plan
   ansible.builtin.import_playbook: look.yml
   vars:

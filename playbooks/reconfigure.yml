@@ -1,5 +1,5 @@
 ---
-# Brings a living cluster to the settings that the inventory describes, one node after the other: docs/operations.md.
+# Brings a living cluster to the settings that the inventory describes, one node after the other: docs/operations/reconfigure.md.
 - name: Look at the hosts and plan
   ansible.builtin.import_playbook: look.yml
   vars:

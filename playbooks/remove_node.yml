@@ -1,5 +1,5 @@
 ---
-# Takes nodes out of a living cluster, also such as are dead, and Kubernetes off their machines: docs/operations.md.
+# Takes nodes out of a living cluster, also such as are dead, and Kubernetes off their machines: docs/operations/nodes.md.
 - name: Look at the hosts and plan
   ansible.builtin.import_playbook: look.yml
   vars:

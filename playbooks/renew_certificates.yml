@@ -1,5 +1,5 @@
 ---
-# Renews the certificates of a living cluster, one node after the other, or all at once where they have expired: docs/operations.md.
+# Renews the certificates of a living cluster, one node after the other, or all at once where they have expired: docs/operations/certificates.md.
 - name: Look at the hosts and plan
   ansible.builtin.import_playbook: look.yml
   vars:

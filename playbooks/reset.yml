@@ -1,5 +1,5 @@
 ---
-# Takes a whole cluster off its machines, with everything that it keeps: docs/operations.md.
+# Takes a whole cluster off its machines, with everything that it keeps: docs/operations/nodes.md.
 - name: Look at the hosts and plan
   ansible.builtin.import_playbook: look.yml
   vars:

@@ -1,5 +1,5 @@
 ---
-# Lets all API servers encrypt by the key that the inventory describes, or not any more: docs/operations.md.
+# Lets all API servers encrypt by the key that the inventory describes, or not any more: docs/configuration/encryption.md.
 - name: Look at the hosts and plan
   ansible.builtin.import_playbook: look.yml
   vars:

@@ -1,5 +1,5 @@
 ---
-# Writes an archive on the controller that the cluster can be restored from: docs/operations.md.
+# Writes an archive on the controller that the cluster can be restored from: docs/operations/backup.md.
 - name: Look at the hosts and plan
   ansible.builtin.import_playbook: look.yml
   vars:

@@ -1,5 +1,5 @@
 ---
-# Brings the nodes of a living cluster to another version of Kubernetes, one after the other: docs/operations.md.
+# Brings the nodes of a living cluster to another version of Kubernetes, one after the other: docs/operations/upgrade.md.
 - name: Look at the hosts and plan
   ansible.builtin.import_playbook: look.yml
   vars:

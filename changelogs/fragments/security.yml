@@ -2,7 +2,7 @@
 major_changes:
   - >-
     ``cluster_security_profile: hardened`` gives a new cluster, or by ``reconfigure.yml`` an existing one, an audit log, Pod Security, anonymous requests for
-    health checks and joins alone, TLS 1.2 with modern ciphers, and more. ``docs/security.md`` lists it, with every secret and what an attacker can do.
+    health checks and joins alone, TLS 1.2 with modern ciphers, and more. ``docs/configuration/security.md`` lists it, with every secret and what an attacker can do.
 minor_changes:
   - The new input ``cluster_statistics_certificate`` puts HAProxy's statistics page behind TLS.
   - >-

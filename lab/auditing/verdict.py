@@ -1,6 +1,6 @@
-"""Compares what kube-bench and Kubernetes' suite for kubeadm clusters found on a cluster with the tables of docs/security.md that say what fails.
+"""Compares what kube-bench and Kubernetes' suite for kubeadm clusters found on a cluster with the tables of docs/reference/cis-benchmark.md.
 
-    python -m lab.auditing.verdict docs/security.md lab/.state/audit
+    python -m lab.auditing.verdict docs/reference/cis-benchmark.md lab/.state/audit
 """
 
 from __future__ import annotations

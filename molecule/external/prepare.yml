@@ -9,7 +9,7 @@
         lab_balancer:
           address: 198.18.77.10
           port: 6443
-          # LAB_HAIRPIN=false shows what a cluster without the stages of `load_balancer` has to live with: docs/endpoints.md.
+          # LAB_HAIRPIN=false shows what a cluster without the stages of `load_balancer` has to live with: docs/design/load-balancers.md.
           hairpin: "{{ lookup('env', 'LAB_HAIRPIN', default='true') | bool }}"
           backends:
             - {name: ext-cp1, address: 198.18.77.11, port: 6443}

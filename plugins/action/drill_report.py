@@ -64,7 +64,7 @@ class ActionModule(ControllerAction):
         (directory / "drill.html").write_text(page(arguments["cluster"], rows, rounds, computed_from, doubted), encoding="utf-8")
         for index, line in enumerate(table(rows)):
             Display().display(line, color=None if index == 0 else constants.COLOR_OK if rows[index - 1]["held"] else constants.COLOR_ERROR)
-        # docs/failover.md has the whole of it.
+        # docs/reference/failover.md has the whole of it.
         Display().display("In seconds. The limit is for the outage, or for writes (w). The client can measure up to 0.1 s more than is computed.")
         if doubted:
             Display().warning(doubted)

@@ -10,7 +10,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_faults
 OPTIONS = """
 options:
   fault:
-    description: What is broken; C(docs/failover.md) describes each.
+    description: What is broken; C(docs/operations/drill.md) describes each.
     type: str
     choices: [%s]
 """

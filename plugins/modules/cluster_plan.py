@@ -13,7 +13,7 @@ version_added: 0.1.0
 author: Quorum contributors (@quorum)
 description:
   - Reads the C(cluster_*) variables of all hosts of the cluster, also of those outside C(--limit), fills in the defaults,
-    and joins them with what the hosts were found to be. The variables are listed in C(docs/inputs.md).
+    and joins them with what the hosts were found to be. The variables are listed in C(docs/reference/inputs.md).
   - Refuses what is wrong with one message that lists every problem, each with the variable or host, what is wrong and what to write.
   - The primary is a control plane that serves the cluster already. Only when there is none, the first control plane of the inventory
     initialises the cluster.
@@ -99,7 +99,7 @@ plan:
   contains:
     inputs:
       description:
-        - The inputs of the whole cluster by their names in C(docs/inputs.md) without C(cluster_), with their defaults, and with C(~) in paths
+        - The inputs of the whole cluster by their names in C(docs/reference/inputs.md) without C(cluster_), with their defaults, and with C(~) in paths
           of the controller resolved; secrets are left out.
       type: dict
     endpoint:

@@ -58,7 +58,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 figures:
-  description: What the round cost, by probe. C(docs/failover.md) says what each means.
+  description: What the round cost, by probe. C(docs/reference/failover.md) says what each means.
   returned: success
   type: dict
 """

@@ -198,7 +198,7 @@ def test_what_the_scenarios_ask_for_is_accepted(monkeypatch: pytest.MonkeyPatch,
 
 # What a vault, a file of certificates and any other file may have.
 SECRET = '"-----BEGIN CERTIFICATE----- -----BEGIN PRIVATE KEY-----"'
-PAGES = "".join((ROOT / "docs" / page).read_text(encoding="utf-8") for page in ("operations.md", "security.md"))
+PAGES = "".join(page.read_text(encoding="utf-8") for folder in ("operations", "configuration") for page in sorted((ROOT / "docs" / folder).glob("*.md")))
 for written, meant in (
     (r'"\{\{ vault_encryption_key\w* \}\}"', KEY),
     (r'"\{\{ (vault_|lookup).*? \}\}"', SECRET),

@@ -1,29 +1,117 @@
 # Copyright: Quorum contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The commands of README and docs/ exist, and those of the clone are also given by their collection names. (test_tarball.py has the links.)"""
+"""The manual: its size, its links, its commands, and the Chinese README."""
 
 from __future__ import annotations
 
 import fnmatch
+import os
 import re
+import subprocess
 from dataclasses import fields
 from pathlib import Path
 
 import pytest
+import yaml
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import PREFIX, ClusterInputs, HostInputs
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.procedures import PROCEDURES, Procedure
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.procedures import PROCEDURES
 
 ROOT = Path(__file__).parents[2]
-FILES = (ROOT / "README.md", *ROOT.glob("docs/*.md"), *ROOT.glob("roles/*/README.md"))
+FILES = [page for pattern in ("*.md", "docs/**/*.md", "roles/*/README.md", "lab/*/README.md") for page in sorted(ROOT.glob(pattern))]
 PAGES = {str(page.relative_to(ROOT)): page.read_text(encoding="utf-8") for page in FILES}
+MANUAL = [page for page in PAGES if page.startswith("docs/")]
+READMES = ("README.md", "README.zh-CN.md")
+GENERATED = "docs/reference/inputs.md"
+SHIPPED = (ROOT / "tests" / "tarball.txt").read_text(encoding="utf-8").splitlines()
+REPOSITORY = yaml.safe_load((ROOT / "galaxy.yml").read_text(encoding="utf-8"))["repository"]
+# A page of GitHub is no picture.
+PICTURES = REPOSITORY.replace("github.com", "raw.githubusercontent.com") + "/main"
+# Galaxy shows the README of the collection, and those of the roles, by themselves: a link that is relative leads nowhere there.
+ALONE = re.compile(r"(roles/\w+/)?README\.md")
+# [text](target), ![text](target), and [name]: target on a line of its own.
+TARGETS = re.compile(r"\]\(([^)\s]+)\)|^\[[^\]]+\]:\s+(\S+)$", re.MULTILINE)
+FENCED = re.compile(r"^(?:```.*?^```$|    .*?$)", re.MULTILINE | re.DOTALL)
 PLAYED = re.compile(r"ansible-playbook (?:-\S+ )*([\w./]+)")
-MAKE_TARGETS = set(re.findall(r"^(\w+):.*##", (ROOT / "Makefile").read_text(encoding="utf-8"), re.MULTILINE))
+MAKE_TARGETS = set(re.findall(r"^([\w-]+):.*##", (ROOT / "Makefile").read_text(encoding="utf-8"), re.MULTILINE))
+
+
+def links(page):
+    return [inline or defined for inline, defined in TARGETS.findall(FENCED.sub("", PAGES[page]))]
+
+
+def references(page):
+    """The names in links of the form [text][name]."""
+    return re.findall(r"\]\[([^\]]+)\]", re.sub(r"`[^`]*`", "", FENCED.sub("", PAGES[page])))
+
+
+def anchors(page):
+    """The names that GitHub and Galaxy give to the headings of a page."""
+    headings = [re.sub(r"\[([^\]]*)\]\([^)]*\)", r"\1", heading) for heading in re.findall(r"^#+ +(.+)$", FENCED.sub("", PAGES[page]), re.MULTILINE)]
+    return {re.sub(r"[^\w\- ]", "", heading.strip().lower()).replace(" ", "-") for heading in headings}
+
+
+def in_repository(url):
+    """The path in the repository that an absolute link leads to, None where it leads elsewhere."""
+    for prefix in (f"{REPOSITORY}/blob/main/", f"{REPOSITORY}/tree/main/", f"{PICTURES}/"):
+        if url.startswith(prefix):
+            return url.removeprefix(prefix)
+    return None
+
+
+@pytest.mark.parametrize("page", [page for page in PAGES if page != GENERATED])
+def test_a_page_is_short(page):
+    assert len(PAGES[page].encode()) <= (8000 if page in READMES else 15000)
 
 
 @pytest.mark.parametrize("page", PAGES)
-def test_a_playbook_has_its_collection_name_too(page: str) -> None:
+def test_links_resolve(page):
+    for link in links(page):
+        path, _mark, anchor = link.partition("#")
+        named = page
+        if path.startswith(("https://", "http://")):
+            named = in_repository(path)
+            if named is None:
+                continue
+        elif path:
+            assert not ALONE.fullmatch(page), f"Galaxy shows this page alone: write {REPOSITORY}/blob/main/... (a picture: {PICTURES}/...) for {link}"
+            named = os.path.normpath(os.path.join(os.path.dirname(page), path))
+            assert named in SHIPPED or page not in SHIPPED, f"{named} is not in the tarball: write {REPOSITORY}/blob/main/{named}"
+        assert (ROOT / named).exists(), link
+        if anchor and named.endswith(".md"):
+            assert anchor in anchors(named), link
+    assert [name for name in references(page) if f"\n[{name}]: " not in PAGES[page]] == []
+
+
+def test_the_index_lists_every_page():
+    assert {f"docs/{link}" for link in links("docs/README.md")} == set(MANUAL) - {"docs/README.md"}
+
+
+def test_every_page_that_the_tree_names_exists():
+    if not (ROOT / ".git").exists():
+        pytest.skip("this is not a clone")
+    # One comment cites a page of containerd.
+    command = ["git", "grep", "--untracked", "-IoP", r"(?<![\w/])docs/[\w/.-]+\.md(?! of containerd)"]
+    named = [line.split(":") for line in subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=True).stdout.splitlines()]
+    assert [(file, page) for file, page in named if page not in PAGES] == []
+
+
+def test_the_chinese_readme_has_the_same_commands_links_and_figures():
+    def facts(page):
+        (block,) = re.findall(r"^```sh\n(.*?)^```", PAGES[page], re.MULTILINE | re.DOTALL)
+        prose = FENCED.sub("", PAGES[page])
+        return {
+            "commands": [line.partition("#")[0].strip() for line in block.splitlines()] + re.findall(r"`([^`]+)`", prose),
+            "links": links(page) + references(page),
+            "figures": sorted(re.findall(r"\d+(?:[.,]\d+)*", prose)),
+        }
+
+    assert facts("README.zh-CN.md") == facts("README.md")
+
+
+@pytest.mark.parametrize("page", PAGES)
+def test_a_playbook_has_its_collection_name_too(page):
     played = set(PLAYED.findall(PAGES[page]))
     for name in played:
         if name.startswith("quorum.kubeadm."):
@@ -35,18 +123,17 @@ def test_a_playbook_has_its_collection_name_too(page: str) -> None:
 
 
 @pytest.mark.parametrize("page", PAGES)
-def test_make_has_the_targets(page: str) -> None:
-    assert set(re.findall(r"(?:`|^    )make (\w+)", PAGES[page], re.MULTILINE)) <= MAKE_TARGETS
+def test_make_has_the_targets(page):
+    assert set(re.findall(r"(?:`|^    )make ([\w-]+)", PAGES[page], re.MULTILINE)) <= MAKE_TARGETS
 
 
-def test_commands_are_found() -> None:
-    assert {"site.yml", "quorum.kubeadm.site", "quorum.kubeadm.verify", "quorum.kubeadm.drill"} <= set(PLAYED.findall(PAGES["README.md"]))
+def test_commands_are_found():
+    assert {"quorum.kubeadm.site", "quorum.kubeadm.verify"} <= set(PLAYED.findall(PAGES["README.md"]))
     assert "`make test` runs everything that CI runs" in PAGES["README.md"] and "\nmake test\n" in (ROOT / ".ci" / "run").read_text(encoding="utf-8")
 
 
-def test_the_operations_say_of_every_input_what_changing_it_does() -> None:
-    table = PAGES["docs/operations.md"].partition("## Change an input\n")[2].partition("\n## ")[0]
-    told = set(re.findall(r"`(cluster_\w+\*?)`", table))
+def test_the_manual_says_of_every_input_what_changing_it_does():
+    told = set(re.findall(r"`(cluster_\w+\*?)`", PAGES["docs/configuration/changes.md"]))
     inputs = {PREFIX + definition.name for kind in (ClusterInputs, HostInputs) for definition in fields(kind)}
     untold = {name for name in inputs if not any(fnmatch.fnmatch(name, pattern) for pattern in told)}
     unknown = {pattern for pattern in told if not fnmatch.filter(inputs, pattern)}
@@ -54,6 +141,6 @@ def test_the_operations_say_of_every_input_what_changing_it_does() -> None:
 
 
 @pytest.mark.parametrize("procedure", PROCEDURES.values(), ids=lambda row: row.name)
-def test_a_procedure_is_documented_with_its_variables(procedure: Procedure) -> None:
-    assert procedure.playbook in "".join(text for page, text in PAGES.items() if page.startswith("docs/"))
+def test_a_procedure_is_documented_with_its_variables(procedure):
+    assert procedure.playbook in "".join(PAGES[page] for page in MANUAL)
     assert [word for word in procedure.words if f"`{word}" not in "".join(PAGES.values()) and f"-e {word}" not in "".join(PAGES.values())] == []

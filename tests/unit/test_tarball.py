@@ -1,28 +1,21 @@
 # Copyright: Quorum contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What leaves the clone: the tarball holds the files of tests/tarball.txt and nothing of a user's, and every link of the documentation works there."""
+"""What leaves the clone: the tarball holds the files of tests/tarball.txt and nothing of a user's."""
 
 from __future__ import annotations
 
 import os
-import re
 import shutil
 import subprocess
 import sys
 import tarfile
-from collections.abc import Iterator
 from pathlib import Path
-from typing import NamedTuple
 
 import pytest
-import yaml
 
 ROOT = Path(__file__).parents[2]
 SHIPPED = (ROOT / "tests" / "tarball.txt").read_text(encoding="utf-8").splitlines()
-REPOSITORY = yaml.safe_load((ROOT / "galaxy.yml").read_text(encoding="utf-8"))["repository"]
-# A page of GitHub is no picture.
-PICTURES = REPOSITORY.replace("github.com", "raw.githubusercontent.com") + "/main"
 SECRET = "nobody else may read this"
 # What people have in a clone: copies of the inventories, variables beside the playbooks, kubeconfigs, keys, passwords, tools of their own.
 USERS = [
@@ -141,65 +134,3 @@ def test_git_knows_no_inventory_of_a_user() -> None:
         assert subprocess.run(["git", "check-ignore", "--quiet", name], cwd=ROOT, check=False).returncode == 0, name
     for name in ("inventories/cloud/hosts.yml", "inventories/lab/hosts.yml", "inventories/onprem/hosts.yml"):
         assert subprocess.run(["git", "check-ignore", "--quiet", "--no-index", name], cwd=ROOT, check=False).returncode == 1, name
-
-
-class Link(NamedTuple):
-    """Where a document points to."""
-
-    document: str
-    target: str
-
-
-# Galaxy shows the README of the collection, and those of the roles, by themselves: a link that is relative leads nowhere there.
-ALONE = re.compile(r"(roles/\w+/)?README\.md")
-DOCUMENTS = [name for name in SHIPPED if name.endswith(".md")]
-# [text](target), ![text](target), and [name]: target on a line of its own.
-TARGETS = re.compile(r"\]\(([^)\s]+)\)|^\[[^\]]+\]:\s+(\S+)$", re.MULTILINE)
-FENCED = re.compile(r"^(?:```.*?^```$|    .*?$)", re.MULTILINE | re.DOTALL)
-
-
-def links(document: str) -> Iterator[Link]:
-    text = FENCED.sub("", (ROOT / document).read_text(encoding="utf-8"))
-    for inline, defined in TARGETS.findall(text):
-        yield Link(document, inline or defined)
-
-
-LINKS = [link for document in DOCUMENTS for link in links(document)]
-
-
-def anchors(document: str) -> set[str]:
-    """The names that GitHub and Galaxy give to the headings of a document."""
-    text = re.sub(r"^```.*?^```$", "", (ROOT / document).read_text(encoding="utf-8"), flags=re.MULTILINE | re.DOTALL)
-    headings = [re.sub(r"\[([^\]]*)\]\([^)]*\)", r"\1", heading) for heading in re.findall(r"^#+ +(.+)$", text, re.MULTILINE)]
-    return {re.sub(r"[^\w\- ]", "", heading.strip().lower()).replace(" ", "-") for heading in headings}
-
-
-def in_repository(target: str) -> str | None:
-    """The path in the repository that an absolute link leads to, None where it leads elsewhere."""
-    for page in (f"{REPOSITORY}/blob/main/", f"{REPOSITORY}/tree/main/", f"{PICTURES}/"):
-        if target.startswith(page):
-            return target.removeprefix(page)
-    return None
-
-
-@pytest.mark.parametrize("link", LINKS, ids=lambda link: f"{link.document}:{link.target}")
-def test_links_lead_to_what_is_there(link: Link) -> None:
-    path, _mark, anchor = link.target.partition("#")
-    if path.startswith(("https://", "http://")):
-        named = in_repository(path)
-        if named is None:
-            return
-        assert (ROOT / named).exists(), f"{named} is not in the repository"
-    elif path:
-        assert not ALONE.fullmatch(link.document), f"Galaxy shows {link.document} alone: write {REPOSITORY}/blob/main/... (a picture: {PICTURES}/...)"
-        named = os.path.normpath(os.path.join(os.path.dirname(link.document), path))
-        assert named in SHIPPED, f"{named} is not in the tarball: write {REPOSITORY}/blob/main/{named}"
-    else:
-        named = link.document
-    if anchor and named.endswith(".md"):
-        assert anchor in anchors(named), f"{named} has no heading #{anchor}: {sorted(anchors(named))}"
-
-
-def test_links_are_found() -> None:
-    assert len(LINKS) > 50
-    assert {link.document for link in LINKS} >= {"README.md", "docs/endpoints.md", "docs/architecture.md"}

@@ -3,9 +3,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The user's inputs: every `cluster_*` variable with its default, its type and what each value must look like.
 
-The fields of ClusterInputs and HostInputs are the one table of them; docs/inputs.md is printed from it by
+The fields of ClusterInputs and HostInputs are the one table of them; docs/reference/inputs.md is printed from it by
 
-    PYTHONPATH=collections python -m ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs > docs/inputs.md
+    PYTHONPATH=collections python -m ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs > docs/reference/inputs.md
 """
 
 from __future__ import annotations
@@ -824,7 +824,7 @@ class ClusterInputs:
     balancer_wait: int = option(180, "Seconds that the load balancer may take to mark a control plane healthy.", check=_positive)
     failover_budget: float = option(
         1.0,
-        "Seconds that any single fault of a `vip` may cost. Timings that could exceed it by the model of `docs/failover.md` are refused.",
+        "Seconds that any single fault of a `vip` may cost. Timings that could exceed it by the model of `docs/design/failover-model.md` are refused.",
         check=_budget,
     )
 
@@ -1051,7 +1051,7 @@ class ClusterInputs:
     )
     security_profile: str = option(
         "none",
-        "`hardened` sets inputs for a cluster that passes an audit; `docs/security.md` lists them. What you write yourself overrides the profile.",
+        "`hardened` sets inputs for a cluster that passes an audit; `docs/configuration/security.md` lists them. Your own settings override the profile.",
         choices=tuple(security_profile.PROFILES),
         effective=RECONFIGURED,
     )
@@ -1162,7 +1162,8 @@ class HostInputs:
 
     node_address: str = option(
         "",
-        "Address of the host in the cluster. Not set: a member keeps its address, and that of a new node is [chosen](inventory.md#the-address-of-a-node).",
+        "Address of the host in the cluster. Not set: a member keeps its address, and that of a new node is "
+        "[chosen](../configuration/inventory.md#the-address-of-a-node).",
         check=_host_address,
         effective=JOINED,
         example="192.0.2.11",
@@ -1401,7 +1402,7 @@ def unknown_names(variables: Mapping[str, Mapping[str, Any]]) -> Iterator[tuple[
         rest = name.removeprefix(PREFIX).lower()
         synonyms = [meant for meant, others in OTHER_WORDS.items() if rest in others.split()]
         nearest = [PREFIX + meant for meant in synonyms or difflib.get_close_matches(rest, [one.removeprefix(PREFIX) for one in INPUT_NAMES], n=1, cutoff=0.75)]
-        advice = f"did you mean {nearest[0]}?" if nearest else f"names that begin with {PREFIX} are this collection's: see docs/inputs.md, or rename it"
+        advice = f"did you mean {nearest[0]}?" if nearest else f"names that begin with {PREFIX} are reserved: see docs/reference/inputs.md, or rename it"
         yield Problem(name, "there is no such input", advice), "".join(nearest)
 
 
@@ -1453,7 +1454,7 @@ def _with_profile(profile: str, inputs: Mapping[str, Any], variables: Iterable[M
     }
 
 
-# The headings in docs/inputs.md, by the first input below each.
+# The headings in docs/reference/inputs.md, by the first input below each.
 SECTIONS = {
     "endpoint_type": "Endpoint",
     "name": "Name, version and networks",
@@ -1485,14 +1486,15 @@ def _table(kind: type) -> Iterator[str]:
 
 
 def markdown() -> str:
-    """The text of docs/inputs.md."""
+    """The text of docs/reference/inputs.md."""
     return "\n".join(
         [
             "# Inputs",
             "",
             "Set them in the inventory, in `group_vars/all/`. Those of [single hosts](#inputs-of-single-hosts) may differ between hosts; the others must not.",
-            "Any other name that begins with `cluster_` is refused. [How values are read](inventory.md#how-values-are-read) lists the accepted spellings.",
-            "[Change an input](operations.md#change-an-input) says how a change reaches an existing cluster.",
+            "Any other name that begins with `cluster_` is refused.",
+            "[How values are read](../configuration/inventory.md#how-values-are-read) lists the accepted spellings.",
+            "[Change an input](../configuration/changes.md) says how a change reaches an existing cluster.",
             *_table(ClusterInputs),
             *_table(HostInputs),
             "",

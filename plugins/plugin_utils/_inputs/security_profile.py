@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The security profiles: the inputs that each sets, by their names without `cluster_`. Whatever the user writes goes before them.
 
-docs/security.md has the reasons. Checks are those of CIS 1.12 as kube-bench v0.15.6 has them (cfg/cis-1.12).
+docs/configuration/security.md has the reasons. Checks are those of CIS 1.12 as kube-bench v0.15.6 has them (cfg/cis-1.12).
 """
 
 from __future__ import annotations

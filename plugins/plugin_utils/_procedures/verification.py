@@ -224,8 +224,8 @@ def _etcd(evidence: Evidence) -> Check:
 
 
 ALARMS = {
-    "NOSPACE": "its database reached its quota, and etcd takes no more writes: docs/operations.md says how to make room",
-    "CORRUPT": "its data differ from those of the other members, and none answers: docs/operations.md says how to replace it",
+    "NOSPACE": "its database reached its quota, and etcd takes no more writes: docs/operations/etcd.md says how to make room",
+    "CORRUPT": "its data differ from those of the other members, and none answers: docs/operations/etcd.md says how to replace it",
 }
 
 

@@ -47,7 +47,7 @@ argument_specs:
         type: dict
         default: {}
       drill_faults:
-        description: What to break, in this order, by the names in C(docs/failover.md). Empty for all faults but those of overload.
+        description: What to break, in this order, by the names in C(docs/operations/drill.md). Empty for all faults but those of overload.
         type: list
         elements: str
         default: []

@@ -1,7 +1,7 @@
 # Copyright: Quorum contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the judges of `lab/audit` find is compared with the table of docs/security.md."""
+"""What the judges of `lab/audit` find is compared with the table of docs/reference/cis-benchmark.md."""
 
 from __future__ import annotations
 
@@ -100,7 +100,7 @@ def test_without_a_security_profile_all_fails_that_it_mends() -> None:
 
 
 def test_few_checks_fail_by_decision() -> None:
-    page = (Path(__file__).parents[3] / "docs/security.md").read_text(encoding="utf-8")
+    page = (Path(__file__).parents[3] / "docs/reference/cis-benchmark.md").read_text(encoding="utf-8")
     decided, mended = decisions(page, BY_DECISION), decisions(page, WITHOUT_PROFILE)
     assert 0 < len(decided) <= 10 and mended and not decided.keys() & mended.keys()
 

@@ -48,7 +48,7 @@ def test_selinux_lets_keepalived_read_it() -> None:
     assert labelled == ["ExecStartPre", "ExecReload"]
 
 
-@pytest.mark.parametrize("path", ["roles/haproxy/README.md", "docs/architecture.md"])
+@pytest.mark.parametrize("path", ["roles/haproxy/README.md", "docs/design/vip.md"])
 def test_tables_have_every_number(path: str) -> None:
     rows = re.findall(r"^\| `?(-?\d+)`? \|", text(path), re.MULTILINE)
     assert [int(number) for number in rows] == list(Worth)
@@ -58,5 +58,5 @@ def test_it_is_where_everybody_looks() -> None:
     assert yaml.safe_load(text("roles/drill/defaults/main.yml"))["drill_state_file"] == state_file.PATH
     assert yaml.safe_load(proxy_info.DOCUMENTATION)["options"]["state_file"]["default"] == state_file.PATH
     scenarios = ("molecule/haproxy/molecule.yml", "molecule/keepalived/molecule.yml", "molecule/keepalived/expect.yml")
-    for path in ("roles/haproxy/README.md", *scenarios, "docs/operations.md"):
+    for path in ("roles/haproxy/README.md", *scenarios, "docs/operations/proxies.md"):
         assert state_file.PATH in text(path)

@@ -1,5 +1,5 @@
 ---
-# The most common inputs of a cluster in a public cloud; docs/inputs.md lists all of them, and docs/endpoints.md compares the endpoint types.
+# The most common inputs of a cluster in a public cloud; docs/reference/inputs.md lists all of them, and docs/install/endpoints.md compares the endpoint types.
 # Everything below "Required" is set to its default and can be deleted.
 
 # Required.
@@ -18,12 +18,12 @@ cluster_endpoint_type: load_balancer
 #   listener       TCP on port 6443, passed through: the API servers terminate TLS and need the clients' certificates
 #   target group   the control planes, each with port 6443
 #   health check   HTTPS to port 6443 with the path /readyz, as often as the provider allows; plain HTTP fails. TCP works, but loses requests whenever
-#                  an API server restarts: docs/endpoints.md, "The health check"
+#                  an API server restarts: docs/install/load-balancer.md, "The health check"
 #   idle timeout   as long as the provider allows: watches and `kubectl logs -f` are silent for minutes
 #   session        no stickiness is needed
 #
 # The security group of the control planes must allow port 6443 from the load balancer and its health checks, from the nodes, and, if the load balancer
-# preserves client addresses, from all clients of the API. The README lists the other ports.
+# preserves client addresses, from all clients of the API. docs/install/requirements.md lists the other ports.
 #
 # Alibaba Cloud  CLB (SLB) with a TCP listener: widely reported not to support hairpin connections. It forwards and checks from 100.64.0.0/10, so use
 #                other ranges for pods and Services. NLB: the same while its server group preserves client addresses. Only its name is stable, because
@@ -70,7 +70,7 @@ cluster_repository_url: https://pkgs.k8s.io/core:/stable:/v{minor}
 # An exact version, for the same reason as above. Without it, each node gets the newest version at its first installation.
 # cluster_containerd_version: 2.3.7
 cluster_containerd_repository_url: https://download.docker.com/linux
-# Where containerd pulls images instead. An endpoint may have a CA, a client certificate and a login; docs/operations.md has an example.
+# Where containerd pulls images instead. An endpoint may have a CA, a client certificate and a login; docs/configuration/containerd.md has an example.
 # cluster_registry_mirrors: [{registry: registry.k8s.io, endpoints: [{url: "https://registry.example.org"}]}]
 # The HTTP proxy for packages and images. Nodes, pods and Services are always asked directly.
 # cluster_http_proxy: http://proxy.example.org:3128
@@ -95,13 +95,13 @@ cluster_calico_encapsulation: vxlan
 
 # Security.
 
-# An audit log, encrypted Secrets, Pod Security, fewer anonymous requests, TLS 1.2: docs/security.md lists what it sets, and what to know before. It needs
+# An audit log, encrypted Secrets, Pod Security, fewer anonymous requests, TLS 1.2: docs/configuration/security.md has the side effects. It needs
 # the key below.
 # cluster_security_profile: hardened
-# Encrypts Secrets in etcd. Keep the secret in a vault; docs/operations.md says how to make a key, and how to change it.
+# Encrypts Secrets in etcd. Keep the secret in a vault; docs/configuration/encryption.md says how to make a key, and how to change it.
 # cluster_encryption_keys: [{name: key-2026, secret: "{{ vault_encryption_key_2026 }}"}]
 
-# Kubernetes, in kubeadm's own words; docs/operations.md has examples.
+# Kubernetes, in kubeadm's own words; docs/configuration/kubernetes.md has examples.
 
 # Fields of kubeadm's ClusterConfiguration, such as a flag of every API server. On an existing cluster, quorum.kubeadm.reconfigure
 # applies them.

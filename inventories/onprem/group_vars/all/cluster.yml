@@ -1,5 +1,5 @@
 ---
-# The most common inputs of a cluster on premises; docs/inputs.md lists all of them. Everything below "Required" is set to its default and can be
+# The most common inputs of a cluster on premises; docs/reference/inputs.md lists all of them. Everything below "Required" is set to its default and can be
 # deleted.
 
 # Required.
@@ -24,7 +24,7 @@ cluster_endpoint_type: vip
 # Each connection uses two open files; watches and `kubectl logs -f` stay open for hours.
 cluster_proxy_maxconn: 20000
 cluster_statistics_user: admin
-# Seconds that a single fault of the endpoint may cost at most. Timings that could exceed it are refused: docs/failover.md.
+# Seconds that a single fault of the endpoint may cost at most. Timings that could exceed it are refused: docs/design/failover-model.md.
 cluster_failover_budget: 1.0
 # Milliseconds between two VRRP advertisements. If machines or their network stall for a third of a second, 300 with a budget of 2 keeps the VIP
 # where it is.
@@ -54,7 +54,7 @@ cluster_image_repository: registry.k8s.io
 # An exact version, for the same reason as above. Without it, each node gets the newest version at its first installation.
 # cluster_containerd_version: 2.3.7
 cluster_containerd_repository_url: https://download.docker.com/linux
-# Where containerd pulls images instead. An endpoint may have a CA, a client certificate and a login; docs/operations.md has an example.
+# Where containerd pulls images instead. An endpoint may have a CA, a client certificate and a login; docs/configuration/containerd.md has an example.
 # cluster_registry_mirrors: [{registry: registry.k8s.io, endpoints: [{url: "https://registry.example.org"}]}]
 # The HTTP proxy for packages and images. Nodes, pods and Services are always asked directly.
 # cluster_http_proxy: http://proxy.example.org:3128
@@ -81,13 +81,13 @@ cluster_swap: "off"
 
 # Security.
 
-# An audit log, encrypted Secrets, Pod Security, fewer anonymous requests, TLS 1.2: docs/security.md lists what it sets, and what to know before. It needs
+# An audit log, encrypted Secrets, Pod Security, fewer anonymous requests, TLS 1.2: docs/configuration/security.md has the side effects. It needs
 # the key below.
 # cluster_security_profile: hardened
-# Encrypts Secrets in etcd. Keep the secret in a vault; docs/operations.md says how to make a key, and how to change it.
+# Encrypts Secrets in etcd. Keep the secret in a vault; docs/configuration/encryption.md says how to make a key, and how to change it.
 # cluster_encryption_keys: [{name: key-2026, secret: "{{ vault_encryption_key_2026 }}"}]
 
-# Kubernetes, in kubeadm's own words; docs/operations.md has examples.
+# Kubernetes, in kubeadm's own words; docs/configuration/kubernetes.md has examples.
 
 # Fields of kubeadm's ClusterConfiguration, such as a flag of every API server. On an existing cluster, quorum.kubeadm.reconfigure
 # applies them.

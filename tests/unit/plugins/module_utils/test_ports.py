@@ -1,7 +1,7 @@
 # Copyright: Quorum contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The table of ports, and what says the same elsewhere: the roles' defaults and the README."""
+"""The table of ports, and what says the same elsewhere: the roles' defaults and the manual."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ import yaml
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import ports
 
 ROOT = Path(__file__).parents[4]
-README = (ROOT / "README.md").read_text(encoding="utf-8")
+PAGE = (ROOT / "docs/install/requirements.md").read_text(encoding="utf-8")
 ON = {
     "proxy": "proxies",
     "proxied": "control planes",
@@ -24,17 +24,17 @@ ON = {
 
 
 def rows() -> dict[int, tuple[str, str]]:
-    """The README's TCP ports of ours, each with the hosts that have it and with those that must reach it."""
-    found = re.findall(r"^\| ([\d, ]+)/tcp \| ([^|]*) \| ([^|]*) \|$", README, re.MULTILINE)
+    """The manual's TCP ports of ours, each with the hosts that have it and with those that must reach it."""
+    found = re.findall(r"^\| ([\d, ]+)/tcp \| ([^|]*) \| ([^|]*) \|$", PAGE, re.MULTILINE)
     return {int(number): (on, reached_from) for numbers, on, reached_from in found for number in numbers.split(",")}
 
 
-def test_the_readme_has_every_port_that_a_firewall_must_open() -> None:
+def test_the_manual_has_every_port_that_a_firewall_must_open() -> None:
     assert set(rows()) == {port.number for port in ports.PORTS if port.reached_from}
 
 
 @pytest.mark.parametrize("port", [port for port in ports.PORTS if port.reached_from], ids=lambda port: str(port.number))
-def test_the_readme_says_who_has_it_and_who_must_reach_it(port: ports.Port) -> None:
+def test_the_manual_says_who_has_it_and_who_must_reach_it(port: ports.Port) -> None:
     on, reached_from = rows()[port.number]
     assert on.partition(";")[0] == ON[port.on]
     for peer in port.reached_from:

@@ -1050,7 +1050,7 @@ NOWHERE: dict[str, Any] = {"addresses": [], "hosts_file": [], "stale_copies": []
 REFUSED = [
     # Inputs by themselves.
     ("typo", {"inputs": {"cluster_endpoint_adress": "198.18.64.10"}}, "cluster_endpoint_adress", "did you mean cluster_endpoint_address?"),
-    ("unknown input", {"inputs": {"cluster_colour": "red"}}, "cluster_colour", "docs/inputs.md"),
+    ("unknown input", {"inputs": {"cluster_colour": "red"}}, "cluster_colour", "docs/reference/inputs.md"),
     ("unresolved", {"inputs": {"cluster_name": Untemplated("'site' is undefined")}}, "cluster_name", "'site' is undefined"),
     ("unlike on two hosts", {"hosts": {"w2": {"cluster_name": "b"}, "cp1": {"cluster_name": "a"}}}, "cluster_name", "differs between cp1 and w2"),
     ("unknown endpoint type", {"inputs": {"cluster_endpoint_type": "carrier_pigeon"}}, "cluster_endpoint_type", "write vip"),
@@ -1691,7 +1691,7 @@ def test_a_sooner_election() -> None:
 
 
 def test_the_page_about_the_inputs_is_current() -> None:
-    page = Path(__file__).parents[4] / "docs" / "inputs.md"
+    page = Path(__file__).parents[4] / "docs" / "reference" / "inputs.md"
     assert page.read_text(encoding="utf-8") == cluster_inputs.markdown(), f"print it again: see {cluster_inputs.__name__}"
 
 

@@ -221,6 +221,6 @@ def test_rounds() -> None:
 
 
 def test_the_page_about_failover_has_every_fault() -> None:
-    page = (Path(__file__).parents[4] / "docs" / "failover.md").read_text(encoding="utf-8")
+    page = (Path(__file__).parents[4] / "docs" / "operations" / "drill.md").read_text(encoding="utf-8")
     rows = re.findall(r"^\| (`\w+`(?:, `\w+`)*) \|", page, re.MULTILINE)
     assert {name for row in rows for name in re.findall(r"\w+", row)} == set(FAULTS)

@@ -77,7 +77,7 @@ def every_advice(shape: Shape) -> list[str]:
 
 
 def test_what_is_advised_to_write_exists() -> None:
-    page = (Path(__file__).parents[4] / "docs" / "inputs.md").read_text(encoding="utf-8")
+    page = (Path(__file__).parents[4] / "docs" / "reference" / "inputs.md").read_text(encoding="utf-8")
     advised = {name for shape in (CLUSTER_CONFIGURATION, NODE_CONFIGURATION) for advice in every_advice(shape) for name in re.findall(r"cluster_\w+", advice)}
     assert "cluster_pod_subnets" in advised and all(f"| `{name}` |" in page for name in advised)
 
