@@ -1,11 +1,11 @@
 ---
 namespace: quorum
 name: kubeadm
-version: 0.1.0
+version: 0.2.0
 readme: README.md
 authors:
   - Quorum contributors
-description: Highly available Kubernetes clusters with kubeadm, behind a keepalived virtual IP and HAProxy, a cloud load balancer, or a proxy on every node.
+description: Build and maintain highly available Kubernetes clusters with kubeadm, behind a virtual IP, a cloud load balancer, or a proxy on every node.
 license:
   - GPL-3.0-or-later
 tags: [infrastructure, kubernetes, kubeadm, ha, keepalived, haproxy, calico, cluster]
