@@ -1,3 +1,3 @@
 ---
-- name: Build the cluster, or bring it to what the inventory says
+- name: Build the cluster, or update it to match the inventory
   ansible.builtin.import_playbook: playbooks/site.yml

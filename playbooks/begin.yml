@@ -2,17 +2,17 @@
 # A building block of procedures, to be imported and not run by itself: quorum.kubeadm.begin.
 # Follows look.yml in a procedure that works on one node at a time: lists the nodes, and acquires the Lease that keeps other procedures out.
 # `todo` are the hosts that need work, if the plan does not know them. A playbook that does this twice names its second `round`, the suffix of its groups.
-- name: Begin
+- name: Start the procedure
   hosts: "{{ everybody | default('control_planes:workers:proxies') }}"
   gather_facts: false
   any_errors_fatal: true
   vars:
     plan: "{{ planned.plan }}"
   tasks:
-    - name: Require every host
+    - name: Check that no host has failed
       ansible.builtin.import_tasks: tasks/nodes/none_failed.yml
 
-    - name: Say which nodes are visited
+    - name: List the nodes to work on
       quorum.kubeadm.cluster_visits:
         plan: "{{ plan }}"
         procedure: "{{ procedure }}"
@@ -21,18 +21,18 @@
       register: walk
 
     # What made it fail is no longer wanted: nobody would come to its end else.
-    - name: End what an earlier run has left
+    - name: Clean up after an earlier run
       when: walk.visits.nodes | length == 0 and plan.lease.left
       run_once: true
       block:
         # One that was killed between its last visit and its end still measures.
-        - name: Stop the clients of an earlier run
+        - name: Stop the probes of an earlier run
           ansible.builtin.include_tasks: tasks/maintenance/measure.yml
           vars:
             step: stop
             serving: "{{ plan.primary }}"
       always:
-        - name: Free the Lease of an earlier run
+        - name: Release the Lease of an earlier run
           quorum.kubeadm.procedure_lease:
             state: free
             run: "{{ plan.lease.run }}"
@@ -40,27 +40,27 @@
             procedure: "{{ procedure }}"
           delegate_to: "{{ plan.primary }}"
 
-    - name: End here where nothing is to be done
+    - name: End the play if no node needs work
       ansible.builtin.meta: end_play
       when: walk.visits.nodes | length == 0
 
-    - name: Begin, with all other procedures kept away
+    - name: Lock out other procedures
       run_once: true
       block:
-        - name: Wait until nothing is at work any more of a run that died
+        - name: Wait for the processes of an interrupted run to exit
           quorum.kubeadm.run_processes:
             run: "{{ plan.lease.takes_over }}"
           delegate_to: "{{ item }}"
           loop: "{{ plan.lease.waits_for }}"
 
-        - name: Hold the Lease
+        - name: Acquire the Lease
           quorum.kubeadm.procedure_lease:
             run: "{{ plan.lease.run }}"
             takes_over: "{{ plan.lease.takes_over }}"
             procedure: "{{ procedure }}"
           delegate_to: "{{ plan.primary }}"
 
-        - name: Line the nodes up
+        - name: Queue the nodes
           ansible.builtin.add_host:
             name: "{{ item }}"
             groups: "{{ plan.visits[item].control_plane | ternary('visited_control_planes', 'visited_workers') }}{{ round | default('') }}"
@@ -70,20 +70,20 @@
           loop: "{{ walk.visits.nodes }}"
           changed_when: false
 
-    - name: Complete packages whose installation was killed
+    - name: Complete interrupted package installations
       quorum.kubeadm.interrupted_packages:
       # Of a node that leaves and is dead, nothing was found.
       when: found.node is defined and found.node.packages_interrupted
 
-    - name: Measure what it costs from now on
+    - name: Start measuring availability
       run_once: true
       block:
-        - name: Start the clients
+        - name: Start the probes
           ansible.builtin.include_tasks: tasks/maintenance/measure.yml
           vars:
             step: start
             serving: "{{ plan.primary }}"
 
         # What failed on the one host that a task runs on has failed on all of them to Ansible, also where it was rescued or ignored. None would be visited.
-        - name: Go on with every host, whatever cannot be measured
+        - name: Clear errors of the measurement
           ansible.builtin.meta: clear_host_errors

@@ -1,18 +1,18 @@
 ---
 # Breaks the endpoint of a living cluster in every way there is, one at a time, and measures what that costs: docs/operations/drill.md.
-- name: Look at the hosts and plan
+- name: Gather facts and plan
   ansible.builtin.import_playbook: look.yml
   vars:
     procedure: drill
 
-- name: Drill
+- name: Run the failover drill
   hosts: control_planes:workers:proxies
   gather_facts: false
   vars:
     plan: "{{ planned.plan }}"
   tasks:
     # For the variables of one host alone: every task runs on the controller or says where.
-    - name: Drill the endpoint
+    - name: Inject faults and measure the endpoint's downtime
       ansible.builtin.include_role:
         name: quorum.kubeadm.drill
       vars:

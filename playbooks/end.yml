@@ -1,7 +1,7 @@
 ---
 # A building block of procedures, to be imported and not run by itself: quorum.kubeadm.end.
 # Follows visits.yml, whatever has happened: reports the downtime, releases the Lease, and fails if the work on a node failed.
-- name: End
+- name: Finish the procedure
   hosts: "{{ everybody | default('control_planes:workers:proxies') }}"
   gather_facts: false
   # No rescue and no always would be reached otherwise.
@@ -13,33 +13,33 @@
     control_planes_up: "{{ plan.order.control_planes | select('in', plan.nodes) | reject('in', plan.left_behind.hosts) }}"
     serving: "{{ control_planes_up | default([plan.primary], true) | quorum.kubeadm.standing(hostvars) | first }}"
   tasks:
-    - name: End here where nothing was to be done
+    - name: End the play if no node needed work
       ansible.builtin.meta: end_play
       when: walk.visits.nodes | length == 0
 
     # Before a measurement that fails makes all hosts count as failed.
-    - name: Remember the hosts that have failed outside a visit
+    - name: Record the hosts that failed in other plays
       ansible.builtin.set_fact:
         dropped_out: "{{ ansible_play_hosts_all | reject('in', ansible_play_hosts) }}"
       run_once: true
 
     # Each part whatever has become of the one before: an API server that does not answer hides neither what happened nor why.
-    - name: End, and let others work
+    - name: Stop measuring and release the Lease
       run_once: true
       block:
-        - name: Measure no longer
+        - name: Stop measuring availability
           ansible.builtin.include_tasks: tasks/maintenance/measure.yml
           vars:
             step: stop
 
         # As in begin.yml. A visit that failed is in the variables of its host.
-        - name: Go on with every host, whatever was not measured
+        - name: Clear errors of the measurement
           ansible.builtin.meta: clear_host_errors
           when: dropped_out | length == 0
       always:
-        - name: Let go of the Lease, and say how it ended
+        - name: Release the Lease and report the result
           block:
-            - name: Let go of the Lease
+            - name: Release the Lease
               quorum.kubeadm.procedure_lease:
                 state: "{{ (failed | length > 0) | ternary('marked', 'free') }}"
                 run: "{{ plan.lease.run }}"
@@ -48,24 +48,24 @@
               delegate_to: "{{ serving }}"
               register: lease
           always:
-            - name: Say what it cost
+            - name: Report durations and downtime
               quorum.kubeadm.procedure_report:
                 visited: "{{ walk.visits.nodes }}"
                 clients: "{{ plan.inputs.measure | ternary(plan.clients.keys(), []) }}"
                 measured: "{{ measured_records.results | default([]) }}"
 
-            - name: Name the nodes that are left behind
+            - name: List the skipped nodes
               ansible.builtin.debug:
                 msg: "{{ plan.left_behind.notice }}"
               when: plan.left_behind.notice | length > 0
 
-            - name: Stop where a visit did not end as it should
+            - name: Check that the procedure succeeded on every node
               ansible.builtin.assert:
                 that: problems | length == 0
                 fail_msg: "{{ [problems, next] | flatten | join('\n') }}"
                 quiet: true
               vars:
-                problems: "{{ [failed, (lease is unreachable) | ternary([serving ~ ' does not answer, where the Lease was to be let go of'], [])] | flatten }}"
+                problems: "{{ [failed, (lease is unreachable) | ternary([serving ~ ' is unreachable, so the Lease was not released'], [])] | flatten }}"
                 next: >-
-                  Correct this, and run `ansible-playbook quorum.kubeadm.{{ procedure }}` again with the same options: it puts back what is out of service, and
-                  goes on.
+                  Correct this, and run `ansible-playbook quorum.kubeadm.{{ procedure }}` again with the same options: it returns the nodes to service, and
+                  continues.

@@ -1,24 +1,24 @@
 ---
 # A building block of procedures, to be imported and not run by itself: quorum.kubeadm.kubeconfig.
 # Before end.yml in a procedure that renews the administrator's certificate: updates the controller's copy of the kubeconfig.
-- name: Bring the administrator's kubeconfig to the controller
+- name: Copy the admin kubeconfig to the controller
   hosts: "{{ everybody | default('control_planes') }}"
   gather_facts: false
   ignore_unreachable: true
   vars:
     plan: "{{ planned.plan }}"
   tasks:
-    - name: Fetch the kubeconfig
+    - name: Update the local kubeconfig
       # Not run_once, with which a host that does not answer would end the whole run here, and well.
       when: plan.inputs.fetch_kubeconfig_to | length > 0 and inventory_hostname == ansible_play_hosts | first
       block:
-        - name: Fetch it
+        - name: Fetch the admin kubeconfig
           quorum.kubeadm.fetch_kubeconfig:
             dest: "{{ plan.inputs.fetch_kubeconfig_to }}"
             server: "{{ plan.fetch_kubeconfig_server }}"
           delegate_to: "{{ plan.primary }}"
       rescue:
         # The last play has to be reached, whatever has happened: it lets go of the Lease.
-        - name: Say that it is the old one
+        - name: Warn that the local kubeconfig is outdated
           ansible.builtin.debug:
-            msg: "{{ plan.inputs.fetch_kubeconfig_to }} is still the old one; the next run of quorum.kubeadm.site renews it: {{ ansible_failed_result.msg }}"
+            msg: "{{ plan.inputs.fetch_kubeconfig_to }} was not updated; the next run of quorum.kubeadm.site updates it: {{ ansible_failed_result.msg }}"

@@ -1,16 +1,16 @@
 ---
 # A building block of procedures, to be imported and not run by itself: quorum.kubeadm.look.
 # Gathers facts about the hosts and the cluster, and makes the plan for `procedure` from them and the inputs. Every playbook begins with it.
-- name: Look at the hosts and plan
+- name: Gather facts and plan
   # Fails where the inventory has nobody to look at: Ansible would skip every play and end well.
   hosts: "{{ everybody if everybody is defined else lookup('quorum.kubeadm.cluster_hosts') }}"
   gather_facts: false
   tasks:
-    - name: See what each host is
+    - name: Gather facts about the hosts
       quorum.kubeadm.cluster_host_info:
       register: found
 
-    - name: See what those are that --limit leaves out
+    - name: Gather facts about control planes and proxies outside --limit
       quorum.kubeadm.cluster_host_info:
       # The control planes, to find one that lets others join, and the proxies, to know how they reach each other.
       loop: "{{ (groups['control_planes'] | default([]) + groups['proxies'] | default([])) | unique | difference(ansible_play_hosts_all) }}"
@@ -18,7 +18,7 @@
       run_once: true
       register: elsewhere
 
-    - name: Ask the living cluster
+    - name: Gather facts about the cluster
       quorum.kubeadm.cluster_info:
         # The plan says what it means when it does not.
         must_answer: false
@@ -31,7 +31,7 @@
         serving: "{{ ansible_play_hosts | quorum.kubeadm.serving(hostvars, elsewhere=elsewhere.results) }}"
       register: living
 
-    - name: Plan
+    - name: Plan the run
       quorum.kubeadm.cluster_plan:
         procedure: "{{ procedure }}"
         found_elsewhere: "{{ elsewhere.results }}"

@@ -1,22 +1,22 @@
 ---
 # Reboots the nodes of a living cluster that ask for it, one after the other: docs/operations/reboot.md.
-- name: Look at the hosts and plan
+- name: Gather facts and plan
   ansible.builtin.import_playbook: look.yml
   vars:
     procedure: reboot
 
-- name: Begin
+- name: Start the procedure
   ansible.builtin.import_playbook: begin.yml
   vars:
     procedure: reboot
 
-- name: Reboot one node after the other
+- name: Reboot one node at a time
   ansible.builtin.import_playbook: visits.yml
   vars:
     procedure: reboot
     work: ../reboot/work.yml
 
-- name: End
+- name: Finish the procedure
   ansible.builtin.import_playbook: end.yml
   vars:
     procedure: reboot

@@ -1,33 +1,33 @@
 ---
 # Brings a living cluster to the settings that the inventory describes, one node after the other: docs/operations/reconfigure.md.
-- name: Look at the hosts and plan
+- name: Gather facts and plan
   ansible.builtin.import_playbook: look.yml
   vars:
     procedure: reconfigure
 
-- name: Reconfigure
+- name: Reconfigure the cluster
   ansible.builtin.import_playbook: tasks/reconfigure/one_step.yml
 
 # API servers must not require what kubelets do not have yet, or have no more: see kubelet_certificates.py. Else there is nobody in the group.
-- name: Look at the hosts and plan again
+- name: Gather facts and plan again
   ansible.builtin.import_playbook: look.yml
   vars:
     procedure: reconfigure
     everybody: "{{ groups.reconfigured_further | default([]) }}"
 
-- name: Reconfigure what had to wait
+- name: Apply the deferred changes
   ansible.builtin.import_playbook: tasks/reconfigure/one_step.yml
   vars:
     everybody: "{{ groups.reconfigured_further | default([]) }}"
     round: _again
 
-- name: Leave nothing behind that nobody needs
+- name: Remove unused components
   hosts: control_planes
   gather_facts: false
   vars:
     plan: "{{ planned.plan }}"
   tasks:
-    - name: Approve no more certificates of kubelets
+    - name: Remove the approver of kubelet serving certificates
       ansible.builtin.include_role:
         name: quorum.kubeadm.kubelet_certificates
         rolespec_validate: false

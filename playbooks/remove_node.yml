@@ -1,11 +1,11 @@
 ---
 # Takes nodes out of a living cluster, also such as are dead, and Kubernetes off their machines: docs/operations/nodes.md.
-- name: Look at the hosts and plan
+- name: Gather facts and plan
   ansible.builtin.import_playbook: look.yml
   vars:
     procedure: remove_node
 
-- name: Require that those are dead that do not answer
+- name: Check that the unreachable nodes are down
   hosts: control_planes:workers
   gather_facts: false
   any_errors_fatal: true
@@ -13,7 +13,7 @@
     plan: "{{ planned.plan }}"
     dead: "{{ plan.leaving | dict2items | selectattr('value.dead') }}"
   tasks:
-    - name: Try to reach them from every other node
+    - name: Probe the unreachable nodes from every other node
       quorum.kubeadm.dead_machine:
         name: "{{ item.key }}"
         addresses: "{{ item.value.addresses }}"
@@ -23,7 +23,7 @@
       when: inventory_hostname in plan.nodes
 
     # Deletes nothing yet.
-    - name: Wait until the cluster has noticed that they are gone
+    - name: Wait until the cluster reports the nodes as down
       quorum.kubeadm.lost_node:
         name: "{{ plan.visits[item.key].name }}"
       check_mode: true
@@ -33,47 +33,47 @@
       delegate_to: "{{ plan.primary }}"
       run_once: true
 
-- name: Begin
+- name: Start the procedure
   ansible.builtin.import_playbook: begin.yml
   vars:
     procedure: remove_node
 
-- name: Take one node after the other out of the cluster
+- name: Remove one node at a time
   ansible.builtin.import_playbook: visits.yml
   vars:
     procedure: remove_node
     work: ../remove_node/work.yml
 
-- name: Let the others forget them
+- name: Update the remaining hosts
   hosts: control_planes:workers:proxies
   gather_facts: false
   vars:
     plan: "{{ planned.plan }}"
   tasks:
-    - name: Serve the endpoint without them
+    - name: Remove the nodes from the endpoint
       ansible.builtin.include_tasks: tasks/remove_node/forget.yml
       # Who could not be taken out of the cluster goes on serving it.
       when: plan.endpoint_changes and walk.visits.nodes | quorum.kubeadm.failed_visits(hostvars) | length == 0
 
-    - name: Close the firewalls to them
+    - name: Remove the nodes from the firewall rules
       ansible.builtin.include_tasks: tasks/nodes/firewall.yml
       when:
         - plan.inputs.firewall != 'none' and inventory_hostname in plan.firewall.openings
         - walk.visits.nodes | quorum.kubeadm.failed_visits(hostvars) | length == 0
 
-- name: Bring the administrator's kubeconfig to the controller
+- name: Copy the admin kubeconfig to the controller
   ansible.builtin.import_playbook: kubeconfig.yml
 
-- name: End
+- name: Finish the procedure
   ansible.builtin.import_playbook: end.yml
   vars:
     procedure: remove_node
 
-- name: Say what is left to do
+- name: Print the next steps
   hosts: control_planes:workers:proxies
   gather_facts: false
   tasks:
-    - name: Say what is left to do
+    - name: Print the next steps
       quorum.kubeadm.cluster_summary:
         plan: "{{ planned.plan }}"
       run_once: true

@@ -1,21 +1,21 @@
 ---
 # Takes a whole cluster off its machines, with everything that it keeps: docs/operations/nodes.md.
-- name: Look at the hosts and plan
+- name: Gather facts and plan
   ansible.builtin.import_playbook: look.yml
   vars:
     procedure: reset
 
-- name: Take the cluster off its machines
+- name: Reset all hosts of the cluster
   hosts: control_planes:workers:proxies
   gather_facts: false
   any_errors_fatal: true
   vars:
     plan: "{{ planned.plan }}"
   tasks:
-    - name: Take Kubernetes off the machine
+    - name: Reset the host
       ansible.builtin.include_tasks: tasks/nodes/reset.yml
 
-    - name: Say what was done
+    - name: Print the summary
       quorum.kubeadm.cluster_summary:
         plan: "{{ plan }}"
       run_once: true

@@ -1,25 +1,25 @@
 ---
 # Brings a cluster back from a snapshot: docs/operations/backup.md.
 # It is built as `site` builds one, but that the first control plane begins with what the snapshot has. The procedure that is named here counts there, too.
-- name: Build the cluster again
+- name: Rebuild the cluster from the snapshot
   ansible.builtin.import_playbook: site.yml
   vars:
     procedure: restore
 
-- name: Let other procedures work
+- name: Finish the restore
   hosts: control_planes
   gather_facts: false
   vars:
     plan: "{{ planned.plan }}"
   tasks:
     # A run that was killed right after it took the Lease has left them, and the next one has nothing to restore.
-    - name: Delete the snapshot and the keys that the first control plane began with
+    - name: Delete the temporary copies of the snapshot and the keys
       ansible.builtin.file:
         path: /var/lib/quorum.kubeadm/restoring
         state: absent
       when: plan.restore is none
 
-    - name: Let go of the Lease
+    - name: Release the Lease
       quorum.kubeadm.procedure_lease:
         state: free
         run: "{{ plan.lease.run }}"

@@ -1,17 +1,17 @@
 ---
 # Lets all API servers encrypt by the key that the inventory describes, or not any more: docs/configuration/encryption.md.
-- name: Look at the hosts and plan
+- name: Gather facts and plan
   ansible.builtin.import_playbook: look.yml
   vars:
     procedure: rotate_encryption_key
 
-- name: Begin
+- name: Start the procedure
   ansible.builtin.import_playbook: begin.yml
   vars:
     procedure: rotate_encryption_key
 
 # All control planes at the same time, and none a step ahead: it could write what the others cannot read.
-- name: Change the key
+- name: Rotate the encryption key
   hosts: "{{ groups['visited_control_planes'] | default([]) }}"
   gather_facts: false
   ignore_unreachable: true
@@ -20,50 +20,50 @@
     plan: "{{ planned.plan }}"
     goes_on: "{{ walk.visits.nodes | quorum.kubeadm.failed_visits(hostvars) | length == 0 }}"
   tasks:
-    - name: Begin
+    - name: Record the start time
       ansible.builtin.set_fact:
         visit_began: "{{ now().timestamp() }}"
         visit_stage: work
 
-    - name: Let all API servers read by the new key
+    - name: Add the new key for decryption
       ansible.builtin.include_tasks: tasks/rotate_encryption_key/step.yml
       vars:
         step: lets API servers read by the new key
         layout: "{{ plan.encryption.readable[inventory_hostname] }}"
 
-    - name: Let all API servers write by the new key
+    - name: Switch encryption to the new key
       ansible.builtin.include_tasks: tasks/rotate_encryption_key/step.yml
       vars:
         step: lets API servers write by the new key
         layout: "{{ plan.encryption.written }}"
       when: goes_on
 
-    - name: Write all objects anew
+    - name: Rewrite all encrypted objects
       ansible.builtin.include_tasks: tasks/rotate_encryption_key/objects.yml
       when: goes_on and inventory_hostname == plan.primary
 
-    - name: Take the old key away
+    - name: Remove the old key
       ansible.builtin.include_tasks: tasks/rotate_encryption_key/step.yml
       vars:
         step: takes the old key away
         layout: "{{ plan.encryption.described }}"
       when: goes_on
 
-    - name: End
+    - name: Record the end time
       ansible.builtin.set_fact:
         visit_stage: done
         visit_ended: "{{ now().timestamp() }}"
 
-- name: End
+- name: Finish the procedure
   ansible.builtin.import_playbook: end.yml
   vars:
     procedure: rotate_encryption_key
 
-- name: Say what is left to do
+- name: Print the next steps
   hosts: control_planes
   gather_facts: false
   tasks:
-    - name: Say what is left to do
+    - name: Print the next steps
       quorum.kubeadm.cluster_summary:
         plan: "{{ planned.plan }}"
       run_once: true

@@ -1,5 +1,5 @@
 ---
-- name: Look at the hosts and plan
+- name: Gather facts and plan
   ansible.builtin.import_playbook: look.yml
   vars:
     procedure: site
@@ -9,7 +9,7 @@
   vars:
     preserved_before: site
 
-- name: Open and test the ways that the machines need, before anything else is changed
+- name: Configure and test network access
   hosts: "{{ hostvars | default({}) | quorum.kubeadm.planned_hosts('ways', 'vrrp_tests') }}"
   gather_facts: false
   any_errors_fatal: true
@@ -18,7 +18,7 @@
     ways: "{{ plan.ways[inventory_hostname] | default([]) }}"
     node_name: "{{ plan.nodes[inventory_hostname].name }}"
   tasks:
-    - name: Let the package manager go through the HTTP proxy
+    - name: Configure the package manager's HTTP proxy
       quorum.kubeadm.package_proxy:
         # Past the plan, which holds no secret.
         http: "{{ cluster_http_proxy | default('', true) }}"
@@ -27,12 +27,12 @@
         repositories: "{{ plan.http_proxy.repositories }}"
       when: "'http_proxy' in ways"
 
-    - name: Complete packages whose installation was killed
+    - name: Complete interrupted package installations
       quorum.kubeadm.interrupted_packages:
       when: "'packages' in ways"
 
     # What is tried next has to pass them.
-    - name: Open the firewalls
+    - name: Configure the firewall
       ansible.builtin.include_tasks: tasks/nodes/firewall.yml
       when: "'firewall' in ways"
 
@@ -75,7 +75,7 @@
         node_sysctls: "{{ node.sysctls }}"
         node_swap: "{{ node.inputs.swap }}"
 
-    - name: Run containerd
+    - name: Install and configure containerd
       ansible.builtin.import_tasks: tasks/nodes/containerd.yml
       vars:
         # On members of the cluster; the next plays apply it.
@@ -122,7 +122,7 @@
         version_change: "{{ plan.restore is not none }}"
       when: not node.left_to_upgrade
 
-    - name: Write what kubeadm has to patch
+    - name: Write the kubeadm patches
       ansible.builtin.include_role:
         name: quorum.kubeadm.kubeadm_patches
       vars:
@@ -130,11 +130,11 @@
       # Also where those of an earlier run are to go.
       when: (node.patches + found.node.patches) | length > 0
 
-    - name: Write the files of control planes
+    - name: Write the control plane files
       ansible.builtin.import_tasks: tasks/nodes/control_plane_files.yml
       when: plan.restore is none
 
-    - name: Take snapshots of etcd on schedule
+    - name: Schedule etcd snapshots
       ansible.builtin.include_role:
         name: quorum.kubeadm.etcd_snapshots
         rolespec_validate: false
@@ -144,7 +144,7 @@
       # Also where the schedule of an earlier run is to go.
       when: node.control_plane and (plan.inputs.snapshot_schedule | length > 0 or found.node.snapshots.scheduled)
 
-- name: Bring up the endpoint
+- name: Set up the control plane endpoint
   hosts: "{{ hostvars | default({}) | quorum.kubeadm.planned_hosts('unnamed', 'proxies', 'reporters', 'primary') }}"
   gather_facts: false
   any_errors_fatal: true
@@ -152,15 +152,15 @@
     plan: "{{ planned.plan }}"
   tasks:
     # The one place that branches on cluster_endpoint_type.
-    - name: Bring up the endpoint of its type
+    - name: Set up the endpoint
       ansible.builtin.include_tasks: tasks/endpoint/{{ plan.inputs.endpoint_type }}.yml
 
 # Above all for a restore, which would stop the other control planes although the primary has not read the snapshot.
-- name: Require that every host is prepared
+- name: Check that every host is prepared
   hosts: control_planes:workers:proxies
   gather_facts: false
   tasks:
-    - name: Require every host
+    - name: Check that no host has failed
       ansible.builtin.import_tasks: tasks/nodes/none_failed.yml
 
 - name: Initialise the cluster
@@ -171,7 +171,7 @@
     plan: "{{ planned.plan }}"
     node: "{{ plan.nodes[inventory_hostname] }}"
   tasks:
-    - name: Bring back what a snapshot has
+    - name: Restore the control planes from the snapshot
       ansible.builtin.include_tasks: tasks/restore/control_planes.yml
       when: plan.restore is not none
 
@@ -192,28 +192,28 @@
       when: inventory_hostname == plan.primary and not (ansible_check_mode and plan.restore is not none)
 
     # Without a certificate a kubelet shows no logs, which say why a pod network does not come up.
-    - name: Approve the certificates that kubelets request
+    - name: Set up approval of kubelet serving certificates
       ansible.builtin.include_role:
         name: quorum.kubeadm.kubelet_certificates
         rolespec_validate: false
       when: plan.initialise and inventory_hostname == plan.primary and plan.kubelet_certificates.requested
 
-- name: Let the others join
+- name: Prepare for nodes to join
   hosts: "{{ hostvars | default({}) | quorum.kubeadm.planned_hosts('joining') }}"
   gather_facts: false
   any_errors_fatal: true
   vars:
     plan: "{{ planned.plan }}"
   tasks:
-    - name: Make room for those that take a place
+    - name: Remove stale nodes and etcd members
       ansible.builtin.include_tasks: tasks/join/forget.yml
       when: (plan.stale_nodes + plan.stale_members) | length > 0
 
-    - name: Mint what they need
+    - name: Create the join credentials on the primary
       delegate_to: "{{ plan.primary }}"
       run_once: true
       block:
-        - name: Mint join credentials
+        - name: Create the join credentials
           quorum.kubeadm.join_credentials:
             control_plane: "{{ plan.joining_control_planes | length > 0 }}"
             endpoint: "{{ plan.endpoint.host_port }}"
@@ -221,11 +221,11 @@
           register: minted
       rescue:
         # What hides the credentials hides kubeadm's words as well; the message itself never holds a secret.
-        - name: Say why nobody can join
+        - name: Report why the join credentials were not created
           ansible.builtin.fail:
             msg: "{{ ansible_failed_result.msg }}"
 
-- name: Join the others, and bring up the pod network meanwhile
+- name: Join nodes and install the pod network
   hosts: "{{ hostvars | default({}) | quorum.kubeadm.planned_hosts('joining', 'registering', 'primary') }}"
   gather_facts: false
   # Each at its own speed: a worker has joined in seconds.
@@ -234,42 +234,42 @@
     plan: "{{ planned.plan }}"
     node: "{{ plan.nodes[inventory_hostname] }}"
   tasks:
-    - name: Join, or bring up the pod network
+    - name: Join the node, or install the pod network
       block:
-        - name: Join, all workers and one control plane
+        - name: Join all workers and one control plane
           ansible.builtin.include_tasks: tasks/join/node.yml
           when: inventory_hostname in plan.joining_workers + plan.joining_control_planes[:1]
 
-        - name: Register again where the cluster has lost the node
+        - name: Register nodes whose Node object was deleted
           quorum.kubeadm.node_registration:
             configuration: "{{ node.init_configuration }}"
           when: inventory_hostname in plan.registering
 
-        - name: Bring up the pod network
+        - name: Install the pod network
           ansible.builtin.include_tasks: tasks/pod_network/{{ plan.inputs.pod_network }}.yml
           when: inventory_hostname == plan.primary
       rescue:
         # A host that failed would be gone from here on, and with the last one the chance to take the credentials back.
-        - name: Remember what went wrong
+        - name: Record the failure
           ansible.builtin.set_fact:
             trouble: "{{ ansible_failed_result.msg }}"
 
 # The role lets them in one after the other. Not in the play above, since a host that waits for its turn keeps all others of strategy free waiting.
-- name: Join the further control planes, one after the other
+- name: Join the remaining control planes, one at a time
   hosts: control_planes
   gather_facts: false
   vars:
     plan: "{{ planned.plan }}"
     node: "{{ plan.nodes[inventory_hostname] }}"
   tasks:
-    - name: Join it
+    - name: Join a control plane
       when: inventory_hostname in plan.joining_control_planes[1:]
       block:
-        - name: Join, when it is its turn
+        - name: Join the node
           ansible.builtin.include_tasks: tasks/join/node.yml
       rescue:
         # As above.
-        - name: Remember what went wrong
+        - name: Record the failure
           ansible.builtin.set_fact:
             trouble: "{{ ansible_failed_result.msg }}"
 
@@ -280,23 +280,23 @@
   vars:
     plan: "{{ planned.plan }}"
   tasks:
-    - name: Take the join credentials back
+    - name: Revoke the join credentials
       quorum.kubeadm.join_credentials:
         state: absent
       when: plan.revoke
       delegate_to: "{{ plan.primary }}"
       run_once: true
 
-    - name: Stop where a node did not join
+    - name: Check that every node has joined
       ansible.builtin.assert:
         that: trouble is not defined
         fail_msg: "{{ trouble | default('') }}"
         quiet: true
 
-    - name: Require every host
+    - name: Check that no host has failed
       ansible.builtin.import_tasks: tasks/nodes/none_failed.yml
 
-    - name: Let every control plane approve them
+    - name: Configure approval of kubelet serving certificates on every control plane
       ansible.builtin.include_role:
         name: quorum.kubeadm.kubelet_certificates
         rolespec_validate: false
@@ -306,12 +306,12 @@
         plan.nodes[inventory_hostname].control_plane
         and (plan.kubelet_certificates.requested or plan.kubelet_certificates.approver_goes)
 
-    - name: Wait until kubelets that have joined have theirs
+    - name: Wait for the serving certificates of new kubelets
       ansible.builtin.wait_for:
         path: /var/lib/kubelet/pki/kubelet-server-current.pem
         timeout: 120
         msg: >-
-          The kubelet has got no certificate for its port: `kubectl get csr` shows its request, and `journalctl -u quorum-kubelet-certificates` on a control
+          The kubelet has no serving certificate: `kubectl get csr` shows its request, and `journalctl -u quorum-kubelet-certificates` on a control
           plane why it was not approved.
       when: plan.kubelet_certificates.required and (plan.initialise or inventory_hostname in plan.joining)
 
@@ -324,7 +324,7 @@
       delegate_to: "{{ plan.primary }}"
       run_once: true
 
-    - name: Give new nodes their labels and taints
+    - name: Set the labels and taints of new nodes
       # With most of them they have registered; the others only an administrator may set, and an annotation remembers them all.
       quorum.kubeadm.node_marks:
         node: "{{ plan.nodes[inventory_hostname].name }}"
@@ -339,13 +339,13 @@
       retries: 10
       delay: 1
 
-    - name: Look for what another procedure has to apply
+    - name: Detect drift in kubeadm's files
       ansible.builtin.import_tasks: tasks/drift/files.yml
 
-    - name: Look for files of control planes that it has to write
+    - name: Detect drift in the control plane files
       ansible.builtin.import_tasks: tasks/drift/own_files.yml
 
-    - name: Say what was done
+    - name: Print the summary
       quorum.kubeadm.cluster_summary:
         plan: "{{ plan }}"
         cluster: "{{ living.cluster | default(omit) }}"

@@ -1,6 +1,6 @@
 ---
 # Writes an archive on the controller that the cluster can be restored from: docs/operations/backup.md.
-- name: Look at the hosts and plan
+- name: Gather facts and plan
   ansible.builtin.import_playbook: look.yml
   vars:
     procedure: snapshot
@@ -17,7 +17,7 @@
       delegate_to: "{{ source }}"
       run_once: true
       block:
-        - name: Take a snapshot of etcd, and restore it on trial
+        - name: Take an etcd snapshot and test a restore
           quorum.kubeadm.etcd_snapshot:
             name: archive
             keep: 1

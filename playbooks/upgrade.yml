@@ -1,15 +1,15 @@
 ---
 # Brings the nodes of a living cluster to another version of Kubernetes, one after the other: docs/operations/upgrade.md.
-- name: Look at the hosts and plan
+- name: Gather facts and plan
   ansible.builtin.import_playbook: look.yml
   vars:
     procedure: upgrade
 
-- name: Upgrade
+- name: Upgrade the cluster
   ansible.builtin.import_playbook: tasks/upgrade/one_version.yml
 
 # Where cluster_upgrade_path has a further version: else there is nobody in the group. Three minor versions are supported, so there is seldom a third.
-- name: Look at the hosts and plan again
+- name: Gather facts and plan again
   ansible.builtin.import_playbook: look.yml
   vars:
     procedure: upgrade
@@ -21,14 +21,14 @@
     everybody: "{{ groups.upgraded_further | default([]) }}"
     round: _again
 
-- name: Say where the path goes on
+- name: Check the upgrade path
   hosts: "{{ groups.upgraded_further | default([]) }}"
   gather_facts: false
   tasks:
-    - name: Require that this was the last version of the path
+    - name: Check that the last version of the upgrade path is reached
       ansible.builtin.assert:
         that: further | length == 0
-        fail_msg: "Kubernetes {{ planned.plan.upgrade.version }} is reached. Run the same command again, which goes on to {{ further | first | default('') }}."
+        fail_msg: "Kubernetes {{ planned.plan.upgrade.version }} is reached. Run the same command again to upgrade to {{ further | first | default('') }}."
         quiet: true
       vars:
         further: "{{ planned.plan.upgrade.further }}"

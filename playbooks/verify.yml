@@ -1,7 +1,7 @@
 ---
 # Looks at a cluster from every side and says line by line what is right and what is wrong.
 # Nothing on any host is changed; the pods that try the network are gone again when it ends.
-- name: Look at the hosts and plan
+- name: Gather facts and plan
   ansible.builtin.import_playbook: look.yml
   vars:
     procedure: verify
@@ -14,7 +14,7 @@
     # A host that does not answer is a line of the verdict.
     answers: "{{ found.node is defined }}"
   tasks:
-    - name: Ask the proxies what they see
+    - name: Gather the state of the proxies
       quorum.kubeadm.proxy_info:
         address: "{{ plan.endpoint.floating | ternary(plan.inputs.endpoint_address, omit) }}"
         router_id: "{{ plan.endpoint.floating | ternary(plan.vrrp.router_id, omit) }}"
@@ -33,7 +33,7 @@
       when: answers and found.node.ca_certificate is not none
       register: endpoint
 
-    - name: Try the ports that the hosts need of each other
+    - name: Test the ports between the hosts
       quorum.kubeadm.closed_ports:
         places: "{{ plan.places[inventory_hostname] }}"
         on_failure: report
@@ -49,7 +49,7 @@
       when: plan.inputs.kubelet_serving_certificates and answers and inventory_hostname in plan.nodes and found.node.kubelet_serving.requested
       register: kubelet
 
-    - name: Try the load balancer
+    - name: Test the load balancer
       ansible.builtin.include_role:
         name: quorum.kubeadm.balancer_test
       vars:
@@ -67,10 +67,10 @@
         balancer_test_subject: "{{ plan.balancer.subject }}"
       when: answers and plan.balancer.test != 'skip' and not plan.balancer.listen
 
-    - name: Look for what is not as it is described
+    - name: Detect drift in kubeadm's files
       ansible.builtin.import_tasks: tasks/drift/files.yml
 
-    - name: Ask each API server whether it encrypts as it is described
+    - name: Check the encryption configuration of each API server
       quorum.kubeadm.encryption_in_force:
         layout: "{{ plan.encryption.described }}"
         timeout: 0
@@ -78,7 +78,7 @@
       when: answers and plan.encryption.described | length > 0 and found.node.state == 'control_plane'
       register: encryption
 
-    - name: Try the pod network and DNS
+    - name: Test the pod network and DNS
       quorum.kubeadm.pod_probe:
         dns_domain: "{{ living.cluster.dns_domain or plan.inputs.dns_domain }}"
         image: "{{ verify_image | default('registry.k8s.io/e2e-test-images/agnhost:2.66.1') }}"
@@ -87,7 +87,7 @@
       run_once: true
       register: pods
 
-    - name: Judge the cluster
+    - name: Evaluate the checks
       quorum.kubeadm.cluster_verdict:
         plan: "{{ plan }}"
         cluster: "{{ living.cluster | default(omit) }}"
@@ -98,7 +98,7 @@
       # What fails is printed with all that it returned; a verdict that there is says what is wrong in few words.
       failed_when: verdict.checks is not defined
 
-    - name: Fail where something is wrong
+    - name: Fail if a check has failed
       ansible.builtin.fail:
         msg: "{{ verdict.msg }}"
       when: verdict.checks | selectattr('passed', 'equalto', false) | length > 0

@@ -2,7 +2,7 @@
 # A building block of procedures, to be imported and not run by itself: quorum.kubeadm.visits.
 # Between begin.yml and end.yml: takes each node out of service, runs the task file `work` on it, and returns it to service.
 # `work` is an absolute path, or relative to tasks/maintenance/. The importing playbook passes the variables that it needs besides the plan.
-- name: Visit control planes, one after the other
+- name: Work on the control planes, one at a time
   hosts: "{{ groups['visited_control_planes' ~ round | default('')] | default([]) }}"
   gather_facts: false
   serial: 1
@@ -11,11 +11,11 @@
     plan: "{{ planned.plan }}"
     node: "{{ plan.nodes[inventory_hostname] }}"
   tasks: &visits
-    - name: Visit
+    - name: Work on the node
       ansible.builtin.include_tasks: tasks/maintenance/visit.yml
       when: walk.visits.nodes | quorum.kubeadm.failed_visits(hostvars) | length == 0
 
-- name: Visit workers in batches
+- name: Work on the workers, in batches
   hosts: "{{ groups['visited_workers' ~ round | default('')] | default([]) }}"
   gather_facts: false
   serial: "{{ hostvars | default({}) | quorum.kubeadm.visited_at_once }}"

@@ -8,15 +8,15 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 name: phases
 type: aggregate
-short_description: How long each phase of a run took
+short_description: Print the duration of each play
 version_added: 0.1.0
 author: Quorum contributors (@quorum)
 description:
-  - Prints, when a run ends, one line for each play with its seconds, its tasks and what it changed.
+  - Prints, when a run ends, one line for each play with its duration and its numbers of tasks and changes.
   - A play in which no task ran is left out.
 options:
   phases_file:
-    description: A file that gets the same figures as JSON; none is written when this is not set.
+    description: Path of a file to which the same figures are written as JSON. By default no file is written.
     type: path
     env:
       - name: QUORUM_PHASES_FILE
@@ -52,7 +52,7 @@ def table(phases: list[Phase]) -> list[str]:
     """The lines that a person reads: phases in order, and their sum."""
     rows = [phase for phase in phases if phase.results]
     total = Phase(
-        name="all together",
+        name="total",
         started=0.0,
         seconds=sum(phase.seconds for phase in rows),
         tasks=sum(phase.tasks for phase in rows),

@@ -41,14 +41,14 @@ INVENTORY = {"all": {"vars": VARIABLES}, "control_planes": {"hosts": {"cp1": {}}
 SSH = '#!/bin/sh\ncat > /dev/null\ncase "$*" in *" w1 "*) exit 255 ;; esac\necho "{}"\n'
 UNREACHABLE = {"any_errors_fatal": True, "tasks": [{"ansible.builtin.ping": {}}]}
 FAILED = {"tasks": [{"ansible.builtin.fail": {}, "when": "inventory_hostname == 'w1'"}]}
-STOPPED = "The run cannot go on without w1, w2."
+STOPPED = "The run cannot continue without w1, w2."
 # What happens to the workers, the play that follows, and what that says.
 CASES = {
-    "prepared": (UNREACHABLE, "site.yml", "Require that every host is prepared", STOPPED),
+    "prepared": (UNREACHABLE, "site.yml", "Check that every host is prepared", STOPPED),
     "joined": (UNREACHABLE, "site.yml", "Finish", STOPPED),
-    "begin": (UNREACHABLE, "begin.yml", "Begin", STOPPED),
-    "end, unreachable": (UNREACHABLE, "end.yml", "End", "w1, w2: dropped out of the run"),
-    "end, failed": (FAILED, "end.yml", "End", "w1: dropped out of the run"),
+    "begin": (UNREACHABLE, "begin.yml", "Start the procedure", STOPPED),
+    "end, unreachable": (UNREACHABLE, "end.yml", "Finish the procedure", "w1, w2: dropped out of the run"),
+    "end, failed": (FAILED, "end.yml", "Finish the procedure", "w1: dropped out of the run"),
 }
 
 

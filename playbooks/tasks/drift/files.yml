@@ -1,6 +1,6 @@
 ---
 # What kubeadm wrote on the nodes of a living cluster, beside what it would write now; plugin_utils/_drift/drift.py makes differences of it.
-- name: Compare what kubeadm wrote with what it would write
+- name: Compare kubeadm's files with the inventory
   quorum.kubeadm.kubeadm_files:
     cluster_configuration: "{{ plan.kubeadm.cluster_configuration }}"
     init_configuration: "{{ plan.nodes[inventory_hostname].init_configuration }}"

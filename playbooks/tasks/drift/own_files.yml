@@ -1,6 +1,6 @@
 ---
 # Apart from files.yml, since the source of such a file may need a vault password, and verify.yml runs without.
-- name: Compare the files of control planes with those of the inventory
+- name: Compare the control plane files with the inventory
   ansible.builtin.include_role:
     name: quorum.kubeadm.control_plane_files
     apply:

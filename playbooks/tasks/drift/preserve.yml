@@ -22,7 +22,7 @@
   gather_facts: false
   any_errors_fatal: true
   tasks:
-    - name: Compare the files of the primary, where a control plane joins and --limit excludes the others
+    - name: Compare the primary's files if --limit excludes the other control planes
       quorum.kubeadm.kubeadm_files: *from_config_maps
       vars:
         node: "{{ planned.plan.nodes[planned.plan.primary] }}"
@@ -33,7 +33,7 @@
         - planned.plan.joining_control_planes | length > 0 and planned.plan.compared | length == 0
       register: primary_files
 
-    - name: Require that no setting is lost
+    - name: Check that the run preserves all settings
       quorum.kubeadm.cluster_preservation:
         before: "{{ preserved_before }}"
         plan: "{{ planned.plan }}"

@@ -1,5 +1,5 @@
 ---
-- name: Name the endpoint
+- name: Set the endpoint's name in /etc/hosts
   ansible.builtin.include_role:
     name: quorum.kubeadm.endpoint
     # As for the roles that prepare the nodes: the plan has checked it.

@@ -1,7 +1,7 @@
 ---
 # HAProxy on every node, for that node alone: no virtual IP, no load balancer, and the endpoint's name means the node itself.
-- name: Name the endpoint
+- name: Set the endpoint's name in /etc/hosts
   ansible.builtin.import_tasks: name.yml
 
-- name: Bring up HAProxy
+- name: Set up HAProxy
   ansible.builtin.import_tasks: proxies.yml

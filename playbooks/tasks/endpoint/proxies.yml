@@ -1,5 +1,5 @@
 ---
-- name: Make the CA, by which HAProxy knows the API servers
+- name: Create the cluster CA for HAProxy's health checks
   ansible.builtin.include_role:
     name: quorum.kubeadm.kubeadm_init
     tasks_from: certificate_authority
@@ -11,7 +11,7 @@
     - plan.initialise and plan.ca_certificate | length == 0
     - inventory_hostname == plan.primary
 
-- name: Report the health of each API server to the proxies
+- name: Set up the API server health reporters
   ansible.builtin.include_role:
     name: quorum.kubeadm.haproxy
     tasks_from: health
@@ -25,7 +25,7 @@
     haproxy_check_certificate: "{{ cluster_proxy_check_certificate | default('', true) }}"
   when: inventory_hostname in plan.reporters
 
-- name: Spread connections over the API servers
+- name: Install and configure HAProxy
   ansible.builtin.include_role:
     name: quorum.kubeadm.haproxy
     # As for the roles that prepare the nodes: the plan has checked it.

@@ -1,12 +1,12 @@
 ---
 # A virtual IP that keepalived moves, HAProxy behind it on every proxy, and the address under the endpoint's name on every node.
-- name: Name the endpoint
+- name: Set the endpoint's name in /etc/hosts
   ansible.builtin.import_tasks: name.yml
 
-- name: Bring up HAProxy
+- name: Set up HAProxy
   ansible.builtin.import_tasks: proxies.yml
 
-- name: Hold the virtual IP
+- name: Install and configure keepalived
   ansible.builtin.include_role:
     name: quorum.kubeadm.keepalived
     # As for the roles that prepare the nodes: the plan has checked it.

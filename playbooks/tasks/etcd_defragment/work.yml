@@ -1,5 +1,5 @@
 ---
-- name: Give back what etcd does not use
+- name: Defragment the etcd member
   quorum.kubeadm.etcd_defragment:
     above: "{{ plan.words.etcd_defragment_above | default(omit) }}"
   when: plan.nodes[inventory_hostname].control_plane

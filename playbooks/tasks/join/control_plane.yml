@@ -7,7 +7,7 @@
     control_plane_join_configuration: "{{ node.join_configuration }}"
     control_plane_join_reset: "{{ node.reset }}"
 
-- name: Point the endpoint's name at the API server of its own
+- name: Point the endpoint's name at the local API server
   ansible.builtin.include_role:
     name: quorum.kubeadm.endpoint
   vars:

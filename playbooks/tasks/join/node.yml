@@ -9,5 +9,5 @@
   # A check of a cluster that is not there yet has nobody to wait for.
   when: plan.endpoint.balanced and not ansible_check_mode
 
-- name: Join as what it is to be
+- name: Join as a control plane or a worker
   ansible.builtin.include_tasks: "{{ node.control_plane | ternary('control_plane', 'worker') }}.yml"

@@ -1,6 +1,6 @@
 ---
 # What a procedure costs those who use the cluster meanwhile, measured from two of its nodes. `step` is the entry point of the role.
-- name: Measure what it costs
+- name: Measure availability
   ansible.builtin.include_role:
     name: quorum.kubeadm.measured
     tasks_from: "{{ step }}"

@@ -1,7 +1,7 @@
 ---
 # One node: taken out of service, worked on, and put back, unless it leaves the cluster. `work` is the task file of what a procedure does, `plan` the plan.
 # A play that includes this ignores hosts that become unreachable: only so the last play is reached, which says what is left and lets go of the Lease.
-- name: Visit
+- name: Work on the node
   vars:
     visit: "{{ plan.visits[inventory_hostname] }}"
     node_maintenance_node: "{{ visit.name }}"
@@ -19,19 +19,19 @@
     # By this the next run finds what this one has left at work, should it die.
     QUORUM_KUBEADM_RUN: "{{ plan.lease.run }}"
   block:
-    - name: Visit | Begin
+    - name: Record the start time
       ansible.builtin.set_fact:
         visit_began: "{{ now().timestamp() }}"
         visit_stage: "{{ visit.enters | ternary('enter', 'work') }}"
 
-    - name: Visit | Say so in the Lease
+    - name: Record the step in the Lease
       quorum.kubeadm.procedure_lease:
         run: "{{ plan.lease.run }}"
         procedure: "{{ procedure }}"
         step: enters {{ visit.name }}
       delegate_to: "{{ visit.serving }}"
 
-    - name: Visit | Take it out of service
+    - name: Take the node out of service
       ansible.builtin.include_role:
         name: quorum.kubeadm.node_maintenance
         tasks_from: enter
@@ -39,39 +39,39 @@
         rolespec_validate: false
       when: visit.enters
 
-    - name: Visit | Begin the work
+    - name: Record the start of the work
       ansible.builtin.set_fact:
         visit_stage: work
 
-    - name: Visit | Work on it
+    - name: Run the procedure's tasks
       ansible.builtin.include_tasks: "{{ work }}"
 
-    - name: Visit | Put it back into service
+    - name: Return the node to service
       ansible.builtin.include_role:
         name: quorum.kubeadm.node_maintenance
         tasks_from: leave
         rolespec_validate: false
       when: visit.returns
 
-    - name: Visit | Measure from it again
+    - name: Resume measuring from the node
       ansible.builtin.include_tasks: measure.yml
       vars:
         step: resume
         serving: "{{ visit.serving }}"
       when: visit.returns
 
-    - name: Visit | End
+    - name: Record the success
       ansible.builtin.set_fact:
         visit_stage: done
   rescue:
-    - name: Visit | Remember what went wrong
+    - name: Record the failure
       ansible.builtin.set_fact:
         visit_failed: "{{ ansible_failed_task.name }}: {{ ansible_failed_result | quorum.kubeadm.why_failed }}"
 
-    - name: Visit | Put a node back that nobody has worked on, or that is again what it was
+    - name: Recover a node that is unchanged or was rolled back
       when: visit_stage == 'enter' or ansible_failed_result.restored | default(false)
       block:
-        - name: Visit | Put it back into service all the same
+        - name: Return the node to service after the failure
           ansible.builtin.include_role:
             name: quorum.kubeadm.node_maintenance
             tasks_from: leave
@@ -81,10 +81,10 @@
             node_maintenance_version: ""
       rescue:
         # The host has to stay in the run until the last play has said what is left.
-        - name: Visit | Remember that it is not back
+        - name: Record that the node is still out of service
           ansible.builtin.set_fact:
-            visit_failed: "{{ visit_failed }}; and it is not back in service: {{ ansible_failed_result | quorum.kubeadm.why_failed }}"
+            visit_failed: "{{ visit_failed }}; and the node is not back in service: {{ ansible_failed_result | quorum.kubeadm.why_failed }}"
   always:
-    - name: Visit | Note when it ended
+    - name: Record the end time
       ansible.builtin.set_fact:
         visit_ended: "{{ now().timestamp() }}"

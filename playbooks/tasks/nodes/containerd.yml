@@ -1,5 +1,5 @@
 ---
-- name: Run containerd
+- name: Install and configure containerd
   ansible.builtin.import_role:
     name: quorum.kubeadm.containerd
     rolespec_validate: false

@@ -1,6 +1,6 @@
 ---
 # containerd also starts when its CRI plugin refuses the configuration.
-- name: Wait until containerd serves the kubelet
+- name: Wait for containerd's CRI plugin
   ansible.builtin.command:
     argv: [ctr, --address, /run/containerd/containerd.sock, --timeout, 5s, --connect-timeout, 5s, plugins, list, "type==io.containerd.grpc.v1,id==cri"]
   environment:
@@ -14,7 +14,7 @@
   failed_when: false
   when: not ansible_check_mode
 
-- name: Require that containerd serves the kubelet
+- name: Check that containerd's CRI plugin runs
   ansible.builtin.assert:
     that: ansible_check_mode or cri_plugin.stdout | default('') is search('\sok\s*$')
     fail_msg: >-

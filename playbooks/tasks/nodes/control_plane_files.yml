@@ -1,5 +1,5 @@
 ---
-- name: Write the files of control planes
+- name: Write the control plane files
   ansible.builtin.include_role:
     name: quorum.kubeadm.control_plane_files
     rolespec_validate: false

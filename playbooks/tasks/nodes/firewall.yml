@@ -1,5 +1,5 @@
 ---
-- name: Let the hosts of the cluster in
+- name: Allow traffic from the cluster's hosts
   ansible.builtin.include_role:
     name: quorum.kubeadm.firewall
     # As for the roles that prepare the nodes: the plan has checked it.

@@ -4,7 +4,7 @@
   # A check opens no firewall.
   when: plan.inputs.port_test != 'skip' and (plan.inputs.firewall == 'none' or not ansible_check_mode)
   block:
-    - name: Try the ports that machines which join need
+    - name: Test the ports that joining nodes need
       quorum.kubeadm.closed_ports:
         places: "{{ plan.places[inventory_hostname] }}"
         on_failure: report
@@ -26,7 +26,7 @@
       when: inventory_hostname in plan.vrrp_tests
       register: tested_vrrp
 
-    - name: Report what is blocked
+    - name: Report blocked traffic
       quorum.kubeadm.network_report:
         variables: [tested_ports, tested_vrrp]
         on_failure: "{{ plan.inputs.port_test }}"

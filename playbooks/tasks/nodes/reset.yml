@@ -1,5 +1,5 @@
 ---
-- name: Take Kubernetes off the machine
+- name: Reset the host
   ansible.builtin.include_role:
     name: quorum.kubeadm.node_reset
     rolespec_validate: false
@@ -9,7 +9,7 @@
     node_reset_files: "{{ cluster_files | default([], true) | map(attribute='path') }}"
     node_reset_packages: "{{ plan.words.remove_packages | default(false) | bool }}"
 
-- name: Remove its rules from the firewall
+- name: Remove the firewall rules
   ansible.builtin.include_role:
     name: quorum.kubeadm.firewall
     rolespec_validate: false

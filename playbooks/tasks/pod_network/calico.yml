@@ -1,5 +1,5 @@
 ---
-- name: Bring up Calico
+- name: Install Calico
   ansible.builtin.include_role:
     name: quorum.kubeadm.calico
   vars:

@@ -1,4 +1,4 @@
 ---
-- name: Leave the pod network to its owner
+- name: Report that no pod network is installed
   ansible.builtin.debug:
-    msg: cluster_pod_network is none, so the nodes stay NotReady until you bring up a pod network of your own.
+    msg: cluster_pod_network is none, so the nodes stay NotReady until you install a pod network.

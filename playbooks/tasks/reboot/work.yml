@@ -1,5 +1,5 @@
 ---
-- name: Reboot the machine
+- name: Update and reboot the host
   ansible.builtin.include_role:
     name: quorum.kubeadm.reboot
     rolespec_validate: false

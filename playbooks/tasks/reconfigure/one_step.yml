@@ -1,39 +1,39 @@
 ---
 # One step of a reconfiguration, after a look. `everybody` are the hosts of a second step, and `round` is what sets its groups apart: see begin.yml.
-- name: Compare with what is described
+- name: Compare the cluster with the inventory
   hosts: "{{ everybody | default('control_planes:workers') }}"
   gather_facts: false
   any_errors_fatal: true
   vars:
     plan: "{{ planned.plan }}"
   tasks:
-    - name: Look for what is not as it is described
+    - name: Detect drift in kubeadm's files
       ansible.builtin.import_tasks: ../drift/files.yml
 
-    - name: Look for files of control planes that are to be written
+    - name: Detect drift in the control plane files
       ansible.builtin.import_tasks: ../drift/own_files.yml
 
-    - name: Determine what is to be changed
+    - name: Determine the changes
       quorum.kubeadm.cluster_reconfiguration:
         plan: "{{ plan }}"
         cluster: "{{ living.cluster }}"
       run_once: true
       register: changes
 
-    - name: Require that nothing is removed that stored data or logins depend on
+    - name: Check that no setting is removed that stored data or authentication needs
       quorum.kubeadm.cluster_preservation:
         before: reconfigure
         plan: "{{ plan }}"
         cluster: "{{ living.cluster }}"
       run_once: true
 
-- name: Begin
+- name: Start the procedure
   ansible.builtin.import_playbook: ../../begin.yml
   vars:
     procedure: reconfigure
     todo: "{{ changes.todo }}"
 
-- name: Change one node after the other
+- name: Reconfigure one node at a time
   ansible.builtin.import_playbook: ../../visits.yml
   vars:
     procedure: reconfigure
@@ -44,16 +44,16 @@
     encryption_files: "{{ node.encryption | quorum.kubeadm.encryption_files(cluster_encryption_keys | default([], true)) }}"
     own_files: "{{ node.control_plane | ternary(cluster_files | default([], true), []) }}"
 
-- name: End
+- name: Finish the procedure
   ansible.builtin.import_playbook: ../../end.yml
   vars:
     procedure: reconfigure
 
-- name: See whether there is a further step
+- name: Check for deferred changes
   hosts: "{{ everybody | default('control_planes:workers:proxies') }}"
   gather_facts: false
   tasks:
-    - name: Go on with it
+    - name: Queue the hosts for the deferred changes
       ansible.builtin.add_host:
         name: "{{ item }}"
         groups: reconfigured_further

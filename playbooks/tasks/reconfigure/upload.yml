@@ -1,6 +1,6 @@
 ---
 # `parts`: of what the cluster keeps for all nodes.
-- name: Write the cluster's settings
+- name: Upload the configuration to the cluster
   quorum.kubeadm.kubeadm_upload:
     cluster_configuration: "{{ plan.kubeadm.cluster_configuration }}"
     init_configuration: "{{ node.init_configuration }}"

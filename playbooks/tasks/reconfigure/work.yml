@@ -1,6 +1,6 @@
 ---
 # One node gets the settings that are described for it.
-- name: Set its labels and taints
+- name: Set the node's labels and taints
   # Before the kubelet's flags, which tell what was described until now.
   quorum.kubeadm.node_marks:
     node: "{{ visit.name }}"
@@ -11,7 +11,7 @@
   delegate_to: "{{ visit.serving }}"
   register: marked
 
-- name: Keep the files that belong to the change as they are, until it has proved itself
+- name: Back up the affected files for a rollback
   quorum.kubeadm.kubeadm_reconfigure:
     state: kept
     resumed: "{{ inventory_hostname in plan.todo }}"
@@ -27,7 +27,7 @@
     fail_msg: "A connection broke before the settings of {{ inventory_hostname }} were changed; run again."
     quiet: true
 
-- name: Write what kubeadm has to patch
+- name: Write the kubeadm patches
   ansible.builtin.include_role:
     name: quorum.kubeadm.kubeadm_patches
     rolespec_validate: false
@@ -35,13 +35,13 @@
     kubeadm_patches_files: "{{ node.patches }}"
 
 # Before any API server restarts: its kubelet then needs up to a minute to watch ConfigMaps again, and gives a new pod the old settings meanwhile.
-- name: Let kube-proxy run with the described settings on every node
+- name: Apply the kube-proxy configuration
   ansible.builtin.include_tasks: upload.yml
   vars:
     parts: [kube-proxy]
   when: inventory_hostname in walk.visits.control_planes[:1] and 'kube-proxy' in changes.shared
 
-- name: Write the files of control planes
+- name: Write the control plane files
   ansible.builtin.include_role:
     name: quorum.kubeadm.control_plane_files
     rolespec_validate: false
@@ -57,13 +57,13 @@
     quiet: true
 
 # Control planes are visited first, so whatever kubelet requests a certificate finds somebody who approves it.
-- name: Approve the certificates that kubelets request
+- name: Set up approval of kubelet serving certificates
   ansible.builtin.include_role:
     name: quorum.kubeadm.kubelet_certificates
     rolespec_validate: false
   when: node.control_plane and plan.kubelet_certificates.requested
 
-- name: Let its components run with the described settings
+- name: Apply the configuration to the node's components
   quorum.kubeadm.kubeadm_reconfigure:
     cluster_configuration: "{{ plan.kubeadm.cluster_configuration }}"
     init_configuration: "{{ node.init_configuration }}"
@@ -84,13 +84,13 @@
     quiet: true
 
 # Not before: a node that joins follows it.
-- name: Let the cluster keep what the first control plane serves with
+- name: Update the cluster's ConfigMaps
   ansible.builtin.include_tasks: upload.yml
   vars:
     parts: "{{ changes.shared | difference(['kube-proxy']) }}"
   when: inventory_hostname in walk.visits.control_planes[:1]
 
-- name: Remove the keys of an encryption that is switched off
+- name: Remove unused encryption keys
   ansible.builtin.file:
     path: "{{ item }}"
     state: absent

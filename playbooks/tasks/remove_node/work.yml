@@ -1,12 +1,12 @@
 ---
 # One node leaves the cluster. On a dead machine there is nothing to be done. A node that an earlier run has left out of service, and that stays, is only
 # put back.
-- name: Take it out of the cluster
+- name: Remove the node from the cluster
   when: not visit.returns
   vars:
     leaving: "{{ plan.leaving[inventory_hostname] }}"
   block:
-    - name: Let another host have the endpoint's address
+    - name: Move the virtual IP to another host
       quorum.kubeadm.address_handover:
         address: "{{ visit.address }}"
         state: away
@@ -15,14 +15,14 @@
       register: handed_over
 
     # While its etcd still has the others: the cluster hears that it goes, and clients go elsewhere.
-    - name: Let its API server leave in order
+    - name: Shut down the API server gracefully
       quorum.kubeadm.node_reset:
         state: stopped
       when: visit.control_plane and not leaving.dead
       register: stopped
 
     # kubeadm itself would only warn when that fails, and then delete the member's data.
-    - name: Take its member out of etcd
+    - name: Remove the etcd member
       quorum.kubeadm.etcd_member:
         name: "{{ visit.name }}"
         address: "{{ leaving.address }}"
@@ -41,7 +41,7 @@
         fail_msg: "A connection broke while {{ inventory_hostname }} left the cluster, so nothing was deleted there; run again."
         quiet: true
 
-    - name: Take Kubernetes off its machine
+    - name: Reset the host
       ansible.builtin.include_tasks: ../nodes/reset.yml
       when: not leaving.dead
 
@@ -53,7 +53,7 @@
         quiet: true
 
     # The next one may have the other pods of the same workloads. Whoever runs this again goes on without them.
-    - name: Wait until its pods run elsewhere
+    - name: Wait until the evicted pods run on other nodes
       quorum.kubeadm.node_drain:
         node: "{{ visit.name }}"
         state: moved
@@ -62,7 +62,7 @@
       when: visit.enters and inventory_hostname != walk.visits.nodes | last
       register: moved
 
-    - name: Let the cluster forget it
+    - name: Delete the Node object
       quorum.kubeadm.lost_node:
         name: "{{ visit.name }}"
         # Of a machine that was cleaned, nobody has to wait until the cluster has noticed.

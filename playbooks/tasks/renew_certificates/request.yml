@@ -1,8 +1,8 @@
 ---
 # Kubelets whose client certificates have expired request new ones, as they did when their nodes joined.
-- name: Mint a bootstrap token, and let the kubelets use it
+- name: Bootstrap the kubelets with a new token
   block:
-    - name: Mint a bootstrap token
+    - name: Create a bootstrap token
       quorum.kubeadm.join_credentials:
         endpoint: "{{ plan.endpoint.host_port }}"
       delegate_to: "{{ plan.primary }}"
@@ -10,23 +10,23 @@
       no_log: true
       register: minted
 
-    - name: Let the kubelet request a certificate
+    - name: Request a client certificate for the kubelet
       quorum.kubeadm.kubelet_bootstrap:
         endpoint: "{{ plan.endpoint.host_port }}"
         token: "{{ minted.credentials.token | default(omit, true) }}"
       when: inventory_hostname in plan.expired.workers
   rescue:
     # What hides the token hides the reason as well; the message itself never holds a secret.
-    - name: Say why a kubelet gets no certificate
+    - name: Report why a kubelet got no certificate
       ansible.builtin.fail:
-        msg: "{{ ansible_failed_result.msg | default('another node got none') }}"
+        msg: "{{ ansible_failed_result.msg | default('the request of another node failed') }}"
   always:
-    - name: Take the bootstrap token back
+    - name: Revoke the bootstrap token
       quorum.kubeadm.join_credentials:
         state: absent
       delegate_to: "{{ plan.primary }}"
       run_once: true
 
-- name: Renew what the kubelet has signed for itself
+- name: Renew the kubelet's self-signed certificate
   quorum.kubeadm.kubeadm_certificates:
   when: inventory_hostname in plan.expired.workers

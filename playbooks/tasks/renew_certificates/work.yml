@@ -1,12 +1,12 @@
 ---
 # One node gets new certificates, and its components use them.
-- name: Renew its certificates
+- name: Renew the node's certificates
   quorum.kubeadm.kubeadm_certificates:
     renew: "{{ plan.words.renew_all | default(false) | bool | ternary('all', 'due') }}"
     cluster_configuration: "{{ plan.kubeadm.cluster_configuration }}"
   register: renewed
 
-- name: Let its components use them
+- name: Restart the control plane components
   quorum.kubeadm.static_pods:
   when: plan.nodes[inventory_hostname].control_plane
   register: restarted

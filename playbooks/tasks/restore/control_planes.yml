@@ -10,22 +10,22 @@
       init_configuration: "{{ node.init_configuration }}"
       run: "{{ plan.lease.run }}"
   block:
-    - name: Restore it beside what there is
+    - name: Restore the snapshot into a staging directory
       quorum.kubeadm.kubeadm_restore:
         phase: prepared
         bump: "{{ plan.restore.bump }}"
       when: inventory_hostname == plan.primary and plan.restore.path | length > 0
 
-    - name: Stop the control planes that are replaced, and keep what they had
+    - name: Stop the old control planes and back up their data
       quorum.kubeadm.replaced_control_plane:
         pod_subnets: "{{ plan.inputs.pod_subnets }}"
       when: plan.restore.path | length > 0
 
     # Not before: what is kept may be encrypted by keys that only the old files have.
-    - name: Write the files of control planes
+    - name: Write the control plane files
       ansible.builtin.import_tasks: ../nodes/control_plane_files.yml
 
-    - name: Begin with it, or go on where a killed run has begun
+    - name: Restore the first control plane
       quorum.kubeadm.kubeadm_restore:
         phase: started
       when: inventory_hostname == plan.primary

@@ -1,7 +1,7 @@
 ---
-- name: Encrypt all objects by the new key
+- name: Encrypt all objects with the new key
   block:
-    - name: Write all objects anew
+    - name: Rewrite all encrypted objects
       quorum.kubeadm.object_rewrite:
         resources: "{{ plan.encryption.resources }}"
         retired: "{{ plan.encryption.retired }}"
@@ -14,6 +14,6 @@
         fail_msg: "The connection to {{ inventory_hostname }} broke while objects were written anew; run again."
         quiet: true
   rescue:
-    - name: Remember what went wrong
+    - name: Record the failure
       ansible.builtin.set_fact:
         visit_failed: "{{ ansible_failed_task.name }}: {{ ansible_failed_result | quorum.kubeadm.why_failed }}"

@@ -4,12 +4,12 @@
   vars:
     preserved_before: upgrade
 
-- name: Begin
+- name: Start the procedure
   ansible.builtin.import_playbook: ../../begin.yml
   vars:
     procedure: upgrade
 
-- name: Prepare control planes, on which nothing that runs is touched
+- name: Prepare the control planes for the upgrade
   hosts: "{{ groups['visited_control_planes' ~ round | default('')] | default([]) }}"
   gather_facts: false
   # Images are unpacked beside API servers and etcd, which all at once would make wait for their disks.
@@ -22,23 +22,23 @@
     # As in ../maintenance/visit.yml.
     QUORUM_KUBEADM_RUN: "{{ plan.lease.run }}"
   tasks: &preparation
-    - name: Prepare them
+    - name: Prepare the node
       block:
-        - name: Bring the new kubeadm and the images
+        - name: Install the new kubeadm and its images
           ansible.builtin.include_tasks: prepare.yml
           when: walk.visits.nodes | quorum.kubeadm.failed_visits(hostvars) | length == 0
 
         # Fails, where every task above would only be unreachable, which no rescue sees.
-        - name: Require that the machine answers
+        - name: Wait until the host is reachable
           ansible.builtin.wait_for_connection:
             timeout: 30
       rescue:
         # The host has to stay in the run until the last play has said what is left; no node is visited then.
-        - name: Remember what went wrong
+        - name: Record the failure
           ansible.builtin.set_fact:
             visit_failed: "{{ ansible_failed_task.name }}: {{ ansible_failed_result | quorum.kubeadm.why_failed }}"
 
-- name: Prepare workers
+- name: Prepare the workers for the upgrade
   hosts: "{{ groups['visited_workers' ~ round | default('')] | default([]) }}"
   gather_facts: false
   serial: "{{ hostvars | default({}) | quorum.kubeadm.visited_at_once }}"
@@ -47,7 +47,7 @@
   environment: *found
   tasks: *preparation
 
-- name: Upgrade one node after the other
+- name: Upgrade one node at a time
   ansible.builtin.import_playbook: ../../visits.yml
   vars:
     procedure: upgrade
@@ -55,19 +55,19 @@
     # A node on which nothing was done, or that is again what it was, goes back into service with the kubelet that it has.
     node_maintenance_version: "{{ (visit_stage == 'work' and visit_failed is not defined) | ternary(node.version, '') }}"
 
-- name: Bring the administrator's kubeconfig to the controller
+- name: Copy the admin kubeconfig to the controller
   ansible.builtin.import_playbook: ../../kubeconfig.yml
 
-- name: End
+- name: Finish the procedure
   ansible.builtin.import_playbook: ../../end.yml
   vars:
     procedure: upgrade
 
-- name: See whether there is a further version
+- name: Check for another version in the upgrade path
   hosts: "{{ everybody | default('control_planes:workers:proxies') }}"
   gather_facts: false
   tasks:
-    - name: Go on with it
+    - name: Queue the hosts for the next version
       ansible.builtin.add_host:
         name: "{{ item }}"
         groups: upgraded_further

@@ -1,10 +1,10 @@
 ---
-- name: Bring the new kubeadm and the images
+- name: Install the new kubeadm and its images
   ansible.builtin.include_tasks: ../nodes/kubernetes.yml
   vars:
     entry_point: prepare
 
-- name: Write what kubeadm has to patch
+- name: Write the kubeadm patches
   ansible.builtin.include_role:
     name: quorum.kubeadm.kubeadm_patches
   vars:
@@ -12,7 +12,7 @@
   when: (node.patches + found.node.patches) | length > 0
 
 # There is no way back from a new etcd but this, so another control plane has one too. Once every control plane is done, none is needed.
-- name: Take a snapshot of etcd
+- name: Take an etcd snapshot
   quorum.kubeadm.etcd_snapshot:
     name: "{{ plan.upgrade.snapshot }}"
   delegate_to: "{{ plan.visits[inventory_hostname].serving }}"
@@ -27,7 +27,7 @@
     quiet: true
 
 # kubeadm writes the files of every node from these ConfigMaps. Once, before the first upgrade of a node changes the version in them.
-- name: Store the settings that nodes and inventory have, and the cluster's configuration lacks
+- name: Add missing settings to kubeadm's ConfigMaps
   quorum.kubeadm.kubeadm_config_maps:
     cluster: "{{ preserved.documents.cluster | default(omit) }}"
     kubelet: "{{ preserved.documents.kubelet | default(omit) }}"

@@ -1,5 +1,5 @@
 ---
-- name: Upgrade what kubeadm manages
+- name: Run kubeadm upgrade
   quorum.kubeadm.kubeadm_upgrade:
     mode: "{{ plan.upgrade.nodes[inventory_hostname].mode }}"
     version: "{{ node.version }}"
@@ -17,7 +17,7 @@
     fail_msg: "The connection to {{ inventory_hostname }} broke while kubeadm was at work; run again, which waits for its end."
     quiet: true
 
-- name: Run the containerd of the version
+- name: Update containerd
   ansible.builtin.import_tasks: ../nodes/containerd.yml
 
 - name: Install kubelet and kubectl

@@ -3,7 +3,7 @@ galaxy_info:
   role_name: balancer_test
   namespace: quorum
   author: Quorum contributors
-  description: Test a layer-4 load balancer before the cluster needs it
+  description: Test a layer-4 load balancer before the cluster uses it
   license: GPL-3.0-or-later
   min_ansible_version: "2.19"
   platforms:

@@ -1,19 +1,19 @@
 ---
-- name: Check what must go together
+- name: Validate the role's variables
   ansible.builtin.assert:
     that:
       - balancer_test_host | length == 0 or balancer_test_host in balancer_test_backends | map(attribute='name')
       - balancer_test_listen or balancer_test_ca_certificate | length > 0
     fail_msg: >-
       balancer_test_host must be the name of one of balancer_test_backends, or empty;
-      without balancer_test_listen the API servers are known by balancer_test_ca_certificate.
+      balancer_test_ca_certificate is required if balancer_test_listen is false.
     quiet: true
 
 - name: Connect through the load balancer
   # A backend that cannot listen would be told as one that the load balancer does not reach.
   any_errors_fatal: true
   block:
-    - name: Listen in the place of the API server
+    - name: Run a temporary listener on the API server's port
       quorum.kubeadm.balancer_listener:
         name: "{{ balancer_test_host }}"
         port: "{{ balancer_test_backend_port }}"
@@ -35,14 +35,14 @@
       when: __balancer_test_connects
       register: __balancer_test_probed
   always:
-    - name: Stop listening
+    - name: Stop the temporary listener
       quorum.kubeadm.balancer_listener:
         state: absent
       when: balancer_test_listen and balancer_test_host | length > 0
       register: __balancer_test_closed
       changed_when: false
 
-- name: Judge the load balancer
+- name: Evaluate the load balancer test
   quorum.kubeadm.balancer_verdict:
     name: "{{ balancer_test_name }}"
     port: "{{ balancer_test_port }}"

@@ -2,7 +2,7 @@
 galaxy_info:
   role_name: calico
   author: Quorum contributors
-  description: Install Calico as the pod network from its manifest
+  description: Install Calico as the pod network
   license: GPL-3.0-or-later
   min_ansible_version: "2.19"
   platforms:

@@ -1,28 +1,28 @@
 ---
 argument_specs:
   main:
-    short_description: Install and run containerd
+    short_description: Install and configure containerd
     description:
       - Installs containerd from a bundle, a package repository or the distribution, configures it for the kubelet, and keeps it running.
     author: Quorum contributors
     options:
       containerd_source:
         description:
-          - Where containerd comes from. A bundle is a directory on the controller, for nodes without a way out.
-          - The repository is Docker's or a mirror of it. The distribution's package may be too old for a new Kubernetes, and its version is not checked here.
+          - Where containerd comes from. A bundle is a directory on the controller, for nodes without internet access.
+          - The repository is Docker's or a mirror of it. The distribution's package may be too old for a new Kubernetes; the role does not check its version.
         type: str
         choices: [bundle, repository, distribution]
         default: repository
       containerd_version:
         description:
-          - The exact version to install from packages, and to hold. When empty, whatever the source has is installed once and then left alone.
-          - With a bundle it only tells the form of the configuration, which is another one for containerd 1.
+          - The exact package version to install and hold. If empty, the available version is installed once and then not changed.
+          - With a bundle it only selects the format of the configuration, which differs for containerd 1.
         type: str
         default: ""
       containerd_keep:
         description:
-          - Whether a containerd that is installed stays as it is, from whatever source, and its configuration alone is written.
-          - For a node that is not out of service.
+          - Whether to keep an installed containerd, from any source, and write only its configuration.
+          - For a node that is in service.
         type: bool
         default: false
       containerd_defer_restart:
@@ -33,63 +33,52 @@ argument_specs:
         default: false
       containerd_config:
         description:
-          - Fields of C(config.toml) in containerd's own words. Tables merge with those of the role, other values replace.
-          - The role fails if C(root), C(state) or the snapshotter would change under running containers.
+          - Fields of C(config.toml), with containerd's names. Tables are merged with the role's; other values replace the role's.
+          - The role fails if C(root), C(state) or the snapshotter would change while containers run.
         type: dict
         default: {}
       containerd_repository_url:
-        description:
-          - The URL of Docker's repository or a mirror of it, up to the directory that has the distributions' names below it.
+        description: The URL of Docker's repository or a mirror of it, up to the directory that contains one directory for each distribution.
         type: str
         default: https://download.docker.com/linux
       containerd_repository_key_url:
-        description:
-          - The URL of the repository's key. When empty it is the file gpg in the distribution's directory, as Docker has it.
+        description: The URL of the repository's key. If empty, the file gpg in the distribution's directory, as in Docker's repository.
         type: str
         default: ""
       containerd_repository_direct:
-        description:
-          - Whether dnf asks the repository without the HTTP proxy that it has for others. apt has such exceptions in its own configuration.
+        description: Whether DNF bypasses its HTTP proxy for the repository. APT has such exceptions in its own configuration.
         type: bool
         default: false
       containerd_bundle_path:
-        description:
-          - The bundle's directory on the controller. It is needed when the source is a bundle.
+        description: The bundle's directory on the controller. Required if the source is a bundle.
         type: path
       containerd_sandbox_image:
-        description:
-          - The image that holds the namespaces of a pod. It should be the one kubeadm names, or it is loaded twice.
+        description: The pod sandbox (pause) image. It should match kubeadm's, or the node loads both.
         type: str
         default: registry.k8s.io/pause:3.10.2
       containerd_systemd_cgroup:
-        description:
-          - Whether systemd manages the cgroups of containers, which is what kubeadm expects, or containerd does it by itself.
+        description: Whether to use the systemd cgroup driver, which kubeadm expects, instead of cgroupfs.
         type: bool
         default: true
       containerd_restrict_oom_score_adj:
-        description:
-          - Whether to keep from lowering OOM scores below containerd's own, for hosts that are not allowed to.
+        description: Whether to limit OOM score adjustments to containerd's own, for hosts that may not lower them.
         type: bool
         default: false
       containerd_registry_mirrors:
-        description:
-          - Where to pull images of a registry instead. The files of a registry that is taken from the list are removed.
+        description: Mirrors of image registries. The files of a registry that is removed from the list are deleted.
         type: list
         elements: dict
         default: []
         options:
           registry:
-            description:
-              - The registry's name as it stands in image references, with a port if there is one.
+            description: The registry's name as in image references, with a port if it has one.
             type: str
             required: true
           server:
-            description:
-              - Where to ask when no endpoint has an image. The registry itself when it is not given.
+            description: The fallback if no endpoint has an image. By default, the registry itself.
             type: str
           endpoints:
-            description:
-              - Where to ask, in this order.
+            description: The mirrors, in the order in which they are tried.
             type: list
             elements: dict
             required: true
@@ -99,28 +88,24 @@ argument_specs:
               skip_verify: {type: bool, default: false, description: Whether to accept any certificate.}
               ca: {type: str, description: "The certificates of the CAs to trust besides the system's, PEM."}
               client_certificate: {type: str, no_log: true, description: "A client certificate with its key, PEM."}
-              username: {type: str, description: Who logs in.}
-              password: {type: str, no_log: true, description: "The password for that, or a token."}
+              username: {type: str, description: The user name.}
+              password: {type: str, no_log: true, description: The password or token.}
       containerd_http_proxy:
-        description:
-          - The URL of the HTTP proxy that images are pulled through. None when it is empty.
+        description: The URL of the HTTP proxy for image pulls. Empty for none.
         type: str
         default: ""
         no_log: true
       containerd_https_proxy:
-        description:
-          - The same for registries with https. When empty it is O(containerd_http_proxy).
+        description: The URL of the proxy for HTTPS registries. If empty, O(containerd_http_proxy).
         type: str
         default: ""
         no_log: true
       containerd_no_proxy:
-        description:
-          - Which hosts containerd asks directly all the same, by names, domains such as C(.example.com), addresses and networks.
+        description: The hosts for which containerd bypasses the proxy, as names, domains such as C(.example.com), addresses and networks.
         type: list
         elements: str
         default: []
       containerd_node:
-        description:
-          - What the module M(quorum.kubeadm.node_info) returned as C(node), where a play has asked it already. It is asked when this is empty.
+        description: The result C(node) of M(quorum.kubeadm.node_info), if the play has it already. If empty, the role runs the module.
         type: dict
         default: {}

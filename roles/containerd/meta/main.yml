@@ -3,7 +3,7 @@ galaxy_info:
   role_name: containerd
   namespace: quorum
   author: Quorum contributors
-  description: The container runtime containerd, from a bundle, a repository or the distribution
+  description: Install and configure containerd
   license: GPL-3.0-or-later
   min_ansible_version: "2.19"
   platforms:

@@ -1,5 +1,5 @@
 ---
-- name: Deb | Name the repository
+- name: Deb | Add the package repository
   quorum.kubeadm.apt_source:
     name: containerd
     uri: "{{ __containerd_url }}"
@@ -11,14 +11,14 @@
   register: __containerd_repository
   when: containerd_source == 'repository'
 
-- name: Deb | Install containerd, and hold it
+- name: Deb | Install and hold containerd
   when:
     # In check mode the package manager does not learn what a new repository has.
     - __containerd_repository.known | default(true) or not ansible_check_mode
     # What somebody has installed without a package is nothing to hold.
     - __containerd_package is truthy
   block:
-    - name: Deb | Install containerd from a repository, or from apt's cache
+    - name: Deb | Install containerd with APT
       when: not __containerd_stays
       block:
         - name: Deb | Install containerd
@@ -35,7 +35,7 @@
           register: __containerd_installed
       rescue:
         # A repository that is down, or anybody's source that is wrong, fails the update alone.
-        - name: Deb | Install containerd from what apt knows already
+        - name: Deb | Install containerd without updating the APT cache
           ansible.builtin.apt:
             name: "{{ __containerd_deb }}"
             install_recommends: false

@@ -1,5 +1,5 @@
 ---
-- name: Read what the node is
+- name: Gather facts about the node
   quorum.kubeadm.node_info:
   register: __containerd_found
   when: containerd_node | length == 0
@@ -9,7 +9,7 @@
     file: "{{ (containerd_source == 'bundle') | ternary('bundle', 'packages') }}.yml"
 
 # containerd reads these at every pull: no restart.
-- name: Describe where images are pulled from
+- name: Configure the registry mirrors
   quorum.kubeadm.containerd_registries:
     registries: "{{ containerd_registry_mirrors }}"
   # Also where those of an earlier run are to go.

@@ -16,11 +16,11 @@
     fail_msg: "The connection to {{ inventory_hostname }} broke while containerd was installed; run again."
     quiet: true
 
-- name: Packages | Configure containerd that took the place of another
+- name: Packages | Configure the new version of containerd
   ansible.builtin.include_tasks: configure.yml
   when: __containerd_outgrows_configuration
 
-- name: Packages | Run containerd
+- name: Packages | Start containerd
   ansible.builtin.systemd_service:
     name: containerd.service
     # Not every package restarts what it has replaced.

@@ -1,5 +1,5 @@
 ---
-- name: Rpm | Name the repository
+- name: Rpm | Add the package repository
   ansible.builtin.yum_repository:
     # As Docker's own file has it: by a second one of another name, an update of the system would not pass over it.
     name: docker-ce-stable

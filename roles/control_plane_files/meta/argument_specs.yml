@@ -1,10 +1,10 @@
 ---
 argument_specs:
   main:
-    short_description: Write the files that the components of a control plane read
+    short_description: Write files that control plane components read, such as an audit policy
     description:
-      - Writes files such as an audit policy or a configuration of admission or encryption, before kubeadm makes the components that read them.
-      - The components find them by their flags and volumes in kubeadm's ClusterConfiguration. They are not restarted when a file changes.
+      - Writes files such as an audit policy or an admission or encryption configuration, before kubeadm creates the components that read them.
+      - The components find them through their flags and volumes in kubeadm's ClusterConfiguration. They are not restarted when a file changes.
     options:
       control_plane_files_list:
         description: The files. Missing directories are created; each file belongs to root.

@@ -3,7 +3,7 @@ galaxy_info:
   role_name: control_plane_files
   namespace: quorum
   author: Quorum contributors
-  description: Files that the components of a control plane read, such as an audit policy.
+  description: Write files that control plane components read, such as an audit policy
   license: GPL-3.0-or-later
   min_ansible_version: "2.19"
   platforms:

@@ -1,19 +1,18 @@
 ---
 argument_specs:
   main:
-    short_description: Breaks a cluster's endpoint in every way there is, and measures what that costs
+    short_description: Inject faults into a cluster's endpoint and measure the downtime
     description:
-      - Runs on the controller and delegates to the hosts it is told of. Refuses to begin on a cluster that is not well, and waits until it is well
-        again after each fault.
-      - Everything it breaks is mended after a bounded time by the host itself, whatever becomes of the controller.
+      - Runs on the controller and delegates to the given hosts. Starts only on a healthy cluster, and waits for the cluster to recover after each fault.
+      - The affected host reverts each fault by itself after a time limit, even if the controller fails.
     author: Quorum contributors
     options:
       drill_confirm:
-        description: Must be C(yes), since the drill breaks things.
+        description: Must be C(yes), since the drill is disruptive.
         type: bool
         default: false
       drill_endpoint_name:
-        description: The endpoint's name, for which its certificate is.
+        description: The endpoint's name, as in its certificate.
         type: str
         required: true
       drill_endpoint_address:
@@ -29,21 +28,20 @@ argument_specs:
         type: str
         required: true
       drill_nodes:
-        description: The nodes by their names in the inventory, each with C(name) in the cluster, C(address), and whether it is a C(control_plane).
+        description: The nodes by inventory name, each with its C(name) in the cluster, its C(address), and whether it is a C(control_plane).
         type: dict
         required: true
       drill_proxies:
-        description: The hosts that can have the address, by their names in the inventory, each with C(address) and C(interface).
+        description: The hosts that can hold the virtual IP, by inventory name, each with C(address) and C(interface).
         type: dict
         required: true
       drill_state_file:
-        description: The file in which the proxies say what they are worth.
+        description: The file in which each proxy reports its health to keepalived.
         type: str
         default: /run/quorum-kubeadm/proxy
       drill_timings:
         description: >-
-          Timings that are otherwise than read from the proxies' configuration files, by the names of the class C(Timings) in the module_utils
-          C(failover).
+          Timings that override those read from the proxies' configuration files, by the field names of the class C(Timings) in the module_utils C(failover).
         type: dict
         default: {}
       drill_faults:
@@ -52,39 +50,39 @@ argument_specs:
         elements: str
         default: []
       drill_repeats:
-        description: How many times each.
+        description: How many times each fault is injected.
         type: int
         default: 3
       drill_budget:
-        description: Seconds of outage that a fault may cost.
+        description: The longest outage that a fault may cause, in seconds.
         type: float
         default: 1.0
       drill_write_budget:
-        description: Seconds for which nothing may be written after etcd's leader was lost.
+        description: The longest time without writes after the loss of etcd's leader, in seconds.
         type: float
         default: 2.0
       drill_lead:
-        description: Seconds of measuring before something is broken.
+        description: Seconds of measurement before a fault is injected.
         type: float
         default: 1
       drill_hold:
-        description: Seconds for which it stays broken.
+        description: Seconds for which a fault lasts.
         type: float
         default: 3
       drill_quiet:
-        description: Seconds after it was mended for which the drill itself does nothing but measure.
+        description: Seconds after a fault is reverted during which the drill only measures.
         type: float
         default: 3
       drill_tail:
-        description: Seconds of measuring after the cluster is well again.
+        description: Seconds of measurement after the cluster has recovered.
         type: float
         default: 1
       drill_recovery:
-        description: Seconds within which the cluster must be well again.
+        description: Seconds within which the cluster must recover.
         type: int
         default: 300
       drill_probes:
-        description: The hosts that measure, by their names in the inventory. Empty for hosts outside each fault, workers first.
+        description: The hosts that measure, by inventory name. If empty, hosts that the fault does not affect, workers first.
         type: list
         elements: str
         default: []
@@ -93,83 +91,83 @@ argument_specs:
         type: int
         default: 1
       drill_rate:
-        description: New connections a second from each of them, at most 200.
+        description: New connections per second from each probe, at most 200.
         type: int
         default: 20
       drill_output:
-        description: A directory on the controller. Each drill makes one in it.
+        description: A directory on the controller. Each drill creates a subdirectory in it.
         type: path
         default: drill
       drill_power_off_command:
         description: >-
-          A command on the controller, as a list of words, that powers the machine off at once; without it the machine resets itself. C({host}) in it
-          stands for the host's name in the inventory.
+          A command on the controller, as a list of arguments, that powers the machine off at once. Without it the machine resets itself. C({host}) is replaced
+          by the host's inventory name.
         type: list
         elements: str
         default: []
       drill_power_on_command:
-        description: A command on the controller, as a list of words, that powers it on again. C({host}) in it stands for the host's name in the inventory.
+        description: A command on the controller, as a list of arguments, that powers the machine on. C({host}) is replaced by the host's inventory name.
         type: list
         elements: str
         default: []
       drill_freeze_command:
-        description: >-
-          A command on the controller, as a list of words, that stops the machine's processors. C({host}) in it stands for the host's name in the
-          inventory.
+        description: A command on the controller, as a list of arguments, that pauses the machine's CPUs. C({host}) is replaced by the host's inventory name.
         type: list
         elements: str
         default: []
       drill_thaw_command:
-        description: A command on the controller, as a list of words, that lets them go on. C({host}) in it stands for the host's name in the inventory.
+        description: A command on the controller, as a list of arguments, that resumes the machine's CPUs. C({host}) is replaced by the host's inventory name.
         type: list
         elements: str
         default: []
       drill_cut_off_command:
         description: >-
-          A command on the controller, as a list of words, that keeps every frame from and to the machine while its link stays up. C({host}) in it
-          stands for the host's name in the inventory.
+          A command on the controller, as a list of arguments, that drops all frames from and to the machine while its link stays up. C({host}) is replaced by
+          the host's inventory name.
         type: list
         elements: str
         default: []
       drill_reconnect_command:
-        description: A command on the controller, as a list of words, that lets them pass again. C({host}) in it stands for the host's name in the inventory.
+        description: >-
+          A command on the controller, as a list of arguments, that stops dropping the machine's frames. C({host}) is replaced by the host's inventory name.
         type: list
         elements: str
         default: []
       drill_pull_cable_command:
-        description: A command on the controller, as a list of words, that takes the link down. C({host}) in it stands for the host's name in the inventory.
+        description: >-
+          A command on the controller, as a list of arguments, that takes the machine's link down. C({host}) is replaced by the host's inventory name.
         type: list
         elements: str
         default: []
       drill_plug_cable_command:
-        description: A command on the controller, as a list of words, that brings it up again. C({host}) in it stands for the host's name in the inventory.
+        description: A command on the controller, as a list of arguments, that brings the machine's link up. C({host}) is replaced by the host's inventory name.
         type: list
         elements: str
         default: []
       drill_reboot_command:
         description: >-
-          A command on the controller, as a list of words, that shuts the machine down in order, or reboots it. C({host}) in it
-          stands for the host's name in the inventory.
+          A command on the controller, as a list of arguments, that shuts the machine down gracefully, or reboots it. C({host}) is replaced by the host's
+          inventory name.
         type: list
         elements: str
         default: []
       drill_block_vrrp_command:
         description: >-
-          A command on the controller, as a list of words, that drops IP protocol 112 from and to the machine. C({host}) in it stands for
-          the host's name in the inventory.
+          A command on the controller, as a list of arguments, that drops IP protocol 112 from and to the machine. C({host}) is replaced by the host's inventory
+          name.
         type: list
         elements: str
         default: []
       drill_pass_vrrp_command:
         description: >-
-          A command on the controller, as a list of words, that lets it pass again. C({host}) in it stands for the host's name in the inventory.
+          A command on the controller, as a list of arguments, that stops dropping IP protocol 112. C({host}) is replaced by the host's inventory name.
         type: list
         elements: str
         default: []
       drill_boot_command:
         description: >-
-          A command on the controller, as a list of words, that starts the machine after O(drill_reboot_command), if that does not. C({host}) in it
-          stands for the host's name in the inventory.
+          A command on the controller, as a list of arguments, that starts the machine after O(drill_reboot_command), if that does not. C({host}) is replaced by
+          the host's inventory name.
         type: list
         elements: str
         default: []

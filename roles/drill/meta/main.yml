@@ -3,7 +3,7 @@ galaxy_info:
   role_name: drill
   namespace: quorum
   author: Quorum contributors
-  description: Breaks a cluster's endpoint in every way there is, and measures what that costs
+  description: Inject faults into a cluster's endpoint and measure the downtime
   license: GPL-3.0-or-later
   min_ansible_version: "2.19"
   platforms:

@@ -1,33 +1,33 @@
 ---
-- name: Ask for an explicit yes
+- name: Check that the drill is confirmed
   ansible.builtin.assert:
     that: drill_confirm | bool
     fail_msg: >-
-      A drill breaks things: it kills, freezes and cuts off the machines of this cluster, one at a time. If that may be, say drill_confirm=yes.
+      A drill is disruptive: it kills, freezes and disconnects the machines of this cluster, one at a time. To confirm, pass -e drill_confirm=yes.
     quiet: true
 
-- name: See that all is well
+- name: Check that the cluster is healthy
   ansible.builtin.include_tasks: well.yml
   vars:
     drill_recovery: 15
 
-- name: See that one host has the address
+- name: Check that exactly one host has the virtual IP
   ansible.builtin.include_tasks: scene.yml
   vars:
     drill_fault: "{{ __drill_rounds[0][1] }}"
     drill_repeat: 1
 
-- name: Read how quickly things are configured to be noticed
+- name: Read the failure detection timings
   quorum.kubeadm.drill_timings:
   delegate_to: "{{ item }}"
   become: true
   loop: "{{ drill_proxies.keys() | list | union(__drill_control_planes) }}"
   register: __drill_configured
 
-- name: Drill
+- name: Run the drill
   when: not ansible_check_mode
   block:
-    - name: Make a directory for what is measured
+    - name: Create the output directory
       ansible.builtin.file:
         path: "{{ drill_output }}/{{ now(fmt='%Y-%m-%dT%H%M%S') }}/rounds"
         state: directory
@@ -36,7 +36,7 @@
       become: false
       register: __drill_directory
 
-    - name: Let the probes in
+    - name: Create credentials for the probes
       quorum.kubeadm.drill_access:
         seconds: "{{ [86400, 600 + __drill_rounds | length * (drill_recovery + drill_hold + 60)] | min | int }}"
       delegate_to: "{{ __drill_control_planes | first }}"
@@ -44,7 +44,7 @@
       no_log: true
       register: __drill_access
 
-    - name: Break one thing after the other
+    - name: Inject one fault at a time
       ansible.builtin.include_tasks: round.yml
       loop: "{{ __drill_rounds }}"
       loop_control:
@@ -54,19 +54,19 @@
         drill_fault: "{{ __drill_round[1] }}"
         drill_repeat: "{{ __drill_round[0] }}"
 
-    - name: See that one host has the address again
+    - name: Check again that exactly one host has the virtual IP
       ansible.builtin.include_tasks: scene.yml
       vars:
         drill_fault: "{{ __drill_rounds[0][1] }}"
         drill_repeat: 1
   always:
-    - name: Take the probes' access back
+    - name: Revoke the probes' credentials
       quorum.kubeadm.drill_access:
         state: absent
       delegate_to: "{{ __drill_control_planes | first }}"
       become: true
 
-    - name: Report
+    - name: Write the report
       quorum.kubeadm.drill_report:
         directory: "{{ __drill_directory.path | dirname }}"
         configured: "{{ __drill_configured.results }}"

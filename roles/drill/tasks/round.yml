@@ -1,10 +1,10 @@
 ---
-- name: Round | Set the scene
+- name: Round | Select the hosts
   ansible.builtin.include_tasks: scene.yml
 
-- name: Round | Break, mend and measure
+- name: Round | Inject the fault, revert it and measure
   block:
-    - name: Round | Measure
+    - name: Round | Start the probes
       quorum.kubeadm.drill_probe:
         address: "{{ drill_endpoint_address }}"
         port: "{{ drill_endpoint_port }}"
@@ -35,7 +35,7 @@
       become: true
       when: __drill_scene.load | length > 0
 
-    - name: Round | Break it
+    - name: Round | Inject the fault
       quorum.kubeadm.drill_fault:
         fault: "{{ drill_fault }}"
         interface: "{{ drill_proxies[__drill_scene.target].interface | default(omit) }}"
@@ -51,14 +51,14 @@
       loop: "{{ __drill_where }}"
       register: __drill_broken
 
-    - name: Round | Wait until its host answers
+    - name: Round | Wait until the target host is reachable
       ansible.builtin.wait_for_connection:
         delay: "{{ __drill_leaves | ternary((drill_lead + drill_hold + 1) | int, 0) }}"
         timeout: "{{ drill_recovery }}"
       delegate_to: "{{ __drill_scene.target }}"
       when: __drill_scene.loses_host
 
-    - name: Round | Wait until it is mended
+    - name: Round | Wait until the fault is reverted
       quorum.kubeadm.drill_fault:
         state: ended
         lead: "{{ drill_lead }}"
@@ -70,14 +70,14 @@
       loop: "{{ __drill_where }}"
       when: __drill_returns
 
-    - name: Round | Wait until all is well
+    - name: Round | Wait until the cluster is healthy
       ansible.builtin.include_tasks: well.yml
   rescue:
-    - name: Round | Remember what went wrong
+    - name: Round | Record the failure
       ansible.builtin.set_fact:
         __drill_problem: "{{ ansible_failed_task.name }}: {{ ansible_failed_result.msg }}"
   always:
-    - name: Round | Mend it in any case
+    - name: Round | Revert the fault if it is still active
       quorum.kubeadm.drill_fault:
         state: absent
         directory: "{{ __drill_where_directory }}"
@@ -86,7 +86,7 @@
       loop: "{{ __drill_where }}"
       register: __drill_mended
 
-    - name: Round | End the load
+    - name: Round | Stop the load
       quorum.kubeadm.drill_load:
         state: absent
       delegate_to: "{{ __drill_scene.probes | first }}"
@@ -94,7 +94,7 @@
       when: __drill_scene.load | length > 0
       register: __drill_loaded
 
-    - name: Round | End the measurement
+    - name: Round | Stop the probes
       quorum.kubeadm.drill_probe:
         state: absent
         tail: "{{ drill_tail }}"
@@ -103,7 +103,7 @@
       loop: "{{ __drill_scene.probes }}"
       register: __drill_measured
 
-    - name: Round | Keep what was measured
+    - name: Round | Save the measurements
       quorum.kubeadm.drill_record:
         path: "{{ __drill_directory.path }}/{{ drill_fault }}-{{ '%02d' | format(drill_repeat | int) }}.json"
         fault: "{{ drill_fault }}"
@@ -114,7 +114,7 @@
         load: "{{ __drill_loaded.records | default([]) }}"
         problem: "{{ __drill_problem | default('') }}"
 
-- name: Round | Stop where the cluster did not get well
+- name: Round | Fail if the cluster did not recover
   ansible.builtin.fail:
     msg: "{{ __drill_problem }}"
   when: __drill_problem is defined

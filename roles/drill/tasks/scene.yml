@@ -1,6 +1,6 @@
 ---
 # By what well.yml has just seen.
-- name: Scene | Choose who is hit and who measures
+- name: Hosts | Select the target host and the probe hosts
   quorum.kubeadm.drill_scene:
     fault: "{{ drill_fault }}"
     repeat: "{{ drill_repeat }}"

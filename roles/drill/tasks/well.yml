@@ -1,5 +1,5 @@
 ---
-- name: Well | Wait until nodes and etcd are well
+- name: Health | Wait until the nodes and etcd are healthy
   quorum.kubeadm.drill_health:
     nodes: "{{ drill_nodes.values() | map(attribute='name') }}"
     voters: "{{ __drill_control_planes | length }}"
@@ -8,7 +8,7 @@
   become: true
   register: __drill_health
 
-- name: Well | Wait until every proxy serves and sees every API server
+- name: Health | Wait until every proxy reports all API servers as up
   quorum.kubeadm.proxy_info:
     address: "{{ drill_endpoint_address }}"
     state_file: "{{ drill_state_file }}"

@@ -1,16 +1,16 @@
 ---
 argument_specs:
   main:
-    short_description: The endpoint's name in /etc/hosts
+    short_description: Set the name of the control plane endpoint in /etc/hosts
     description:
-      - Lets the name of the cluster's endpoint resolve to one address on this host, whatever it resolved to before.
+      - Makes the name of the cluster's endpoint resolve to one address on this host, replacing any earlier entry.
     author: Quorum contributors
     options:
       endpoint_name:
-        description: The name, as kubeadm's C(controlPlaneEndpoint) has it.
+        description: The name, as in kubeadm's C(controlPlaneEndpoint).
         type: str
         required: true
       endpoint_address:
-        description: The IP address it is to resolve to. Empty takes the role's own line away, and leaves the name to DNS.
+        description: The IP address to which the name resolves. Empty removes the role's entry, so that DNS resolves the name.
         type: str
         default: ""

@@ -3,7 +3,7 @@ galaxy_info:
   role_name: endpoint
   namespace: quorum
   author: Quorum contributors
-  description: The name of a cluster's endpoint in /etc/hosts
+  description: Set the name of the control plane endpoint in /etc/hosts
   license: GPL-3.0-or-later
   min_ansible_version: "2.19"
   platforms:

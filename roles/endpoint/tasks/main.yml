@@ -1,5 +1,5 @@
 ---
-- name: Point the endpoint's name at its address
+- name: Set the endpoint's name in /etc/hosts
   quorum.kubeadm.hosts_entries:
     owner: endpoint
     entries: "{{ [{'name': endpoint_name, 'address': endpoint_address}] if endpoint_address | length > 0 else [] }}"

@@ -1,21 +1,23 @@
 ---
 argument_specs:
   main:
-    short_description: Take snapshots of etcd on schedule
+    short_description: Schedule etcd snapshots on a control plane
     description:
-      - Lets systemd take snapshots of the etcd member on a control plane, verified, and keeps the newest. Control planes with the same schedule take turns.
-      - The files hold all of the cluster's data, as etcd's own beside them do, and root alone reads them. The cluster's keys are not in them.
+      - >-
+        Installs a systemd timer that takes and verifies snapshots of the local etcd member, and keeps the newest. Control planes with the same schedule take
+        turns.
+      - The files contain all of the cluster's data, and only root can read them. They do not contain the cluster's keys.
     options:
       etcd_snapshots_schedule:
-        description: When, as a calendar expression of systemd, such as hourly; see systemd.time(7). Empty takes the timer away, and leaves the snapshots.
+        description: The schedule, as a systemd calendar expression such as hourly; see systemd.time(7). Empty removes the timer and keeps the snapshots.
         type: str
         default: ""
       etcd_snapshots_keep:
-        description: How many are kept.
+        description: The number of snapshots to keep.
         type: int
         default: 7
       etcd_snapshots_directory:
-        description: Where they are kept.
+        description: The directory of the snapshots.
         type: str
         default: /var/lib/quorum.kubeadm/snapshots
       etcd_snapshots_metrics_file:

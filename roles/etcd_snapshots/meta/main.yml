@@ -3,7 +3,7 @@ galaxy_info:
   role_name: etcd_snapshots
   namespace: quorum
   author: Quorum contributors
-  description: Snapshots of etcd on schedule, on the control planes themselves.
+  description: Schedule etcd snapshots on a control plane
   license: GPL-3.0-or-later
   min_ansible_version: "2.19"
   platforms:

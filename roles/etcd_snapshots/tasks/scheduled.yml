@@ -1,12 +1,12 @@
 ---
-- name: Schedule | Ask systemd whether it knows that time
+- name: Schedule | Validate the calendar expression
   # No module does.
   ansible.builtin.command:
     argv: [systemd-analyze, calendar, "{{ etcd_snapshots_schedule }}"]
   changed_when: false
   check_mode: false
 
-- name: Schedule | Write the program and its units
+- name: Schedule | Install the snapshot script and its systemd units
   quorum.kubeadm.config_files:
     files: "{{ __etcd_snapshots_files }}"
     restart_units: ["{{ __etcd_snapshots_timer }}"]

@@ -1,5 +1,5 @@
 ---
-- name: Unschedule | Look for the timer
+- name: Unschedule | Check whether the timer exists
   ansible.builtin.stat:
     path: "/etc/systemd/system/{{ __etcd_snapshots_timer }}"
   register: __etcd_snapshots_there
@@ -11,7 +11,7 @@
     enabled: false
   when: __etcd_snapshots_there.stat.exists
 
-- name: Unschedule | Remove it
+- name: Unschedule | Remove the timer
   ansible.builtin.file:
     path: "/etc/systemd/system/{{ __etcd_snapshots_timer }}"
     state: absent

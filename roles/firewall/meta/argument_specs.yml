@@ -1,25 +1,25 @@
 ---
 argument_specs:
   main:
-    short_description: Open ports of a host to the right hosts
+    short_description: Open ports for specific hosts in firewalld, ufw or nftables
     description:
-      - Lets other hosts reach ports of this one, in the firewall that it has, and removes what earlier runs have opened and nobody asks for any more.
-      - Neither starts firewalld nor enables ufw, since either may close the port of SSH. Rules of others stay as they are.
+      - Opens ports of this host to other hosts, and removes rules of earlier runs that are no longer listed.
+      - Does not start firewalld or enable ufw, since either may block SSH. Other rules are not changed.
     author: Quorum contributors
     options:
       firewall_kind:
-        description: The firewall; C(none) removes what this role has written to any.
+        description: The firewall to configure. C(none) removes this role's rules from any firewall.
         type: str
         choices: [none, firewalld, ufw, nftables]
         required: true
       firewall_openings:
-        description: What the host lets in. C(sources) are addresses, networks and names of C(firewall_peers), or C(any) for everybody.
+        description: The incoming traffic to allow. C(sources) are addresses, networks, names from C(firewall_peers), or C(any).
         type: list
         elements: dict
         default: []
         options:
           purpose:
-            description: What it is for, as a comment.
+            description: A comment for the rule.
             type: str
             required: true
           protocol:
@@ -27,35 +27,34 @@ argument_specs:
             type: str
             default: tcp
           port:
-            description: A port, or a range such as C(30000-32767); nothing for a protocol without ports.
+            description: A port, or a range such as C(30000-32767). Omitted for a protocol without ports.
             type: str
             default: ""
           sources:
-            description: From where.
+            description: The allowed sources.
             type: list
             elements: str
             required: true
       firewall_peers:
-        description: Lists of addresses and networks by the names that sources have for them.
+        description: Named lists of addresses and networks, for use in C(sources).
         type: dict
         default: {}
       firewall_pods:
-        description: The networks of pods, whose packets firewalld and ufw let the host forward.
+        description: The pod subnets, whose traffic firewalld and ufw allow the host to forward.
         type: list
         elements: str
         default: []
       firewall_closes:
-        description: Whether nftables drops everything else that reaches the host, but for SSH, ICMP, DHCP, and answers.
+        description: Whether nftables drops all other incoming traffic, except SSH, ICMP, DHCP and replies.
         type: bool
         default: false
       firewall_ssh_ports:
-        description: The ports of SSH, which nftables never closes.
+        description: The SSH ports, which nftables never blocks.
         type: list
         elements: int
         default: [22]
       firewall_node:
-        description:
-          - What the module M(quorum.kubeadm.node_info) returned as C(node), where a play has asked it already. It is asked when this is empty and nftables has
-            to be installed.
+        description: >-
+          The result C(node) of M(quorum.kubeadm.node_info), if the play has it already. If empty, the role runs the module when it has to install nftables.
         type: dict
         default: {}

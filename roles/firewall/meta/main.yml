@@ -3,7 +3,7 @@ galaxy_info:
   role_name: firewall
   namespace: quorum
   author: Quorum contributors
-  description: Opens ports of a host to the right hosts, in firewalld, ufw or nftables.
+  description: Open ports for specific hosts in firewalld, ufw or nftables
   license: GPL-3.0-or-later
   min_ansible_version: "2.19"
   platforms:

@@ -1,10 +1,10 @@
 ---
-- name: Install | Read what the host is
+- name: Install | Gather facts about the host
   quorum.kubeadm.node_info:
   register: __firewall_found
   when: firewall_node | length == 0
 
-- name: Install | Install nftables from deb
+- name: Install | Install nftables with APT
   when: (firewall_node | default(__firewall_found.node, true)).system.packages == 'deb'
   block:
     - name: Install | Install nftables
@@ -19,13 +19,13 @@
         lock_timeout: 600
   rescue:
     # A repository that is down, or anybody's source that is wrong, fails the update alone.
-    - name: Install | Install nftables from what apt knows already
+    - name: Install | Install nftables without updating the APT cache
       ansible.builtin.apt:
         name: nftables
         install_recommends: false
         lock_timeout: 600
 
-- name: Install | Install nftables from rpm
+- name: Install | Install nftables with DNF
   ansible.builtin.dnf:
     name: nftables
     lock_timeout: 600

@@ -1,10 +1,10 @@
 ---
 argument_specs:
   main:
-    short_description: HAProxy in front of the API servers
+    short_description: Install HAProxy as a load balancer for the API servers
     description:
       - Installs HAProxy and configures it as a TCP proxy in front of a cluster's API servers, which it checks over TLS.
-      - It can be run before there is a cluster, as soon as there is its CA.
+      - Can run before the cluster exists, as soon as the cluster CA does.
     author: Quorum contributors
     options:
       haproxy_backends:
@@ -26,31 +26,31 @@ argument_specs:
             type: int
             default: 6443
       haproxy_ca_certificate:
-        description: The CA of the cluster, PEM. A server whose certificate it has not signed is not used.
+        description: The cluster's CA certificate, PEM. A server whose certificate it has not signed is not used.
         type: str
         required: true
       haproxy_address:
-        description: The address at which HAProxy takes connections to the API, C(*) for all IPv4 addresses and C(::) for all IPv6 ones.
+        description: The address on which HAProxy listens for API connections, C(*) for all IPv4 addresses and C(::) for all IPv6 addresses.
         type: str
         default: "*"
       haproxy_port:
-        description: The port at which HAProxy takes connections to the API.
+        description: The port on which HAProxy listens for API connections.
         type: int
         default: 16443
       haproxy_maxconn:
-        description: How many connections HAProxy takes at a time. It needs two open files for each.
+        description: The maximum number of concurrent connections. HAProxy needs two file descriptors for each.
         type: int
         default: 20000
       haproxy_check_interval:
-        description: Milliseconds between two checks whether an API server is ready.
+        description: Milliseconds between two readiness checks of an API server.
         type: int
         default: 100
       haproxy_check_timeout:
-        description: Milliseconds within which it must answer one, or it gets no new connections until it does; those that it has stay.
+        description: Timeout of a readiness check in milliseconds. A server that misses it gets no new connections until it answers, and keeps its open ones.
         type: int
         default: 120
       haproxy_dead_interval:
-        description: Milliseconds between two checks whether an API server is of any use.
+        description: Milliseconds between two checks whether an API server is usable.
         type: int
         default: 1000
       haproxy_dead_timeout:
@@ -81,16 +81,16 @@ argument_specs:
         type: int
         default: 1080
       haproxy_statistics_user:
-        description: Who may see them.
+        description: The user name for the statistics page and the metrics.
         type: str
         default: admin
       haproxy_statistics_password:
-        description: The password for them. Required with O(haproxy_statistics_address).
+        description: The password for the statistics page and the metrics. Required with O(haproxy_statistics_address).
         type: str
         default: ""
         no_log: true
       haproxy_statistics_certificate:
-        description: A certificate and its key, PEM, by which they are served over TLS. Empty for plain HTTP.
+        description: A certificate and its key, PEM, to serve the statistics page and the metrics over TLS. Empty for plain HTTP.
         type: str
         default: ""
         no_log: true
@@ -118,19 +118,19 @@ argument_specs:
         default: 16444
       haproxy_state_file:
         description:
-          - The file that tells keepalived on the same host what HAProxy is worth, the C(keepalived_state_file) of the role P(quorum.kubeadm.keepalived#role).
+          - >-
+            The file in which HAProxy's health is reported to keepalived on the same host, the C(keepalived_state_file) of the role
+            P(quorum.kubeadm.keepalived#role).
           - It must be in a directory of its own below C(/run). Empty for none.
         type: str
         default: ""
       haproxy_virtual_address:
         description: >-
-          The address that keepalived moves. With it, a proxy that serves and has the address says so in O(haproxy_state_file), and no host that
-          comes back takes it away again; and when it stops as planned, somebody has the address all the time. Empty: the address goes back to the
-          host with the highest priority.
+          The virtual IP that keepalived moves. If set, a healthy proxy that holds it reports this in O(haproxy_state_file), so that a returning host does not
+          preempt it, and a planned stop hands it over without a gap. If empty, the address returns to the host with the highest priority.
         type: str
         default: ""
       haproxy_node:
-        description:
-          - What the module M(quorum.kubeadm.node_info) returned as C(node), where a play has asked it already. It is asked when this is empty.
+        description: The result C(node) of M(quorum.kubeadm.node_info), if the play has it already. If empty, the role runs the module.
         type: dict
         default: {}

@@ -3,7 +3,7 @@ galaxy_info:
   role_name: haproxy
   namespace: quorum
   author: Quorum contributors
-  description: HAProxy in front of the API servers, with verified readiness checks
+  description: Install HAProxy as a load balancer for the API servers
   license: GPL-3.0-or-later
   min_ansible_version: "2.19"
   platforms:

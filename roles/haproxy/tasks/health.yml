@@ -5,7 +5,7 @@
     restart_units: ["{{ __haproxy_health_unit }}"]
   register: __haproxy_health_configured
 
-- name: Health | Run the health reporter
+- name: Health | Start the health reporter
   ansible.builtin.systemd_service:
     name: "{{ __haproxy_health_unit }}"
     state: started

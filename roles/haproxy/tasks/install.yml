@@ -1,10 +1,10 @@
 ---
-- name: Install | Read what the host is
+- name: Install | Gather facts about the host
   quorum.kubeadm.node_info:
   register: __haproxy_found
   when: haproxy_node | length == 0
 
-- name: Install | Install HAProxy from deb
+- name: Install | Install HAProxy with APT
   when: __haproxy_packages == 'deb'
   block:
     - name: Install | Install HAProxy
@@ -19,13 +19,13 @@
         lock_timeout: 600
   rescue:
     # A repository that is down, or anybody's source that is wrong, fails the update alone.
-    - name: Install | Install HAProxy from what apt knows already
+    - name: Install | Install HAProxy without updating the APT cache
       ansible.builtin.apt:
         name: haproxy
         install_recommends: false
         lock_timeout: 600
 
-- name: Install | Install HAProxy from rpm
+- name: Install | Install HAProxy with DNF
   ansible.builtin.dnf:
     name: haproxy
     lock_timeout: 600

@@ -1,5 +1,5 @@
 ---
-- name: Check what must go together
+- name: Validate the role's variables
   ansible.builtin.assert:
     that:
       - haproxy_backends | length > 0
@@ -7,17 +7,17 @@
       - haproxy_statistics_address | length == 0 or haproxy_statistics_password | length > 0
       - haproxy_state_file | length == 0 or haproxy_state_file is match('/run/[^/]+/[^/]+$')
     fail_msg: >-
-      haproxy_backends must name an API server; haproxy_monitor_port must be a port; haproxy_statistics_address asks for a haproxy_statistics_password;
+      haproxy_backends must name an API server; haproxy_monitor_port must be a port; haproxy_statistics_address requires haproxy_statistics_password;
       haproxy_state_file must be a file in a directory of its own below /run.
     quiet: true
 
 # Before HAProxy, which asks it.
-- name: Report the health of this host's API server
+- name: Set up the API server health reporter
   ansible.builtin.include_tasks: health.yml
   when: __haproxy_health_address | length > 0
 
 # Before HAProxy is reloaded with an address or a port that is new to it.
-- name: Let SELinux permit what HAProxy is to do
+- name: Configure SELinux for HAProxy
   ansible.builtin.include_tasks: selinux.yml
   when: __haproxy_packages != 'deb'
 
@@ -36,7 +36,7 @@
   ansible.builtin.include_tasks: install.yml
   when: "'haproxy.service' in __haproxy_configured.missing_units"
 
-- name: Run HAProxy
+- name: Start HAProxy
   ansible.builtin.systemd_service:
     name: "{{ item }}"
     state: started

@@ -1,5 +1,5 @@
 ---
-- name: SELinux | Ask whether it lets HAProxy use any port
+- name: SELinux | Read the boolean haproxy_connect_any
   # ansible-core has no module for SELinux booleans.
   ansible.builtin.command:
     argv: [getsebool, haproxy_connect_any]
@@ -8,7 +8,7 @@
   changed_when: false
   check_mode: false
 
-- name: SELinux | Let HAProxy use any port
+- name: SELinux | Allow HAProxy to use any port
   # As above.
   ansible.builtin.command:
     argv: [setsebool, -P, haproxy_connect_any, "on"]

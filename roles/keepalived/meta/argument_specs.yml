@@ -1,27 +1,25 @@
 ---
 argument_specs:
   main:
-    short_description: A virtual IP address by VRRP
+    short_description: Provide a virtual IP address with keepalived
     description:
-      - Installs keepalived and lets it keep one virtual IP address on one of several hosts, by VRRP version 3 between named peers.
+      - Installs keepalived and configures it to hold a virtual IP address on one of several hosts, with VRRP version 3 between the listed peers.
     author: Quorum contributors
     options:
       keepalived_vip:
-        description: >-
-          The virtual IP address, for instance C(192.0.2.10). With the prefix length of its network (C(/24)), the kernel may take it for the host's own
-          and send from it.
+        description: The virtual IP address, such as C(192.0.2.10). With the prefix length of its network (C(/24)), the kernel may use it as a source address.
         type: str
         required: true
       keepalived_interface:
-        description: The interface that carries it.
+        description: The interface for the virtual IP.
         type: str
         required: true
       keepalived_address:
-        description: This host's own address on that interface, from which it speaks to its peers.
+        description: This host's address on that interface, the source of its VRRP advertisements.
         type: str
         required: true
       keepalived_peers:
-        description: The same of all other hosts. Only they are told, and only they are believed. Empty for multicast.
+        description: The addresses of all other hosts. Advertisements are sent only to them, and accepted only from them. Empty for multicast.
         type: list
         elements: str
         default: []
@@ -31,24 +29,24 @@ argument_specs:
         required: true
       keepalived_priority:
         description: >-
-          This host's priority, 1 to 254; the highest healthy one takes the address when nobody has it. All hosts need different ones, as far
-          apart as possible, but less than 127 between the highest and the lowest.
+          This host's priority, 1 to 254. The healthy host with the highest one takes the address if no host holds it. All hosts need different priorities, as
+          far apart as possible, but less than 127 between the highest and the lowest.
         type: int
         required: true
       keepalived_advert_interval:
-        description: Milliseconds between two advertisements, in steps of ten. An active router that vanished is replaced after more than three.
+        description: Milliseconds between two advertisements, in steps of ten. A failed active router is replaced after more than three intervals.
         type: int
         default: 100
       keepalived_state_file:
         description:
-          - The file in which the proxy on this host says what it is worth, the C(haproxy_state_file) of the role P(quorum.kubeadm.haproxy#role).
-          - 1 is healthy and keeps the address, 0 healthy, -1 worse than any healthy one, -2 and less not to be used at all. keepalived reads it
-            when it changes.
+          - The file in which the proxy on this host reports its health, the C(haproxy_state_file) of the role P(quorum.kubeadm.haproxy#role).
+          - >-
+            1 is healthy and keeps the address, 0 is healthy, -1 ranks below every healthy host, and -2 or less is unusable. keepalived reads the file when it
+            changes.
           - It must be in a directory of its own below C(/run). Empty for none.
         type: str
         default: ""
       keepalived_node:
-        description:
-          - What the module M(quorum.kubeadm.node_info) returned as C(node), where a play has asked it already. It is asked when this is empty.
+        description: The result C(node) of M(quorum.kubeadm.node_info), if the play has it already. If empty, the role runs the module.
         type: dict
         default: {}

@@ -3,7 +3,7 @@ galaxy_info:
   role_name: keepalived
   namespace: quorum
   author: Quorum contributors
-  description: A virtual IP address that follows healthy proxies, by VRRP
+  description: Provide a virtual IP address with keepalived
   license: GPL-3.0-or-later
   min_ansible_version: "2.19"
   platforms:

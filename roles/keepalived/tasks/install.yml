@@ -1,10 +1,10 @@
 ---
-- name: Install | Read what the host is
+- name: Install | Gather facts about the host
   quorum.kubeadm.node_info:
   register: __keepalived_found
   when: keepalived_node | length == 0
 
-- name: Install | Install keepalived from deb
+- name: Install | Install keepalived with APT
   when: __keepalived_packages == 'deb'
   block:
     - name: Install | Install keepalived
@@ -19,13 +19,13 @@
         lock_timeout: 600
   rescue:
     # A repository that is down, or anybody's source that is wrong, fails the update alone.
-    - name: Install | Install keepalived from what apt knows already
+    - name: Install | Install keepalived without updating the APT cache
       ansible.builtin.apt:
         name: keepalived
         install_recommends: false
         lock_timeout: 600
 
-- name: Install | Install keepalived from rpm
+- name: Install | Install keepalived with DNF
   ansible.builtin.dnf:
     name: keepalived
     lock_timeout: 600

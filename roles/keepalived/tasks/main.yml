@@ -1,5 +1,5 @@
 ---
-- name: Check what the types of the inputs do not say
+- name: Validate the role's variables
   ansible.builtin.assert:
     that:
       - keepalived_vip is match('[0-9a-fA-F.:]+(/[0-9]+)?$')
@@ -25,7 +25,7 @@
   ansible.builtin.include_tasks: install.yml
   when: __keepalived_configured.missing_units | length > 0
 
-- name: Run keepalived
+- name: Start keepalived
   ansible.builtin.systemd_service:
     name: "{{ item }}"
     state: started

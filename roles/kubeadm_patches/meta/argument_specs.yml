@@ -1,10 +1,10 @@
 ---
 argument_specs:
   main:
-    short_description: Give a node the patches for kubeadm
+    short_description: Write a node's kubeadm patches
     description:
-      - Writes the patches that kubeadm applies to what it writes on a node, and removes those that earlier runs wrote and this one does not name.
-      - kubeadm reads them where patches.directory of InitConfiguration, JoinConfiguration or UpgradeConfiguration says so.
+      - Writes the patches that kubeadm applies to the files that it generates on a node, and removes patches that are no longer listed.
+      - kubeadm reads them if patches.directory of InitConfiguration, JoinConfiguration or UpgradeConfiguration names the directory.
     options:
       kubeadm_patches_files:
         description: The patches, named as kubeadm requires, such as kube-apiserver+merge.yaml, and directly in kubeadm_patches_directory.

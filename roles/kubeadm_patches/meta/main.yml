@@ -3,7 +3,7 @@ galaxy_info:
   role_name: kubeadm_patches
   namespace: quorum
   author: Quorum contributors
-  description: The patches that kubeadm applies to what it writes on a node.
+  description: Write a node's kubeadm patches
   license: GPL-3.0-or-later
   min_ansible_version: "2.19"
   platforms:

@@ -5,7 +5,7 @@
     directories: ["{{ kubeadm_patches_directory }}"]
   register: kubeadm_patches_written
 
-- name: Find patches of earlier runs
+- name: Find obsolete patches
   ansible.builtin.find:
     paths: "{{ kubeadm_patches_directory }}"
     excludes: "{{ kubeadm_patches_files | map(attribute='path') | map('basename') | list }}"
@@ -13,7 +13,7 @@
   when: not ansible_check_mode or kubeadm_patches_files | length == 0
   register: kubeadm_patches_found
 
-- name: Remove them
+- name: Remove obsolete patches
   ansible.builtin.file:
     path: "{{ item }}"
     state: absent

@@ -1,18 +1,19 @@
 ---
 argument_specs:
   main:
-    short_description: Approve the serving certificates that kubelets request
+    short_description: Approve requests for kubelet serving certificates
     description:
-      - Runs a program on a control plane that approves the certificates which kubelets with C(serverTLSBootstrap) request for their own port, when names and
-        addresses in a request are those of its Node. It goes on without Ansible, since kubelets request new ones within the year.
-      - The program may approve these requests alone. One control plane with it is enough, and several do not disturb each other.
+      - >-
+        Runs a service on a control plane that approves the serving certificate requests of kubelets with C(serverTLSBootstrap), if the names and addresses in a
+        request match the Node. It keeps running without Ansible, since kubelets renew these certificates within a year.
+      - The service may approve only these requests. One control plane with it is enough, and several do not conflict.
     options:
       kubelet_certificates_state:
-        description: Whether the program runs; V(absent) takes it off the host, and its account out of the cluster.
+        description: Whether the approver runs. V(absent) removes it from the host, and its service account from the cluster.
         type: str
         choices: [present, absent]
         default: present
       kubelet_certificates_kubeconfig:
-        description: Path of an administrator's kubeconfig on the host, by which the program's account is made.
+        description: Path of an admin kubeconfig on the host, used to create the approver's service account.
         type: path
         default: /etc/kubernetes/admin.conf

@@ -3,7 +3,7 @@ galaxy_info:
   role_name: kubelet_certificates
   namespace: quorum
   author: Quorum contributors
-  description: Approves the serving certificates that kubelets request, after a look at their Nodes.
+  description: Approve requests for kubelet serving certificates
   license: GPL-3.0-or-later
   min_ansible_version: "2.19"
   platforms:

@@ -1,17 +1,17 @@
 ---
-- name: Absent | Look for the unit
+- name: Absent | Check whether the approver is installed
   ansible.builtin.stat:
     path: "/etc/systemd/system/{{ __kubelet_certificates_unit }}"
   register: __kubelet_certificates_there
 
-- name: Absent | Stop the program
+- name: Absent | Stop the approver
   ansible.builtin.systemd_service:
     name: "{{ __kubelet_certificates_unit }}"
     state: stopped
     enabled: false
   when: __kubelet_certificates_there.stat.exists
 
-- name: Absent | Take its account away
+- name: Absent | Delete the approver's service account
   # No module deletes objects.
   ansible.builtin.command:
     argv:
@@ -28,7 +28,7 @@
   changed_when: __kubelet_certificates_deleted.stdout | length > 0
   run_once: true
 
-- name: Absent | Remove its files
+- name: Absent | Remove the approver's files
   ansible.builtin.file:
     path: "{{ item }}"
     state: absent

@@ -1,8 +1,8 @@
 ---
-- name: Approve what kubelets request
+- name: Install the certificate approver
   ansible.builtin.include_tasks: present.yml
   when: kubelet_certificates_state == 'present'
 
-- name: Approve nothing more
+- name: Remove the certificate approver
   ansible.builtin.include_tasks: absent.yml
   when: kubelet_certificates_state == 'absent'

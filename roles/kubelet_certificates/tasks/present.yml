@@ -1,18 +1,18 @@
 ---
-- name: Present | Give the program an account that may approve these requests alone
+- name: Present | Create the approver's service account and RBAC rules
   quorum.kubeadm.apply_manifests:
     definitions: "{{ lookup('quorum.kubeadm.manifest_documents', 'access.yml') }}"
     kubeconfig: "{{ kubelet_certificates_kubeconfig }}"
   # All control planes have the same.
   run_once: true
 
-- name: Present | Write the program and its unit
+- name: Present | Install the approver and its systemd unit
   quorum.kubeadm.config_files:
     files: "{{ __kubelet_certificates_files }}"
     restart_units: ["{{ __kubelet_certificates_unit }}"]
   register: __kubelet_certificates_written
 
-- name: Present | Start it
+- name: Present | Start the approver
   ansible.builtin.systemd_service:
     name: "{{ __kubelet_certificates_unit }}"
     state: started

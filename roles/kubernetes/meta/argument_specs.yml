@@ -3,7 +3,7 @@ argument_specs:
   main:
     short_description: Install kubelet, kubeadm and kubectl
     description:
-      - Installs kubelet, kubeadm and kubectl in an exact version from packages, and holds them, or from a bundle, with its images.
+      - Installs an exact version of kubelet, kubeadm and kubectl, either from packages, which it holds, or from a bundle, together with its images.
     author: Quorum contributors
     options: &options
       kubernetes_version:
@@ -14,38 +14,31 @@ argument_specs:
       kubernetes_source:
         description:
           - Where Kubernetes comes from. Packages are upstream's, from its repository or a mirror.
-          - A bundle is a directory on the controller, for nodes without a way out.
+          - A bundle is a directory on the controller, for nodes without internet access.
         type: str
         choices: [packages, bundle]
         default: packages
       kubernetes_repository_url:
-        description:
-          - The URL of the package repository up to, and without, deb or rpm. The text {minor} stands for the first two numbers of the version.
+        description: The URL of the package repository, without the final deb or rpm. The text {minor} is replaced by the first two numbers of the version.
         type: str
         default: https://pkgs.k8s.io/core:/stable:/v{minor}
       kubernetes_repository_key_url:
-        description:
-          - The URL of the repository's key. When empty it is where upstream has it, below the repository.
+        description: The URL of the repository's key. If empty, upstream's location below the repository.
         type: str
         default: ""
       kubernetes_repository_direct:
-        description:
-          - Whether dnf asks the repository without the HTTP proxy that it has for others. apt has such exceptions in its own configuration.
+        description: Whether DNF bypasses its HTTP proxy for the repository. APT has such exceptions in its own configuration.
         type: bool
         default: false
       kubernetes_bundle_path:
-        description:
-          - The bundle's directory on the controller. It is needed when the source is a bundle.
+        description: The bundle's directory on the controller. Required if the source is a bundle.
         type: path
       kubernetes_control_plane:
-        description:
-          - Whether the node is to be a control plane. Its API server then leaves in order at a shutdown, and it gets the control plane's images of a
-            bundle as well.
+        description: Whether the node is a control plane. If so, its API server stops gracefully at shutdown, and it also gets a bundle's control plane images.
         type: bool
         default: false
       kubernetes_image_repository:
-        description:
-          - Where kubeadm will look for its images. When a bundle has none from there, a warning says that the node must be able to pull them.
+        description: The repository of kubeadm's images. If a bundle has no images from it, the role warns that the node must be able to pull them.
         type: str
         default: registry.k8s.io
       kubernetes_cluster_configuration:
@@ -55,18 +48,17 @@ argument_specs:
         default: {}
       kubernetes_allow_version_change:
         description:
-          - Whether a node that is part of a cluster may get another version. Otherwise that is refused, because upgrading a cluster wants an order.
-          - Its kubelet is restarted with the new program.
+          - Whether a cluster member may get another version. Otherwise the role refuses, because a cluster must be upgraded in a specific order.
+          - The kubelet is restarted with the new version.
         type: bool
         default: false
       kubernetes_node:
-        description:
-          - What the module quorum.kubeadm.node_info returned as node, where a play has asked it already. It is asked again when this is empty.
+        description: The result C(node) of M(quorum.kubeadm.node_info), if the play has it already. If empty, the role runs the module.
         type: dict
         default: {}
   prepare:
-    short_description: Install the new kubeadm, and have its images there
+    short_description: Install the new kubeadm and its images
     description:
-      - Prepares a node that is part of a cluster for an upgrade. Its kubelet, and what runs on it, is not touched.
+      - Prepares a cluster member for an upgrade. Does not change its kubelet or its pods.
     author: Quorum contributors
     options: *options

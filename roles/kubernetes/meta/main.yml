@@ -3,7 +3,7 @@ galaxy_info:
   role_name: kubernetes
   namespace: quorum
   author: Quorum contributors
-  description: kubelet, kubeadm and kubectl in an exact version, held, from packages or a bundle
+  description: Install kubelet, kubeadm and kubectl
   license: GPL-3.0-or-later
   min_ansible_version: "2.19"
   platforms:

@@ -1,5 +1,5 @@
 ---
-- name: Bundle | Install the programs, with the kubelet's unit
+- name: Bundle | Install the binaries and the kubelet's systemd unit
   quorum.kubeadm.bundle_files:
     path: "{{ kubernetes_bundle_path }}"
     files: "{{ __kubernetes_bundle_files }}"

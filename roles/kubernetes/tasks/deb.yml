@@ -1,5 +1,5 @@
 ---
-- name: Deb | Name the repository
+- name: Deb | Add the package repository
   quorum.kubeadm.apt_source:
     name: kubernetes
     uri: "{{ __kubernetes_url }}/deb/"
@@ -9,16 +9,16 @@
     packages: "{{ __kubernetes_outdated | ternary(__kubernetes_packages, []) }}"
   register: __kubernetes_repository
 
-- name: Deb | Install Kubernetes, and hold it
+- name: Deb | Install and hold the Kubernetes packages
   when:
     # What came from a bundle is no package: apt would want its repository for it, and has nothing to hold.
     - __kubernetes_outdated or __kubernetes_node.kubeadm.package is not none
     # In check mode the package manager does not learn what a new repository has.
     - __kubernetes_repository.known or not ansible_check_mode
   block:
-    - name: Deb | Install the programs from the repository, or from apt's cache
+    - name: Deb | Install the packages with APT
       block:
-        - name: Deb | Install the programs
+        - name: Deb | Install the packages
           # Ansible gives up all other hosts of a play for which any error is fatal, also where the failure is rescued.
           any_errors_fatal: false
           ansible.builtin.apt:
@@ -32,7 +32,7 @@
           register: __kubernetes_installed
       rescue:
         # A repository that is down, or anybody's source that is wrong, fails the update alone.
-        - name: Deb | Install the programs from what apt knows already
+        - name: Deb | Install the packages without updating the APT cache
           ansible.builtin.apt:
             name: "{{ __kubernetes_packages }}"
             install_recommends: false
@@ -41,7 +41,7 @@
             lock_timeout: 600
           register: __kubernetes_installed
 
-    - name: Deb | Hold them
+    - name: Deb | Hold the packages
       ansible.builtin.dpkg_selections:
         name: "{{ item }}"
         selection: hold
@@ -49,7 +49,7 @@
       when: not (ansible_check_mode and __kubernetes_installed is changed)
       loop: "{{ __kubernetes_programs }}"
 
-- name: Deb | Run the kubelet with what is installed, and have the API server leave in order when the machine shuts down
+- name: Deb | Configure the kubelet service and graceful API server shutdown
   quorum.kubeadm.config_files:
     files: "{{ __kubernetes_texts }}"
     # A kubelet that runs gets the new program. Where none does, kubeadm starts it when it has configured it; before that it could only fail.

@@ -1,10 +1,10 @@
 ---
-- name: Read what the node is
+- name: Gather facts about the node
   quorum.kubeadm.node_info:
   register: __kubernetes_found
   when: kubernetes_node | length == 0
 
-- name: Leave another version to the upgrade
+- name: Check that the version of a cluster member does not change
   ansible.builtin.assert:
     that: kubernetes_allow_version_change or __kubernetes_node.state not in ['control_plane', 'worker'] or __kubernetes_present in ['', kubernetes_version]
     fail_msg: >-
@@ -15,5 +15,5 @@
 - name: Install kubelet, kubeadm and kubectl
   ansible.builtin.import_tasks: install.yml
 
-- name: Have the images there
+- name: Load the images
   ansible.builtin.import_tasks: images.yml

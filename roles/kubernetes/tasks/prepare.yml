@@ -1,6 +1,6 @@
 ---
 # Before an upgrade, on nodes that run: what kubeadm needs is there, and nothing that runs is touched.
-- name: Read what the node is
+- name: Gather facts about the node
   quorum.kubeadm.node_info:
   register: __kubernetes_found
   when: kubernetes_node | length == 0

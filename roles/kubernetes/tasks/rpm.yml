@@ -1,5 +1,5 @@
 ---
-- name: Rpm | Name the repository
+- name: Rpm | Add the package repository
   ansible.builtin.yum_repository:
     name: kubernetes
     description: Kubernetes
@@ -11,7 +11,7 @@
     exclude: [kubelet, kubeadm, kubectl, cri-tools, kubernetes-cni]
   register: __kubernetes_repository
 
-- name: Rpm | Install the programs
+- name: Rpm | Install the packages
   ansible.builtin.dnf:
     name: "{{ __kubernetes_programs | product(['-' ~ kubernetes_version]) | map('join') }}"
     disable_excludes: kubernetes
@@ -24,7 +24,7 @@
     # In check mode the package manager does not know a new repository yet.
     - not (ansible_check_mode and __kubernetes_repository is changed)
 
-- name: Rpm | Run the kubelet with what is installed, and have the API server leave in order when the machine shuts down
+- name: Rpm | Configure the kubelet service and graceful API server shutdown
   quorum.kubeadm.config_files:
     files: "{{ __kubernetes_texts }}"
     # A kubelet that runs gets the new program. Where none does, kubeadm starts it when it has configured it; before that it could only fail.

@@ -1,10 +1,10 @@
 ---
 argument_specs:
   main:
-    short_description: Apply Kubernetes manifests and wait for what they start
+    short_description: Apply Kubernetes manifests and wait for their workloads
     description:
-      - Applies manifests that lie on the controller or behind URLs, server-side, by the kubectl of one control plane.
-      - Then waits, with a bound, for the workloads in them and for nodes.
+      - Applies manifests from files on the controller or from URLs, server-side, with kubectl on one control plane.
+      - Then waits, with a timeout, for their workloads and for the nodes.
     author: [Quorum contributors]
     options:
       manifests_sources:
@@ -37,10 +37,10 @@ argument_specs:
         elements: str
         default: []
       manifests_kubeconfig:
-        description: Path of the kubeconfig on the host that applies.
+        description: Path of the kubeconfig on the target host.
         type: path
         default: /etc/kubernetes/admin.conf
       manifests_timeout:
-        description: Seconds for applying the manifests, and again as many to wait for workloads and nodes.
+        description: Timeout in seconds for applying the manifests, and again for the workloads and the nodes.
         type: int
         default: 300

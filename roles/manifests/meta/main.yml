@@ -2,7 +2,7 @@
 galaxy_info:
   role_name: manifests
   author: Quorum contributors
-  description: Apply Kubernetes manifests of the controller and wait for what they start
+  description: Apply Kubernetes manifests and wait for their workloads
   license: GPL-3.0-or-later
   min_ansible_version: "2.19"
   platforms:

@@ -6,7 +6,7 @@
     timeout: "{{ manifests_timeout }}"
   register: __manifests_applied
 
-- name: Wait for their workloads and the nodes
+- name: Wait for the workloads and the nodes
   quorum.kubeadm.wait_for_cluster:
     workloads: "{{ manifests_workloads or __manifests_applied.workloads }}"
     nodes: "{{ manifests_nodes }}"

@@ -1,24 +1,24 @@
 ---
 argument_specs:
   start:
-    short_description: Start measuring what a procedure costs those who use the cluster
+    short_description: Start measuring the cluster's availability
     description:
-      - Starts the clients, each on its host, anew where one runs there. Runs once, on any host, and delegates.
-      - Where one cannot be started, that is said, and nothing fails.
+      - Starts a probe on each of the given hosts, replacing one that already runs. Runs once, on any host, and delegates.
+      - If a probe cannot be started, the role prints a message and does not fail.
     author: Quorum contributors
     options:
       measured_serving:
-        description: A control plane whose API server answers, by its name in the inventory. The clients' access is made there, and taken back.
+        description: The inventory name of a control plane whose API server answers. The probes' credentials are created and revoked there.
         type: str
         required: true
       measured_clients:
         description: >-
-          The hosts that measure, by their names in the inventory, each with the address, or the name, at which it asks the endpoint. Two, so that one
-          goes on while the other is worked on.
+          The hosts that measure, by inventory name, each with the address or name at which it reaches the endpoint. Use two, so that one keeps measuring while
+          the other is out of service.
         type: dict
         required: true
       measured_endpoint_name:
-        description: The endpoint's name, for which its certificate is.
+        description: The endpoint's name, as in its certificate.
         type: str
         required: true
       measured_endpoint_port:
@@ -30,11 +30,11 @@ argument_specs:
         type: str
         required: true
       measured_rate:
-        description: New connections a second from each of them.
+        description: New connections per second from each probe.
         type: int
         default: 5
       measured_write_rate:
-        description: Writes a second from each of them.
+        description: Writes per second from each probe.
         type: int
         default: 2
       measured_readyz:
@@ -42,33 +42,32 @@ argument_specs:
         type: str
         default: /readyz
       measured_service_port:
-        description: >-
-          The node port of a Service that each client asks on its own host too, plain HTTP, for C(/), as often as the endpoint. 0 for none.
+        description: The node port of a Service from which each probe also requests C(/) on its own host, over HTTP, at the same rate. 0 for none.
         type: int
         default: 0
       measured_longest:
-        description: Seconds after which a client ends by itself, when nobody stops it, and after which its token is good no longer. At most 43200.
+        description: Seconds after which a probe exits by itself and its token expires. At most 43200.
         type: int
         default: 43200
   resume:
-    short_description: Start a client again on a host that was rebooted
+    short_description: Restart a probe on a host that was rebooted
     description:
-      - Runs on a client's host itself. Starts the client where it does not run; what it recorded before stays. Does nothing on other hosts, and where it runs.
-      - Where it cannot be started, that is said, and nothing fails.
+      - Runs on the probe's host. Starts the probe if it is not running, and keeps its earlier records. Does nothing on other hosts.
+      - If the probe cannot be started, the role prints a message and does not fail.
     author: Quorum contributors
     options:
       measured_serving:
-        description: A control plane whose API server answers, by its name in the inventory. The clients' access is made there, and taken back.
+        description: The inventory name of a control plane whose API server answers. The probes' credentials are created and revoked there.
         type: str
         required: true
       measured_clients:
         description: >-
-          The hosts that measure, by their names in the inventory, each with the address, or the name, at which it asks the endpoint. Two, so that one
-          goes on while the other is worked on.
+          The hosts that measure, by inventory name, each with the address or name at which it reaches the endpoint. Use two, so that one keeps measuring while
+          the other is out of service.
         type: dict
         required: true
       measured_endpoint_name:
-        description: The endpoint's name, for which its certificate is.
+        description: The endpoint's name, as in its certificate.
         type: str
         required: true
       measured_endpoint_port:
@@ -80,11 +79,11 @@ argument_specs:
         type: str
         required: true
       measured_rate:
-        description: New connections a second from each of them.
+        description: New connections per second from each probe.
         type: int
         default: 5
       measured_write_rate:
-        description: Writes a second from each of them.
+        description: Writes per second from each probe.
         type: int
         default: 2
       measured_readyz:
@@ -92,32 +91,31 @@ argument_specs:
         type: str
         default: /readyz
       measured_service_port:
-        description: >-
-          The node port of a Service that each client asks on its own host too, plain HTTP, for C(/), as often as the endpoint. 0 for none.
+        description: The node port of a Service from which each probe also requests C(/) on its own host, over HTTP, at the same rate. 0 for none.
         type: int
         default: 0
       measured_longest:
-        description: Seconds after which a client ends by itself, when nobody stops it, and after which its token is good no longer. At most 43200.
+        description: Seconds after which a probe exits by itself and its token expires. At most 43200.
         type: int
         default: 43200
   stop:
-    short_description: Stop measuring, and learn what was recorded
+    short_description: Stop measuring and collect the records
     description:
-      - Ends the clients, reads back what they wrote, removes it, and takes their access back. Runs once, on any host, and delegates.
-      - What they recorded is registered as C(measured_records), whose C(results) are for M(quorum.kubeadm.procedure_report).
+      - Stops the probes, collects and deletes their records, and revokes their credentials. Runs once, on any host, and delegates.
+      - Registers the records as C(measured_records), whose C(results) are the input of M(quorum.kubeadm.procedure_report).
     author: Quorum contributors
     options:
       measured_serving:
-        description: A control plane whose API server answers, by its name in the inventory. The clients' access is made there, and taken back.
+        description: The inventory name of a control plane whose API server answers. The probes' credentials are created and revoked there.
         type: str
         required: true
       measured_clients:
         description: >-
-          The hosts that measure, by their names in the inventory, each with the address, or the name, at which it asks the endpoint. Two, so that one
-          goes on while the other is worked on.
+          The hosts that measure, by inventory name, each with the address or name at which it reaches the endpoint. Use two, so that one keeps measuring while
+          the other is out of service.
         type: dict
         required: true
       measured_tail:
-        description: Seconds for which they measure on before they are ended.
+        description: Seconds for which the probes keep measuring before they are stopped.
         type: float
         default: 2

@@ -3,7 +3,7 @@ galaxy_info:
   role_name: measured
   namespace: quorum
   author: Quorum contributors
-  description: Measures what a procedure costs those who use the cluster meanwhile
+  description: Measure a cluster's availability during maintenance
   license: GPL-3.0-or-later
   min_ansible_version: "2.19"
   platforms:

@@ -1,9 +1,9 @@
 ---
 # On a client's host itself, which was rebooted, or not.
-- name: Measure from this host again
+- name: Resume measuring from this host
   when: inventory_hostname in measured_clients and not ansible_check_mode
   block:
-    - name: Let the client in again
+    - name: Create credentials for the probe
       quorum.kubeadm.drill_access:
         namespace: "{{ __measured_namespace }}"
         seconds: "{{ measured_longest }}"
@@ -12,7 +12,7 @@
       no_log: true
       register: __measured_access
 
-    - name: Start the client where it does not run
+    - name: Start the probe if it is not running
       quorum.kubeadm.drill_probe:
         name: client
         continued: true
@@ -30,6 +30,6 @@
         directory: "{{ __measured_directory }}"
       become: true
   rescue:
-    - name: Go on without it
+    - name: Warn that this host no longer measures
       ansible.builtin.debug:
-        msg: "What this costs is no longer measured on {{ inventory_hostname }}: {{ ansible_failed_task.name }}: {{ ansible_failed_result.msg }}"
+        msg: "Availability is no longer measured on {{ inventory_hostname }}: {{ ansible_failed_task.name }}: {{ ansible_failed_result.msg }}"

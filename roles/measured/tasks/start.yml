@@ -1,8 +1,8 @@
 ---
-- name: Measure from each client
+- name: Start measuring
   when: not ansible_check_mode
   block:
-    - name: Let the clients in
+    - name: Create credentials for the probes
       quorum.kubeadm.drill_access:
         namespace: "{{ __measured_namespace }}"
         seconds: "{{ measured_longest }}"
@@ -11,7 +11,7 @@
       no_log: true
       register: __measured_access
 
-    - name: Start the clients
+    - name: Start the probes
       quorum.kubeadm.drill_probe:
         name: client
         address: "{{ item.value }}"
@@ -35,6 +35,6 @@
         label: "{{ item.key }}"
   rescue:
     # Never in the way of what it measures. Ansible names no task where a host does not answer.
-    - name: Go on without what cannot measure
+    - name: Warn that the measurement is incomplete
       ansible.builtin.debug:
-        msg: "What this costs is measured in part or not at all: \"{{ ansible_failed_task.name | default('Start the clients') }}\" failed for the reason above"
+        msg: "Availability is measured in part or not at all: \"{{ ansible_failed_task.name | default('Start the probes') }}\" failed for the reason above"

@@ -1,8 +1,8 @@
 ---
-- name: End the measurement
+- name: Stop measuring
   when: not ansible_check_mode
   block:
-    - name: Stop the clients
+    - name: Stop the probes
       quorum.kubeadm.drill_probe:
         state: absent
         name: client
@@ -16,11 +16,11 @@
       register: measured_records
   rescue:
     # Ansible names no task where a host does not answer.
-    - name: Go on to the end
+    - name: Warn that the measurement is incomplete
       ansible.builtin.debug:
-        msg: "What this cost is known in part or not at all: \"{{ ansible_failed_task.name | default('Stop the clients') }}\" failed for the reason above"
+        msg: "Availability was measured in part or not at all: \"{{ ansible_failed_task.name | default('Stop the probes') }}\" failed for the reason above"
   always:
-    - name: Take the clients' access back
+    - name: Revoke the probes' credentials
       quorum.kubeadm.drill_access:
         state: absent
         namespace: "{{ __measured_namespace }}"

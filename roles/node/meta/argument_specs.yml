@@ -3,12 +3,11 @@ argument_specs:
   main:
     short_description: Prepare a Linux host for Kubernetes
     description:
-      - Names the nodes in /etc/hosts, loads kernel modules, sets kernel parameters and turns swap off, now and at every boot.
+      - Adds the nodes to /etc/hosts, loads kernel modules, sets kernel parameters and disables swap, now and at every boot.
     author: Quorum contributors
     options:
       node_hosts:
-        description:
-          - Names and addresses that get lines of their own in /etc/hosts. A name that another line has is taken out of that one.
+        description: Names and addresses to add to /etc/hosts. Such a name is removed from any other line.
         type: list
         elements: dict
         default: []
@@ -31,8 +30,7 @@ argument_specs:
         elements: str
         default: [overlay, br_netfilter]
       node_sysctls:
-        description:
-          - Kernel parameters to set beside, or instead of, those that Kubernetes needs.
+        description: Kernel parameters that add to or override those that Kubernetes needs.
         type: dict
         default: {}
       node_swap:

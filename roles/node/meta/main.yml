@@ -3,7 +3,7 @@ galaxy_info:
   role_name: node
   namespace: quorum
   author: Quorum contributors
-  description: Kernel modules, kernel parameters, swap and host names of a Kubernetes node
+  description: Prepare a Linux host for Kubernetes
   license: GPL-3.0-or-later
   min_ansible_version: "2.19"
   platforms:

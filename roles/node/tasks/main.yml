@@ -1,6 +1,6 @@
 ---
 # One task, since each costs a second and a half on six hosts of two cores.
-- name: Set names, kernel modules, kernel parameters and swap
+- name: Configure /etc/hosts, kernel modules, kernel parameters and swap
   quorum.kubeadm.node_settings:
     hosts: "{{ node_hosts }}"
     kernel_modules: "{{ node_kernel_modules }}"

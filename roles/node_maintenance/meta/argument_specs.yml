@@ -1,10 +1,12 @@
 ---
 argument_specs:
   enter:
-    short_description: Take a node out of service before it is worked on
+    short_description: Take a node out of service for maintenance
     description:
-      - Requires that the cluster goes on without the node, moves its pods away if so wanted, and then its traffic. Its static pods and its kubelet run on.
-      - Runs on the node. Fails where the cluster cannot do without it, and where a pod does not leave; nothing is ever forced.
+      - >-
+        Checks that the cluster tolerates the loss of the node, optionally drains it, and then moves its traffic away. Its static pods and its kubelet keep
+        running.
+      - Runs on the node. Fails if the cluster needs the node, or if a pod cannot be evicted. Never forces an eviction.
     author: Quorum contributors
     options: &options
       node_maintenance_node:
@@ -16,8 +18,7 @@ argument_specs:
         type: bool
         required: true
       node_maintenance_serving:
-        description: >-
-          A control plane whose API server answers while the node is worked on, by its name in the inventory. The node itself where it is the only one.
+        description: The inventory name of a control plane whose API server answers during the maintenance. The node itself if it is the only control plane.
         type: str
         required: true
       node_maintenance_absent:
@@ -26,7 +27,7 @@ argument_specs:
         elements: str
         default: []
       node_maintenance_drain:
-        description: Whether its pods are moved away and kept away meanwhile.
+        description: Whether the node is cordoned and drained.
         type: bool
         default: true
       node_maintenance_evict_unmanaged:
@@ -34,15 +35,15 @@ argument_specs:
         type: bool
         default: false
       node_maintenance_drain_timeout:
-        description: Seconds within which its pods have to be gone, and afterwards have to run again.
+        description: Timeout in seconds for evicting the pods, and again for them to run afterwards.
         type: int
         default: 600
       node_maintenance_timeout:
-        description: Seconds within which everything else has to be as it should, each.
+        description: Timeout in seconds for each of the other steps.
         type: int
         default: 300
       node_maintenance_run:
-        description: A name for who does so; it stands in the node's annotations while it is worked on.
+        description: An identifier of the run, stored in the node's annotations during the maintenance.
         type: str
         default: by hand
       node_maintenance_proxies:
@@ -51,27 +52,27 @@ argument_specs:
         elements: str
         default: []
       node_maintenance_backend:
-        description: The name that the node's API server has there. Not given, that of the node.
+        description: The name of the node's API server in HAProxy. By default, the node's name.
         type: str
         default: ""
       node_maintenance_patience:
-        description: Seconds for which connections to its API server may end by themselves before HAProxy shuts them.
+        description: Seconds to wait for connections to the API server to end before HAProxy closes them.
         type: int
         default: 3
       node_maintenance_address:
-        description: The virtual IP, where the node runs keepalived of the role P(quorum.kubeadm.keepalived#role) and may have it. Empty for none.
+        description: The virtual IP, if the node runs keepalived of the role P(quorum.kubeadm.keepalived#role) and can hold it. Empty for none.
         type: str
         default: ""
       node_maintenance_later:
-        description: The names of control planes that are worked on after this one. etcd's leadership rather moves to another.
+        description: The names of the control planes whose maintenance follows. etcd's leadership moves to another member if possible.
         type: list
         elements: str
         default: []
   leave:
-    short_description: Put a node back into service after it was worked on
+    short_description: Return a node to service after maintenance
     description:
-      - Waits until the node serves again, gives it its traffic, lets pods back, and waits until those that were evicted run again, there or elsewhere.
-      - Runs on the node, with the same inputs as the entry point C(enter). Also where nobody has entered, as after a run that was killed.
+      - Waits until the node is ready, restores its traffic, uncordons it, and waits until the evicted pods run again on any node.
+      - Runs on the node, with the same variables as the entry point C(enter). Also works without a preceding C(enter), such as after an interrupted run.
     author: Quorum contributors
     options:
       <<: *options

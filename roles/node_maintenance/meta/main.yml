@@ -3,7 +3,7 @@ galaxy_info:
   role_name: node_maintenance
   namespace: quorum
   author: Quorum contributors
-  description: Takes a node of a living cluster out of service before it is worked on, and puts it back
+  description: Take a node out of service for maintenance, and return it to service
   license: GPL-3.0-or-later
   min_ansible_version: "2.19"
   platforms:

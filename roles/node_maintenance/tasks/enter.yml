@@ -1,5 +1,5 @@
 ---
-- name: Enter | Require that the others do without it
+- name: Enter | Check that the cluster tolerates the loss of the node
   quorum.kubeadm.maintenance_gate:
     node: "{{ node_maintenance_node }}"
     absent: "{{ node_maintenance_absent }}"
@@ -15,7 +15,7 @@
     quiet: true
 
 # Its own API server still serves: a control plane's kubelet speaks to that one, and without it nobody would learn that a pod is gone.
-- name: Enter | Keep new pods away, and move its own if it is drained
+- name: Enter | Mark the node as in maintenance, and drain it if required
   quorum.kubeadm.node_drain:
     node: "{{ node_maintenance_node }}"
     state: "{{ node_maintenance_drain | ternary('drained', 'entered') }}"
@@ -26,7 +26,7 @@
   become: true
   register: __node_maintenance_drained
 
-- name: Enter | Hand the address over
+- name: Enter | Move the virtual IP to another host
   quorum.kubeadm.address_handover:
     address: "{{ node_maintenance_address }}"
     state: away
@@ -34,7 +34,7 @@
   register: __node_maintenance_handed_over
   when: node_maintenance_address | length > 0
 
-- name: Enter | Send no connections to its API server any more
+- name: Enter | Drain the API server in HAProxy
   quorum.kubeadm.proxy_server:
     name: "{{ __node_maintenance_backend }}"
     state: drained
@@ -45,7 +45,7 @@
   register: __node_maintenance_proxied
   when: node_maintenance_control_plane
 
-- name: Enter | Let another member lead etcd
+- name: Enter | Move the etcd leadership to another member
   quorum.kubeadm.etcd_leader:
     away_from: "{{ node_maintenance_node }}"
     rather_not: "{{ node_maintenance_later }}"
@@ -55,7 +55,7 @@
   register: __node_maintenance_leader
 
 # Pods may have taken minutes to leave. Should another control plane have gone meanwhile, etcd would lose its quorum with this one.
-- name: Enter | Require that the others still do without it
+- name: Enter | Check again that the cluster tolerates the loss of the node
   quorum.kubeadm.maintenance_gate:
     node: "{{ node_maintenance_node }}"
     absent: "{{ node_maintenance_absent }}"

@@ -1,10 +1,10 @@
 ---
 # Fails, where every other task would only be unreachable, which no rescue sees.
-- name: Leave | Require that the machine answers
+- name: Leave | Wait until the host is reachable
   ansible.builtin.wait_for_connection:
     timeout: "{{ node_maintenance_timeout }}"
 
-- name: Leave | Wait until it serves again
+- name: Leave | Wait until the node is ready
   quorum.kubeadm.node_serving:
     node: "{{ node_maintenance_node }}"
     control_plane: "{{ node_maintenance_control_plane }}"
@@ -14,7 +14,7 @@
   register: __node_maintenance_serves
 
 # It is ready, which a HAProxy sees within seconds. The module waits no longer than it does by itself, since there may be a HAProxy on every node.
-- name: Leave | Send connections to its API server again
+- name: Leave | Enable the API server in HAProxy
   quorum.kubeadm.proxy_server:
     name: "{{ __node_maintenance_backend }}"
     state: ready
@@ -24,7 +24,7 @@
   register: __node_maintenance_proxied
   when: node_maintenance_control_plane
 
-- name: Leave | Let it take the address again
+- name: Leave | Allow the node to hold the virtual IP
   quorum.kubeadm.address_handover:
     address: "{{ node_maintenance_address }}"
     state: present
@@ -32,7 +32,7 @@
   register: __node_maintenance_handed_over
   when: node_maintenance_address | length > 0
 
-- name: Leave | Let pods back, and wait until those that were evicted run
+- name: Leave | Uncordon the node and wait for the evicted pods
   quorum.kubeadm.node_drain:
     node: "{{ node_maintenance_node }}"
     state: left

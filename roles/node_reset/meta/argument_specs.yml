@@ -1,25 +1,25 @@
 ---
 argument_specs:
   main:
-    short_description: Take Kubernetes off a host
+    short_description: Remove Kubernetes from a host
     description:
-      - Takes a host back to what it was before it became a node, so that it can join a cluster again at once, without a reboot.
-      - Does not tell the cluster, and does not ask whether it goes on without the host.
+      - Returns a host to its state before it became a node, so that it can join a cluster again without a reboot.
+      - Does not remove the node from the cluster, and does not check whether the cluster tolerates its loss.
     author: Quorum contributors
     options:
       node_reset_pod_subnets:
-        description: The networks of the pods. Routes into them go, and interfaces that have an address there and are no hardware.
+        description: The pod subnets. Routes to them are removed, as are virtual interfaces with an address in them.
         type: list
         elements: str
         default: []
       node_reset_files:
-        description: Further files that are there for the node alone, such as keys that its API server reads.
+        description: Other files of the node to remove, such as keys that its API server reads.
         type: list
         elements: path
         default: []
       node_reset_packages:
         description: >-
-          Whether the programs go too, with containerd, its images and all of its containers, and HAProxy and keepalived where they served the endpoint. What
-          needs these packages goes with them, Docker for instance.
+          Whether to uninstall the software too, including containerd with its images and all its containers, and HAProxy and keepalived if they served the
+          endpoint. Packages that depend on these, such as Docker, are also removed.
         type: bool
         default: false

@@ -3,7 +3,7 @@ galaxy_info:
   role_name: node_reset
   namespace: quorum
   author: Quorum contributors
-  description: Takes Kubernetes off a host, so that it can join a cluster again at once
+  description: Remove Kubernetes from a host
   license: GPL-3.0-or-later
   min_ansible_version: "2.19"
   platforms:

@@ -1,10 +1,10 @@
 ---
-- name: Take Kubernetes off the host
+- name: Reset the host
   quorum.kubeadm.node_reset:
     pod_subnets: "{{ node_reset_pod_subnets }}"
     files: "{{ node_reset_files }}"
   register: node_reset_done
 
-- name: Remove the programs too
+- name: Uninstall the software
   ansible.builtin.include_tasks: packages.yml
   when: node_reset_packages

@@ -1,5 +1,5 @@
 ---
-- name: Packages | Read what the host is
+- name: Packages | Gather facts about the host
   quorum.kubeadm.node_info:
   register: __node_reset_found
 
@@ -26,7 +26,7 @@
     lock_timeout: 600
   when: __node_reset_found.node.system.packages == 'rpm'
 
-- name: Packages | Remove what no package manager knows
+- name: Packages | Remove files that belong to no package
   ansible.builtin.file:
     path: "{{ item }}"
     state: absent

@@ -1,34 +1,33 @@
 ---
 argument_specs:
   main:
-    short_description: Reboot a machine that asks for it
+    short_description: Install updates and reboot a host if required
     description:
-      - Installs the updates of the system if so wanted, and reboots the machine when it asks for it, or in any case. Waits until it has booted anew.
-      - What is held stays as it is, Kubernetes and containerd among it.
+      - Optionally installs system updates, and reboots the host if it requires a reboot, or unconditionally. Waits until it has booted.
+      - Held packages, including Kubernetes and containerd, are not updated.
     author: Quorum contributors
     options:
       reboot_always:
-        description: Whether it is rebooted even though it does not ask for it.
+        description: Whether to reboot even if the host does not require it.
         type: bool
         default: false
       reboot_updates:
-        description: Whether the updates of the system are installed first.
+        description: Whether to install system updates first.
         type: bool
         default: false
       reboot_timeout:
-        description: Seconds within which it has to answer again.
+        description: Seconds within which the host must be reachable again.
         type: int
         default: 600
       reboot_boot_id_command:
         description: >-
-          A command on the machine whose output differs after every boot; by it a new boot is recognised. The kernel's number is of no use in a container,
-          which has that of its host.
+          A command on the host whose output changes with every boot. The kernel's boot ID does not work in a container, which shares it with its host.
         type: str
         default: cat /proc/sys/kernel/random/boot_id
       reboot_command:
         description: >-
-          A command on the controller, a list of words, that reboots the machine and returns when that has begun; C({host}) stands for its name in the
-          inventory. Empty for the machine's own means.
+          A command on the controller, as a list of arguments, that reboots the machine and returns once the reboot has begun. C({host}) is replaced by the
+          host's inventory name. If empty, the machine reboots itself.
         type: list
         elements: str
         default: []

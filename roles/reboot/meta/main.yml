@@ -3,7 +3,7 @@ galaxy_info:
   role_name: reboot
   namespace: quorum
   author: Quorum contributors
-  description: Reboots a machine that asks for it, with the updates of its system if so wanted
+  description: Install updates and reboot a host if required
   license: GPL-3.0-or-later
   min_ansible_version: "2.19"
   platforms:

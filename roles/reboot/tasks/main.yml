@@ -1,11 +1,11 @@
 ---
-- name: Learn of what kind the system is
+- name: Gather facts about the host
   quorum.kubeadm.node_info:
   become: true
   register: __reboot_system
   when: reboot_updates
 
-- name: Install the updates of a Debian
+- name: Install updates with APT
   ansible.builtin.apt:
     upgrade: safe
     update_cache: true
@@ -14,7 +14,7 @@
   when: reboot_updates and __reboot_system.node.system.packages == 'deb'
   register: __reboot_deb
 
-- name: Install the updates of an EL
+- name: Install updates with DNF
   ansible.builtin.dnf:
     name: "*"
     state: latest  # noqa: package-latest
@@ -33,17 +33,17 @@
     quiet: true
 
 # After the updates, which may be the reason.
-- name: See whether it asks for a reboot
+- name: Check whether a reboot is required
   quorum.kubeadm.node_info:
     reboot_hint: true
   become: true
   register: __reboot_asked
   when: not reboot_always
 
-- name: Reboot it
+- name: Reboot the host if required
   when: reboot_always or __reboot_asked.node.reboot_required
   block:
-    - name: Reboot
+    - name: Reboot the host
       quorum.kubeadm.machine_reboot:
         command: "{{ reboot_command | map('replace', '{host}', inventory_hostname) }}"
         boot_time_command: "{{ reboot_boot_id_command }}"

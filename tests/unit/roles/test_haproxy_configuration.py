@@ -30,7 +30,7 @@ def test_the_watcher_runs_whoever_has_installed_haproxy(missing: list[str], idle
     """HAProxy wants it when it starts; the reload of one that runs starts nothing."""
     loader = DataLoader()
     tasks = loader.load_from_file(str(ROLES / "haproxy" / "tasks" / "main.yml"), trusted_as_template=True)
-    (started,) = [task["loop"] for task in tasks if task["name"] == "Run HAProxy"]
+    (started,) = [task["loop"] for task in tasks if task["name"] == "Start HAProxy"]
     variables = {"__haproxy_configured": {"missing_units": missing, "idle_units": idle}}
     assert list(Templar(loader=loader, variables=variables).template(started)) == [unit for unit in (HAPROXY, WATCHER) if unit in missing + idle]
 
