@@ -74,12 +74,12 @@ loaded:
 
 import os
 import socket
-import time
 from collections.abc import Sequence
 from concurrent.futures import ThreadPoolExecutor
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, wait_until
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_images import OPTIONS, Image, absent, parse_list
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result, run
 
@@ -99,12 +99,7 @@ def answers(address: str) -> bool:
 
 def wait_for(address: str, timeout: float) -> bool:
     """Wait until containerd accepts connections, for so many seconds at most."""
-    end = time.monotonic() + timeout
-    while not answers(address):
-        if time.monotonic() >= end:
-            return False
-        time.sleep(0.2)
-    return True
+    return wait_until(lambda: answers(address), Deadline(timeout), 0.2)
 
 
 def images_there(ctr: Sequence[str]) -> dict[str, str]:

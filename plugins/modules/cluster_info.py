@@ -179,6 +179,7 @@ from typing import Any, Callable
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import (
     Cluster,
@@ -190,7 +191,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_st
 )
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.drain_facts import DrainFacts, read_drain_facts
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Deadline, Kubectl, KubectlError, parse_objects
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError, parse_objects
 
 ROOT = Path("/")
 # Seconds. A large cluster has tens of thousands of pods.

@@ -57,9 +57,10 @@ token:
 """
 
 from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_access import ACCOUNT, objects
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Deadline, KubectlError, as_list
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import KubectlError, as_list
 
 
 def main() -> None:

@@ -46,14 +46,14 @@ etcd_leader:
   sample: cp2
 """
 
-import time
 from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_health import look_at_etcd, node_problems
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import CLIENT_CERTIFICATE, asker
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Deadline, KubectlError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import KubectlError
 
 PAUSE = 0.5
 
@@ -74,7 +74,7 @@ def main() -> None:
         ask = asker() if (Path("/") / CLIENT_CERTIFICATE).exists() else None
     except (NoControlPlane, OSError) as error:
         module.fail_json(msg=str(error))
-    while True:
+    for _attempt in attempts(deadline, PAUSE):
         try:
             problems = node_problems(kubectl.objects("get", "nodes"), module.params["nodes"])
         except KubectlError as error:
@@ -82,9 +82,7 @@ def main() -> None:
         more, leader = look_at_etcd(ask, module.params["voters"]) if ask else ([], "")
         if not problems and not more:
             module.exit_json(changed=False, etcd_leader=leader)
-        if not deadline.left:
-            module.fail_json(msg=f"after {module.params['timeout']:g} s the cluster is not healthy: {'; '.join([*problems, *more])}")
-        time.sleep(PAUSE)
+    module.fail_json(msg=f"after {module.params['timeout']:g} s the cluster is not healthy: {'; '.join([*problems, *more])}")
 
 
 if __name__ == "__main__":

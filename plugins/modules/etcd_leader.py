@@ -50,6 +50,7 @@ from typing import Callable, Sequence
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import (
     Ask,
     EtcdError,
@@ -93,13 +94,13 @@ def move(
     if check_mode:
         return True, target["name"]
     transfer_leadership(ask, leads, target)
-    end = clock() + PATIENCE
-    while leads is None or leads["name"] == away_from:
-        if clock() >= end:
-            raise EtcdError(f"{away_from} still leads {PATIENCE:g} seconds after it was told to let {target['name']} do so")
-        sleep(PAUSE)
+    deadline = Deadline(PATIENCE, clock)
+    sleep(PAUSE)
+    for _attempt in attempts(deadline, PAUSE, sleep):
         _members, leads = look()
-    return True, leads["name"]
+        if leads is not None and leads["name"] != away_from:
+            return True, leads["name"]
+    raise EtcdError(f"{away_from} still leads {PATIENCE:g} seconds after it was told to let {target['name']} do so")
 
 
 def main() -> None:

@@ -64,6 +64,7 @@ from typing import Any, Callable
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts, wait_until
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd
 
 ROOT = Path("/")
@@ -87,20 +88,15 @@ def forget(
     if not endpoints:
         raise etcd.EtcdError("kubeadm runs no etcd on this host: run this on a control plane that serves")
     ask = asker(root)
-    deadline = time.monotonic() + patience
-    while True:
+    for _attempt in attempts(Deadline(patience), PAUSE, sleep):
         gone = etcd.leaving_members(etcd.with_health(ask, etcd.list_members(ask, endpoints)), name, address, living)
-        if not gone or living or time.monotonic() >= deadline:
+        if not gone or living:
             break
-        sleep(PAUSE)
     for member in [] if check_mode else gone:
         etcd.remove(ask, endpoints, member)
     left = set() if check_mode else {member["id"] for member in gone}
-    deadline = time.monotonic() + FORGOTTEN
-    while left & {member["id"] for member in etcd.list_members(ask, endpoints)}:
-        if time.monotonic() >= deadline:
-            raise etcd.EtcdError(f"etcd has accepted that, and still lists it after {FORGOTTEN:g} seconds")
-        sleep(PAUSE)
+    if not wait_until(lambda: left.isdisjoint(member["id"] for member in etcd.list_members(ask, endpoints)), Deadline(FORGOTTEN), PAUSE, sleep):
+        raise etcd.EtcdError(f"etcd has accepted that, and still lists it after {FORGOTTEN:g} seconds")
     return gone
 
 

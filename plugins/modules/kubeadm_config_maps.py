@@ -45,9 +45,10 @@ config_maps:
 import json
 from typing import Any, Mapping
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.config_files import SilentModule
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Deadline, Kubectl, KubectlError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError
 
 # The ConfigMap and its key, by option.
 PLACES = {"cluster": ("kubeadm-config", "ClusterConfiguration"), "kubelet": ("kubelet-config", "kubelet")}

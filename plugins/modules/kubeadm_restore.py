@@ -100,6 +100,7 @@ from datetime import datetime, timezone
 from pathlib import Path
 from typing import Any, Mapping
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster import procedure_lease
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd_snapshot, etcdutl
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import restored_node
@@ -109,7 +110,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command impor
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.config_files import SilentModule
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import local_kubectl
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import KubeadmError, answer, kubeadm, unfinished
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Deadline, KubectlError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import KubectlError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import read_api_server, url_host
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import ETCD_PEERS
 

@@ -56,6 +56,7 @@ from typing import Any, Callable, Mapping
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner, run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certificates import KUBELET_CLIENT, Certificate, has_expired, read_certificates
@@ -102,17 +103,15 @@ def bootstrap(
         with os.fdopen(descriptor, "w", encoding="utf-8") as file:
             json.dump(kubeconfig(params["endpoint"], params["token"] or "", root), file)
         kubelet.restart(runner)
-        deadline = time.monotonic() + PATIENCE
-        while has_expired(found := client_certificate(root), datetime.now(timezone.utc)):
-            if time.monotonic() >= deadline:
-                raise Refused(
-                    f"the kubelet has no new client certificate after {PATIENCE} seconds: see `journalctl -u kubelet` here, and "
-                    "`kubectl get certificatesigningrequests` on a control plane, whose controller manager approves and signs its request"
-                )
-            sleep(PAUSE)
+        for _attempt in attempts(Deadline(PATIENCE), PAUSE, sleep):
+            if not has_expired(found := client_certificate(root), datetime.now(timezone.utc)):
+                return True, found
+        raise Refused(
+            f"the kubelet has no new client certificate after {PATIENCE} seconds: see `journalctl -u kubelet` here, and "
+            "`kubectl get certificatesigningrequests` on a control plane, whose controller manager approves and signs its request"
+        )
     finally:
         target.unlink(missing_ok=True)
-    return True, found
 
 
 def main() -> None:

@@ -55,8 +55,9 @@ from typing import Callable
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import parse_node
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Deadline, Kubectl, KubectlError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError
 
 PAUSE = 1.0
 # For the calls of kubectl themselves, after the wait.
@@ -65,21 +66,19 @@ CALLS = 20
 
 def forget(name: str, address: str, timeout: float, check_mode: bool, kubectl: Kubectl, sleep: Callable[[float], None] = time.sleep) -> bool:
     """Delete the Node when its machine is gone; return whether there was one."""
-    begun = kubectl.deadline.left
-    while True:
+    # A Node says nothing when its machine dies; the controller manager notices after a while.
+    for _attempt in attempts(kubectl.deadline, PAUSE, sleep, margin=max(0.0, kubectl.deadline.left - timeout)):
         found = [parse_node(node) for node in kubectl.objects("get", "node", name, "--ignore-not-found")]
         if not found:
             return False
         node = found[0]
         if address in node["addresses"] or not node["ready"]:
             break
-        if begun - kubectl.deadline.left >= timeout:
-            where = f"a Node {name} is Ready at {', '.join(node['addresses'])}"
-            if not address:
-                raise KubectlError(f"{where}, so its machine is not dead: switch it off, or repair the connection to it")
-            raise KubectlError(f"{where}, so another machine has this name: name the new one otherwise in the inventory, or switch the other one off")
-        # A Node says nothing when its machine dies; the controller manager notices after a while.
-        sleep(PAUSE)
+    else:
+        where = f"a Node {name} is Ready at {', '.join(node['addresses'])}"
+        if not address:
+            raise KubectlError(f"{where}, so its machine is not dead: switch it off, or repair the connection to it")
+        raise KubectlError(f"{where}, so another machine has this name: name the new one otherwise in the inventory, or switch the other one off")
     if not check_mode:
         kubectl("delete", "node", name, "--ignore-not-found", "--wait=true")
     return True

@@ -50,18 +50,18 @@ quorum:
   sample: etcd has 2 healthy of 3 voters without cp2, and needs 2
 """
 
-import time
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Callable, Collection, Mapping
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import why_not_ready
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import parse_node
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl, read_control_plane
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import Ask, EtcdError, asker, list_members, local_endpoints, with_status
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Deadline, Kubectl, KubectlError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.maintenance_gate import (
     Verdict,
     api_server_problems,
@@ -123,7 +123,7 @@ def main() -> None:
     except (NoControlPlane, OSError) as error:
         module.fail_json(msg=str(error))
     before: Mapping[str, str] | None = None
-    while True:
+    for _attempt in attempts(deadline, PAUSE):
         try:
             before = renewals(kubectl) if before is None else before
             verdict = look(node, kubectl, ask, port, absent=module.params["absent"])
@@ -132,9 +132,7 @@ def main() -> None:
             verdict = Verdict([str(error)], "")
         if not verdict.problems:
             module.exit_json(changed=False, quorum=verdict.quorum)
-        if not deadline.left:
-            module.fail_json(msg=f"{node} is not worked on, since the others cannot do without it: {'; '.join(verdict.problems)}")
-        time.sleep(PAUSE)
+    module.fail_json(msg=f"{node} is not worked on, since the others cannot do without it: {'; '.join(verdict.problems)}")
 
 
 if __name__ == "__main__":

@@ -85,9 +85,10 @@ from typing import Any, Callable, Sequence
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import MAINTENANCE, parse_node
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Deadline, Kubectl, KubectlError, KubernetesObject, as_list
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError, KubernetesObject, as_list
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.node_drain import (
     CORDONED_BY,
     COUNTING,
@@ -235,10 +236,10 @@ class Drain:
     def missing_at_last(self, annotations: dict[str, str]) -> list[str]:
         """Wait until all that was evicted runs again; say what does not."""
         wanted = noted(annotations.get(EVICTED))
-        missing = self.missing(wanted)
-        while missing and self._kubectl.deadline.left:
-            self._sleep(PAUSE)
+        for _attempt in attempts(self._kubectl.deadline, PAUSE, self._sleep):
             missing = self.missing(wanted)
+            if not missing:
+                break
         return missing
 
     def moved(self, check_mode: bool) -> dict[str, Any]:

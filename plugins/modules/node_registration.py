@@ -52,6 +52,7 @@ from pathlib import Path
 from typing import Any, Callable, Mapping, TypedDict
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_config as config
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import parse_node
@@ -80,12 +81,10 @@ class Outcome(TypedDict):
 
 def wait_for_node(root: Path, sleep: Callable[[float], None]) -> dict[str, Any]:
     """Return the Node when the cluster has it; raise Refused when it does not get it."""
-    deadline = time.monotonic() + PATIENCE
-    while (node := registered_node(root)) is None:
-        if time.monotonic() >= deadline:
-            raise Refused(f"the kubelet was restarted, and the cluster has no Node of it after {PATIENCE} seconds: see `journalctl -u kubelet` here")
-        sleep(PAUSE)
-    return node
+    for _attempt in attempts(Deadline(PATIENCE), PAUSE, sleep):
+        if (node := registered_node(root)) is not None:
+            return node
+    raise Refused(f"the kubelet was restarted, and the cluster has no Node of it after {PATIENCE} seconds: see `journalctl -u kubelet` here")
 
 
 def register(params: Mapping[str, Any], check_mode: bool, runner: Runner, root: Path = ROOT, sleep: Callable[[float], None] = time.sleep) -> Outcome:

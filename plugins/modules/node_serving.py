@@ -44,12 +44,12 @@ seconds:
   type: float
 """
 
-import time
 from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import run
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import (
     CLIENT_CERTIFICATE,
@@ -60,7 +60,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import (
     local_endpoints,
     with_health,
 )
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Deadline, Kubectl, KubectlError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.node_serving import behind, node_problems, when_started
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import KUBELET_KUBECONFIG
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import COMPONENTS, has, started, why_unhealthy
@@ -107,19 +107,17 @@ def main() -> None:
         ask = asker() if given["control_plane"] and (ROOT / CLIENT_CERTIFICATE).exists() else None
     except (NoControlPlane, OSError) as error:
         module.fail_json(msg=str(error))
-    while True:
+    for _attempt in attempts(deadline, PAUSE):
         try:
             problems = look(given["node"], given["version"], kubectl, ask)
         except (EtcdError, KubectlError, OSError) as error:
             problems = [str(error)]
         if not problems:
             module.exit_json(changed=False, seconds=round(deadline.seconds - deadline.left, 1))
-        if not deadline.left:
-            module.fail_json(
-                msg=f"{given['node']} does not serve again after {given['timeout']:g} s: {'; '.join(problems)}. "
-                "See `journalctl -u kubelet` and /var/log/pods there"
-            )
-        time.sleep(PAUSE)
+    module.fail_json(
+        msg=f"{given['node']} does not serve again after {given['timeout']:g} s: {'; '.join(problems)}. "
+        "See `journalctl -u kubelet` and /var/log/pods there"
+    )
 
 
 if __name__ == "__main__":

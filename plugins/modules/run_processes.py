@@ -43,13 +43,12 @@ waited_for:
   sample: ["4711 (/usr/bin/python3)"]
 """
 
-import time
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.run_processes import processes
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
 
 PAUSE = 0.5
 
@@ -61,17 +60,16 @@ def main() -> None:
         supports_check_mode=True,
     )
     given: dict[str, Any] = module.params
-    deadline = Deadline(given["timeout"])
     waited_for: dict[str, None] = {}
-    while found := processes(given["run"]):
+    for _attempt in attempts(Deadline(given["timeout"]), PAUSE):
+        found = processes(given["run"])
+        if not found:
+            module.exit_json(changed=False, waited_for=list(waited_for))
         waited_for.update(dict.fromkeys(found))
-        if not deadline.left:
-            module.fail_json(
-                msg=f"after {given['timeout']:g} s something of the run that died is still at work here: {', '.join(found)}. "
-                "Wait for it or end it, and run again"
-            )
-        time.sleep(PAUSE)
-    module.exit_json(changed=False, waited_for=list(waited_for))
+    module.fail_json(
+        msg=f"after {given['timeout']:g} s something of the run that died is still at work here: {', '.join(found)}. "
+        "Wait for it or end it, and run again"
+    )
 
 
 if __name__ == "__main__":

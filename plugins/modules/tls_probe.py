@@ -114,6 +114,7 @@ from typing import Any  # noqa: E402
 
 from ansible.module_utils.basic import AnsibleModule  # noqa: E402
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.tls_answer import name_matches, status, subject_alt_names  # noqa: E402
 
 # Between two attempts, seconds.
@@ -178,12 +179,11 @@ def main() -> None:
     except (ssl.SSLError, ValueError) as error:
         module.fail_json(msg=f"ca_certificate: no PEM certificate: {error}")
     wait = 0.0 if module.check_mode else module.params["wait"]
-    begun = time.monotonic()
-    found = attempt(module.params, context)
-    while not answers(found) and time.monotonic() - begun < wait:
-        # Nothing tells when a server far away begins to answer.
-        time.sleep(INTERVAL)
+    # Nothing tells when a server far away begins to answer.
+    for _attempt in attempts(Deadline(wait), INTERVAL):
         found = attempt(module.params, context)
+        if answers(found):
+            break
     if wait and module.params["must_answer"] and not answers(found):
         where = f"{module.params['host']}:{module.params['port']}"
         last = found["error"] or f"it answers {found['status']}, {found['body'].strip()[:100]}"

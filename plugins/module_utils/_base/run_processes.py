@@ -7,9 +7,10 @@ from __future__ import annotations
 
 import fcntl
 import os
-import time
 from pathlib import Path
 from typing import Callable
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
 
 # Set by the plays of a procedure for everything that they start.
 VARIABLE = "QUORUM_KUBEADM_RUN"
@@ -23,15 +24,13 @@ def processes(run: str, root: Path = Path("/")) -> list[str]:
 
 def take_lock(how: Callable[[int, int], object], descriptor: int, patience: float) -> bool:
     """Lock a file by flock or lockf, and wait for whoever has locked it; return whether it was free within so many seconds."""
-    deadline = time.monotonic() + patience
-    while True:
+    for _attempt in attempts(Deadline(patience), 0.5):
         try:
             how(descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB)
             return True
         except BlockingIOError:
-            if time.monotonic() >= deadline:
-                return False
-            time.sleep(0.5)
+            continue
+    return False
 
 
 def having_open(path: Path, root: Path = Path("/")) -> list[str]:

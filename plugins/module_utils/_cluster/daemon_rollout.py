@@ -14,9 +14,10 @@ import time
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import parse_node
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_wait import Pending, read
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Deadline, Kubectl, KubernetesObject, Reference
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubernetesObject, Reference
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.node_drain import is_ready
 
 PAUSE = 1.0
@@ -54,8 +55,8 @@ def _is_done(daemon_set: KubernetesObject, down: int) -> bool:
 
 def wait(kubectl: Kubectl, target: Reference, down: int, sleep: Callable[[float], None] = time.sleep) -> list[Pending]:
     """Wait until all pods but that many are updated and available, or until the deadline; return the DaemonSet if they are not."""
-    while True:
+    for _attempt in attempts(kubectl.deadline, PAUSE, sleep, margin=PAUSE):
         missing = [one for one in read(kubectl, [target]) if one.found is None or not _is_done(one.found, down)]
-        if not missing or kubectl.deadline.left <= PAUSE:
-            return missing
-        sleep(PAUSE)
+        if not missing:
+            break
+    return missing

@@ -8,14 +8,14 @@ kubeadm may have ended well although whoever watched it was killed: a member tha
 
 from __future__ import annotations
 
-import time
 from pathlib import Path
 from typing import Any, Iterable, Mapping, NamedTuple
 from urllib.parse import urlsplit
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, wait_until
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import read_own_node, why_not_ready
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import parse_node
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Deadline, Kubectl, KubectlError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import (
     ADMIN_KUBECONFIG,
     KUBELET_KUBECONFIG,
@@ -114,11 +114,8 @@ def actual_membership(root: Path, patience: float = 0.0) -> Membership:
     state = classify(traces._replace(unfinished=None))
     if traces.unfinished is None or state not in MEMBER_STATES or read_node_name(root) is None:
         return membership
-    deadline = time.monotonic() + patience
-    while not _is_member(root, traces):
-        if time.monotonic() >= deadline:
-            return membership
-        time.sleep(0.5)
+    if not wait_until(lambda: _is_member(root, traces), Deadline(patience), 0.5):
+        return membership
     return {**membership, "state": state}
 
 

@@ -16,13 +16,13 @@ import os
 import signal
 import subprocess
 import sys
-import time
 from pathlib import Path
 from types import ModuleType
 from typing import IO, Any, Callable, Mapping, Optional, cast
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.run_processes import VARIABLE as RUN_VARIABLE
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts, wait_until
 
 BOOT = (
     "import json, sys; given = json.load(sys.stdin); scope = {'__name__': 'drill'}; "
@@ -122,22 +122,18 @@ class Background:
 
     def wait(self, seconds: float, until: Callable[[list[list[Any]]], bool]) -> list[list[Any]]:
         """Wait until its records say something, or until it has ended."""
-        end = time.monotonic() + seconds
-        while True:
+        for _attempt in attempts(Deadline(seconds), PAUSE):
             running = bool(self.ids())
             records = self.records()
             if until(records) or not running:
                 return records
-            if time.monotonic() >= end:
-                raise Refused(f"{self.name} is not so far after {seconds:g} s: {records[-1:]} {self.words()}")
-            time.sleep(PAUSE)
+        raise Refused(f"{self.name} is not so far after {seconds:g} s: {records[-1:]} {self.words()}")
 
     def wait_started(self, seconds: float, until: Callable[[list[list[Any]]], bool]) -> list[list[Any]]:
         """As wait, for one that may not be there yet."""
-        end = time.monotonic() + seconds
-        while not (self.ids() or self.records()) and time.monotonic() < end:
-            time.sleep(PAUSE)
-        return self.wait(max(0.0, end - time.monotonic()), until)
+        deadline = Deadline(seconds)
+        wait_until(lambda: self.ids() or self.records(), deadline, PAUSE)
+        return self.wait(deadline.left, until)
 
     def end(self, seconds: float) -> None:
         """Tell it to end, and wait until it has."""
@@ -146,11 +142,8 @@ class Background:
                 os.kill(one, signal.SIGTERM)
             except ProcessLookupError:
                 pass
-        limit = time.monotonic() + seconds
-        while self.ids():
-            if time.monotonic() >= limit:
-                raise Refused(f"{self.name} does not end: {self.words()}")
-            time.sleep(PAUSE)
+        if not wait_until(lambda: not self.ids(), Deadline(seconds), PAUSE):
+            raise Refused(f"{self.name} does not end: {self.words()}")
 
     def forget(self) -> None:
         """Take its files away."""

@@ -11,12 +11,12 @@ import signal
 import socket
 import ssl
 import threading
-import time
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from types import FrameType
 from typing import Any, NamedTuple, NoReturn, Optional
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, wait_until
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.balancer import USER_AGENT
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.machine import parse_listeners
 
@@ -199,9 +199,7 @@ def stop(files: Files = Files()) -> dict[str, Any] | None:
             os.kill(pid, signal_number)
         except ProcessLookupError:
             break
-        patience = time.monotonic() + PATIENCE
-        while running(files) is not None and time.monotonic() < patience:
-            time.sleep(0.02)  # it is no child of ours to wait for
+        wait_until(lambda: running(files) is None, Deadline(PATIENCE), 0.02)  # it is no child of ours to wait for
     report: dict[str, Any] | None = None
     try:
         report = json.loads(files.report.read_text(encoding="utf-8"))

@@ -10,6 +10,7 @@ import time
 from typing import Callable, NamedTuple
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts, wait_until
 
 Ask = Callable[[str], str]
 # HAProxy looks at its servers many times a second.
@@ -64,9 +65,7 @@ def drain(ask: Ask, name: str, patience: float, sleep: Callable[[float], None] =
     """Give the server no new connections, wait that long for those that it has to end, and shut the others; return how many were shut."""
     for server in look(ask, name):
         tell(ask, f"set server {server.backend}/{name} state drain")
-    end = clock() + patience
-    while any(server.sessions for server in look(ask, name)) and clock() < end:
-        sleep(PAUSE)
+    wait_until(lambda: not any(server.sessions for server in look(ask, name)), Deadline(patience, clock), PAUSE, sleep)
     left = [server for server in look(ask, name) if server.sessions]
     for server in left:
         tell(ask, f"shutdown sessions server {server.backend}/{name}")
@@ -77,12 +76,9 @@ def put_back(ask: Ask, name: str, patience: float, sleep: Callable[[float], None
     """Give the server connections again, and wait until HAProxy finds it well; raise Refused when that takes longer."""
     for server in look(ask, name):
         tell(ask, f"set server {server.backend}/{name} state ready")
-    end = clock() + patience
-    while True:
+    for _attempt in attempts(Deadline(patience, clock), PAUSE, sleep):
         down = [server for server in look(ask, name) if not server.up]
         if not down:
             return
-        if clock() >= end:
-            said = ", ".join(f"{server.status} in {server.backend}" for server in down)
-            raise Refused(f"after {patience:g} s HAProxy does not find {name} well: {said}. See `journalctl -u haproxy`, and /readyz of that API server")
-        sleep(PAUSE)
+    said = ", ".join(f"{server.status} in {server.backend}" for server in down)
+    raise Refused(f"after {patience:g} s HAProxy does not find {name} well: {said}. See `journalctl -u haproxy`, and /readyz of that API server")

@@ -8,8 +8,9 @@ from __future__ import annotations
 import ipaddress
 import select
 import socket
-import time
 from typing import TypedDict
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 
 PROTOCOL = 112
 VERSION_AND_TYPE = 0x31
@@ -30,9 +31,9 @@ def priority(packet: bytes, router_id: int) -> int | None:
 def hear(router_id: int, virtual_address: str, patience: float) -> Advertisement | None:
     """Return the next advertisement for a virtual router that comes within that many seconds; None without one, as on the active router itself."""
     ipv4 = ipaddress.ip_address(virtual_address).version == 4
-    deadline = time.monotonic() + patience
+    deadline = Deadline(patience)
     with socket.socket(socket.AF_INET if ipv4 else socket.AF_INET6, socket.SOCK_RAW, PROTOCOL) as listener:
-        while select.select([listener], [], [], max(0.0, deadline - time.monotonic()))[0]:
+        while select.select([listener], [], [], deadline.left)[0]:
             packet, sender = listener.recvfrom(1500)
             # Only of IPv4 the kernel hands out the header too (raw(7)).
             said = priority(packet[4 * (packet[0] & 0x0F) :] if ipv4 else packet, router_id)

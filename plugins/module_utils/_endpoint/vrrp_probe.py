@@ -12,9 +12,9 @@ import ipaddress
 import os
 import select
 import socket
-import time
 from collections.abc import Iterable
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.vrrp import PROTOCOL, VERSION_AND_TYPE
 
 # Router ID 0, priority 1, no addresses, an interval of one second, no checksum.
@@ -42,9 +42,9 @@ def _send(raw: socket.socket, packet: bytes, address: str) -> str:
     return ""
 
 
-def _sender(raw: socket.socket, packet: bytes, until: float) -> str | None:
+def _sender(raw: socket.socket, packet: bytes, until: Deadline) -> str | None:
     """Return who sends that packet next; None at the deadline."""
-    while time.monotonic() < until and select.select([raw], [], [], max(0.0, until - time.monotonic()))[0]:
+    while until.left and select.select([raw], [], [], until.left)[0]:
         received, sender = raw.recvfrom(1500)
         # With IPv4, the IP header comes first.
         if received.endswith(packet):
@@ -55,7 +55,7 @@ def _sender(raw: socket.socket, packet: bytes, until: float) -> str | None:
 def echo(raw: socket.socket, peers: Iterable[str], seconds: float) -> None:
     """Answer the requests of the peers until each has had an answer, for that many seconds at most."""
     known = set(peers)
-    waiting, deadline = set(known), time.monotonic() + seconds
+    waiting, deadline = set(known), Deadline(seconds)
     while True:
         sender = _sender(raw, REQUEST, deadline)
         if sender is None:
@@ -64,7 +64,7 @@ def echo(raw: socket.socket, peers: Iterable[str], seconds: float) -> None:
             _send(raw, REPLY, sender)
             waiting.discard(sender)
         if not waiting:
-            deadline = min(deadline, time.monotonic() + LINGER)
+            deadline = Deadline(min(deadline.left, LINGER))
 
 
 def echo_in_background(raw: socket.socket, peers: Iterable[str], seconds: float) -> None:
@@ -86,10 +86,10 @@ def echo_in_background(raw: socket.socket, peers: Iterable[str], seconds: float)
 
 def unanswered(raw: socket.socket, peers: Iterable[str], seconds: float) -> dict[str, str]:
     """Return the peers whose echo does not come within that many seconds, each with the reason."""
-    waiting, deadline = dict.fromkeys(peers, "no answer"), time.monotonic() + seconds
-    while waiting and time.monotonic() < deadline:
+    waiting, deadline = dict.fromkeys(peers, "no answer"), Deadline(seconds)
+    while waiting and deadline.left:
         waiting = {peer: _send(raw, REQUEST, peer) or "no answer" for peer in waiting}
-        again = time.monotonic() + INTERVAL
-        while waiting and time.monotonic() < again:
+        again = Deadline(INTERVAL)
+        while waiting and again.left:
             waiting.pop(_sender(raw, REPLY, again) or "", None)
     return waiting

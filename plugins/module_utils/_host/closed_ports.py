@@ -14,8 +14,9 @@ import errno
 import os
 import select
 import socket
-import time
 from typing import Iterable
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 
 Place = tuple[str, int]
 """An address and a port."""
@@ -62,9 +63,9 @@ def _closed(places: Iterable[Place], timeout: float) -> dict[Place, str]:
             continue
         closed[place] = _verdict(connection, error)
         connection.close()
-    deadline = time.monotonic() + timeout
-    while waiting and time.monotonic() < deadline:
-        for descriptor, _event in poll.poll(max(0.0, deadline - time.monotonic()) * 1000):
+    deadline = Deadline(timeout)
+    while waiting and deadline.left:
+        for descriptor, _event in poll.poll(deadline.left * 1000):
             connection, place = waiting.pop(descriptor)
             poll.unregister(descriptor)
             closed[place] = _verdict(connection, connection.getsockopt(socket.SOL_SOCKET, socket.SO_ERROR))

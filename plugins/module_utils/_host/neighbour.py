@@ -9,8 +9,9 @@ import ipaddress
 import select
 import socket
 import struct
-import time
 from pathlib import Path
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 
 ETH_P_ARP, ETH_P_IPV6 = 0x0806, 0x86DD
 ICMPV6, NEIGHBOUR_SOLICITATION, NEIGHBOUR_ADVERTISEMENT = 58, 135, 136
@@ -53,8 +54,8 @@ def who_has(address: ipaddress.IPv4Address | ipaddress.IPv6Address, interface: s
         with socket.socket(socket.AF_PACKET, socket.SOCK_RAW, socket.htons(protocol)) as segment:
             segment.bind((interface, protocol))
             segment.send(arp_probe(mac, address) if isinstance(address, ipaddress.IPv4Address) else solicitation(mac, address))
-            deadline = time.monotonic() + patience
-            while select.select([segment], [], [], max(0.0, deadline - time.monotonic()))[0]:
+            deadline = Deadline(patience)
+            while select.select([segment], [], [], deadline.left)[0]:
                 frame = segment.recv(128)
                 if len(frame) >= 42 and answers(frame, address):
                     return frame[6:12].hex(":")

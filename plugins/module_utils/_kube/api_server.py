@@ -13,10 +13,10 @@ import os
 import re
 import socket
 import ssl
-import time
 from pathlib import Path
 from typing import Any, Iterable
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ADMIN_KUBECONFIG, CA_CERTIFICATE, KUBELET_CERTIFICATE, PKI, ApiServer
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import PORTS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.tls_answer import subject_alt_names
@@ -118,12 +118,11 @@ def static_pods_of(root: Path, address: str, timeout: float = 2.0) -> list[str]:
 
 def wait_ready(root: Path, server: ApiServer, timeout: float) -> str | None:
     """Wait until the API server is ready, at most ``timeout`` seconds; return why it is not, or None."""
-    deadline = time.monotonic() + timeout
-    while True:
+    for _attempt in attempts(Deadline(timeout), 0.2):
         reason = why_not_ready(root, server)
-        if reason is None or time.monotonic() >= deadline:
-            return reason
-        time.sleep(0.2)
+        if reason is None:
+            break
+    return reason
 
 
 def served_names(root: Path, server: ApiServer, timeout: float = 2.0) -> list[str]:

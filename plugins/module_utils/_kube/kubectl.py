@@ -12,6 +12,7 @@ import time
 from typing import Any, Callable, Dict, List, NamedTuple, Optional, Sequence
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import TOO_SLOW, Result, run
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
 
 KubernetesObject = Dict[str, Any]
 
@@ -53,20 +54,6 @@ class KubectlError(Exception):
     """kubectl did not do what it was asked; the text is for the operator."""
 
 
-class Deadline:
-    """One bound for everything a module does."""
-
-    def __init__(self, seconds: float, clock: Callable[[], float] = time.monotonic) -> None:
-        self.seconds = seconds
-        self._clock = clock
-        self._end = clock() + seconds
-
-    @property
-    def left(self) -> float:
-        """Seconds left, never less than nothing."""
-        return max(0.0, self._end - self._clock())
-
-
 def bounded(argv: Sequence[str], stdin: str | None, seconds: float) -> Result:
     """Run a command to its end or for that many seconds."""
     return run(argv, stdin, timeout=seconds)
@@ -92,16 +79,16 @@ class Kubectl:
 
     def __call__(self, *arguments: str, stdin: str | None = None, passing: re.Pattern[str] = PASSING) -> str:
         """What kubectl prints; a lost connection is tried again until the deadline, anything else is an error at once."""
-        while True:
+        for _attempt in attempts(self.deadline, PAUSE, self._sleep, margin=PAUSE):
             result = self.attempt(*arguments, stdin=stdin)
             if result.rc == 0:
                 return result.stdout
             shown = " ".join(argument for argument in arguments if not argument.startswith(("--output", "--request-timeout")))
             if result.rc == TOO_SLOW:
                 raise KubectlError(f"`kubectl {shown}` had not ended when the {self.deadline.seconds:g} seconds were over that there were for everything here")
-            if self.deadline.left <= PAUSE or not passing.search(result.stderr):
-                raise KubectlError(f"`kubectl {shown}` failed: {(result.stderr or result.stdout).strip()}")
-            self._sleep(PAUSE)
+            if not passing.search(result.stderr):
+                break
+        raise KubectlError(f"`kubectl {shown}` failed: {(result.stderr or result.stdout).strip()}")
 
     def objects(self, *arguments: str, stdin: str | None = None, passing: re.Pattern[str] = PASSING) -> list[KubernetesObject]:
         """The objects kubectl prints, one or many or none."""

@@ -16,8 +16,8 @@ from pathlib import Path
 from typing import Any, Callable, Collection, Dict, Iterable, Mapping, Optional, Tuple
 from urllib.parse import quote, urlencode
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import administrators_context
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ApiServer
 
 Document = Dict[str, Any]
@@ -46,7 +46,7 @@ def asker(server: ApiServer, root: Path, deadline: Deadline, sleep: Callable[[fl
     connection = http.client.HTTPSConnection(server.address, server.port, timeout=ANSWER, context=administrators_context(root))
 
     def ask(method: str, path: str, body: Optional[Document]) -> Tuple[int, Document]:
-        while True:
+        for _attempt in attempts(deadline, PAUSE, sleep, margin=PAUSE):
             try:
                 connection.request(method, path, json.dumps(body) if body else None, {"Content-Type": "application/json"} if body else {})
                 answer = connection.getresponse()
@@ -58,9 +58,7 @@ def asker(server: ApiServer, root: Path, deadline: Deadline, sleep: Callable[[fl
                 reason = str(error)
                 # The next request opens another one.
                 connection.close()
-            if deadline.left <= PAUSE:
-                raise RewriteError(f"{server.url}{path} had no answer within {deadline.seconds:g} seconds ({reason})")
-            sleep(PAUSE)
+        raise RewriteError(f"{server.url}{path} had no answer within {deadline.seconds:g} seconds ({reason})")
 
     return ask
 

@@ -13,6 +13,7 @@ from datetime import datetime, timedelta, timezone
 from typing import Any, Callable, Dict, Iterable, List, NamedTuple, Sequence, Tuple
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_wait import pod_troubles
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubernetesObject, as_list
 
@@ -165,16 +166,13 @@ def try_all(
     """Each target with its error, or nothing; those that fail are tried again while the cluster may still be settling."""
     waiting = list(range(len(targets)))
     results = [""] * len(targets)
-    end = clock() + settle
     with ThreadPoolExecutor(SIDE_BY_SIDE) as pool:
-        while waiting:
+        for _attempt in attempts(Deadline(settle, clock), PAUSE, sleep):
             for position, error in zip(waiting, pool.map(connect, [targets[position] for position in waiting])):
                 results[position] = error
             waiting = [position for position in waiting if results[position]]
-            if clock() >= end:
+            if not waiting:
                 break
-            if waiting:
-                sleep(PAUSE)
     return list(zip(targets, results))
 
 

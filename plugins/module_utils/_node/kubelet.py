@@ -12,6 +12,7 @@ from pathlib import Path
 from typing import Callable
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_output import redact
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import KUBELET_FILES
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import NotUp
@@ -35,8 +36,7 @@ def wait_up(timeout: float, runner: Runner, root: Path, sleep: Callable[[float],
         return
     address = re.search(r"^healthzBindAddress: \"?([0-9a-fA-F.:]+)\"?$", configuration, re.MULTILINE)
     own = {"0.0.0.0": "127.0.0.1", "::": "::1"}.get(address.group(1), address.group(1)) if address else "127.0.0.1"
-    deadline = time.monotonic() + timeout
-    while True:
+    for _attempt in attempts(Deadline(timeout), PAUSE, sleep):
         connection = http.client.HTTPConnection(own, int(port.group(1)) if port else 10248, timeout=2)
         try:
             connection.request("GET", "/healthz")
@@ -48,8 +48,6 @@ def wait_up(timeout: float, runner: Runner, root: Path, sleep: Callable[[float],
             connection.close()
         if not reason:
             return
-        if time.monotonic() >= deadline:
-            said = runner(["journalctl", "--unit", "kubelet.service", "--lines", "40", "--output", "cat", "--no-pager"]).stdout.splitlines()
-            errors = [line for line in said if re.match(r"[EF]\d{4} |Error:", line)] or said
-            raise NotUp(f"the kubelet is not up after {timeout:g} seconds: {reason}. Its last words: {redact(chr(10).join(errors[-4:]))}")
-        sleep(PAUSE)
+    said = runner(["journalctl", "--unit", "kubelet.service", "--lines", "40", "--output", "cat", "--no-pager"]).stdout.splitlines()
+    errors = [line for line in said if re.match(r"[EF]\d{4} |Error:", line)] or said
+    raise NotUp(f"the kubelet is not up after {timeout:g} seconds: {reason}. Its last words: {redact(chr(10).join(errors[-4:]))}")

@@ -16,12 +16,13 @@ import time
 from pathlib import Path
 from typing import Callable, Iterator, Optional
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state import kept_files
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import static_pods_of, why_not_ready
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import parse_node
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Deadline, Kubectl, KubectlError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import (
     ADMIN_KUBECONFIG,
     KUBELET_KUBECONFIG,
@@ -104,10 +105,8 @@ def wait_for_static_pods(root: Path, address: str, sleep: Callable[[float], None
     Of a manifest that changes before, it starts the new pod beside the old one, which it does not know: the new etcd finds its port taken until the old one
     has ended. That costs time alone, so a kubelet that tells nobody of its pods does not end the work.
     """
-    deadline = time.monotonic() + PATIENCE
     components = [component for component in STATIC_PODS if (root / MANIFESTS / f"{component}.yaml").exists()]
-    while time.monotonic() < deadline:
+    for _attempt in attempts(Deadline(PATIENCE), PAUSE, sleep):
         known = static_pods_of(root, address)
         if all(any(pod.startswith(component) for pod in known) for component in components):
             return
-        sleep(PAUSE)

@@ -11,6 +11,7 @@ from pathlib import Path
 from typing import Callable, TypedDict
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import API_SERVER_MANIFEST, KUBELET_FILES, flag
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import NotUp
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.unit_files import unit_properties
@@ -67,11 +68,10 @@ def keep_serving(root: Path) -> None:
 
 def wait_signed(timeout: float, root: Path, sleep: Callable[[float], None] = time.sleep) -> None:
     """Wait until a kubelet that still serves with its own certificate has one of the cluster; raise NotUp when it gets none."""
-    deadline = time.monotonic() + timeout
-    while requests_certificate(root) and (root / UNTIL_SIGNED).is_symlink() and not (root / SIGNED_BY_CLUSTER).exists():
-        if time.monotonic() >= deadline:
-            raise NotUp(
-                f"the kubelet runs, and the cluster has given it no certificate for its port within {timeout:g} seconds: `kubectl get csr` shows its request, "
-                f"and `journalctl -u {APPROVER}` on a control plane why it was not approved"
-            )
-        sleep(PAUSE)
+    for _attempt in attempts(Deadline(timeout), PAUSE, sleep):
+        if not requests_certificate(root) or not (root / UNTIL_SIGNED).is_symlink() or (root / SIGNED_BY_CLUSTER).exists():
+            return
+    raise NotUp(
+        f"the kubelet runs, and the cluster has given it no certificate for its port within {timeout:g} seconds: `kubectl get csr` shows its request, "
+        f"and `journalctl -u {APPROVER}` on a control plane why it was not approved"
+    )

@@ -18,6 +18,7 @@ import time
 from pathlib import Path
 from typing import Callable, NamedTuple, Sequence
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts, wait_until
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import client_context, has_read, why_not_ready
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import CertificateError, der_certificate
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import FILE_FLAG, RELOAD_FLAG
@@ -109,12 +110,8 @@ def is_outdated(process: Process, root: Path = Path("/"), patience: float = 0.0,
     reloaded = files_read([word for word in process.command if word.lstrip("-").partition("=")[0] in flags], root)
     if not newer or any(path not in reloaded for path in newer):
         return bool(newer)
-    deadline, server = time.monotonic() + patience, read_api_server(root)
-    while server is None or not _has_read(root, server, newer):
-        if server is None or time.monotonic() >= deadline:
-            return True
-        sleep(1.0)
-    return False
+    server = read_api_server(root)
+    return server is None or not wait_until(lambda: _has_read(root, server, newer), Deadline(patience), 1.0, sleep)
 
 
 def _has_read(root: Path, server: ApiServer, files: Sequence[Path]) -> bool:
@@ -238,10 +235,9 @@ class NotUp(Exception):
 
 def wait_up(component: str, gone: Sequence[int], timeout: float, root: Path = Path("/"), sleep: Callable[[float], None] = time.sleep) -> None:
     """Wait until a component runs in a process that is none of these, and is well; raise NotUp with what it said last."""
-    deadline = time.monotonic() + timeout
     before = set(_logs(component, root))
     starts: set[Path] = set()
-    while True:
+    for _attempt in attempts(Deadline(timeout), PAUSE, sleep):
         # One that does not know a flag lives for some milliseconds, in which nobody sees it, so its logs are counted. The runtime makes a log before the
         # process: read in this order, only a start with an empty log can still be without one.
         new = set(_logs(component, root)) - before
@@ -260,9 +256,7 @@ def wait_up(component: str, gone: Sequence[int], timeout: float, root: Path = Pa
             reason = why_unhealthy(component, root)
         if reason is None:
             return
-        if time.monotonic() >= deadline:
-            raise NotUp(f"{component} is not up after {timeout:g} seconds: {reason}. Its last words: {last_words(component, root)}")
-        sleep(PAUSE)
+    raise NotUp(f"{component} is not up after {timeout:g} seconds: {reason}. Its last words: {last_words(component, root)}")
 
 
 def _tell_to_end(component: str, root: Path) -> list[Process]:
@@ -286,9 +280,4 @@ def start_anew(component: str, timeout: float, root: Path = Path("/")) -> None:
 
 def end(component: str, timeout: float, root: Path = Path("/"), sleep: Callable[[float], None] = time.sleep) -> bool:
     """End a component in order on a node whose kubelet does not run, and tell whether it has ended within so many seconds."""
-    deadline = time.monotonic() + timeout
-    left = _tell_to_end(component, root)
-    while left and time.monotonic() < deadline:
-        sleep(PAUSE)
-        left = processes(component, root)
-    return not left
+    return not _tell_to_end(component, root) or wait_until(lambda: not processes(component, root), Deadline(timeout), PAUSE, sleep)

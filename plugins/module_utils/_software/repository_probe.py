@@ -8,7 +8,6 @@ from __future__ import annotations
 import re
 import ssl
 import threading
-import time
 import urllib.request
 from collections.abc import Mapping, Sequence
 from http.client import HTTPException
@@ -17,6 +16,7 @@ from urllib.error import URLError
 from urllib.parse import urlsplit
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.package_proxy import DIRECT, DNF, Proxies, is_configured, is_excepted, proxy_of_apt
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import look
 
@@ -100,9 +100,9 @@ def unreachable(urls: Mapping[str, Sequence[str]], timeout: float) -> dict[str, 
 
     # No timeout of a socket bounds the resolver, so the threads are not waited for beyond the deadline.
     threads = [threading.Thread(target=attempt, args=(url,), daemon=True) for url in urls]
-    deadline = time.monotonic() + timeout
+    deadline = Deadline(timeout)
     for thread in threads:
         thread.start()
     for thread in threads:
-        thread.join(max(0.0, deadline - time.monotonic()))
+        thread.join(deadline.left)
     return {url: reason for url, reason in reasons.items() if reason}
