@@ -437,10 +437,14 @@
       retries: 2
       delay: 0
 
-    - name: Ask the reporter
+    - name: Wait until the reporter says that etcd has stopped
       ansible.builtin.uri:
         url: http://198.18.66.12:16445/
-        status_code: 503
+        status_code: 410
+      register: report
+      until: report.status == 410
+      retries: 5
+      delay: 1
 
     - name: Let etcd go on
       # As above.

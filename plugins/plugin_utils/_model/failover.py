@@ -80,7 +80,7 @@ class Timings:
     watch_pause: int = _set_by(100, "PAUSE of proxy-state")
     watch_timeout: int = _set_by(600, "TIMEOUT of proxy-state")
     watch_command: int = _set_by(100, "COMMAND_TIMEOUT of proxy-state")
-    watch_silent: int = _set_by(8200, "SILENT of api-health, LOOK and SILENT of proxy-state")
+    watch_silent: int = _set_by(7900, "SILENT of api-health and of proxy-state")
     settling: int = _set_by(2000, "the settling time of proxy-state")
     etcd_heartbeat: int = _set_by(100, "heartbeat-interval of etcd")
     etcd_election: int = _set_by(1000, "election-timeout of etcd")

@@ -9,7 +9,7 @@ The report is plain HTTP on ADDRESS:PORT. The reason phrase of the status line s
 /usable    200 if it answers, however slowly, also while it shuts down
 /living    the same, whatever the state of etcd
 
-Other answers: 500, the server reports a fault that overload does not explain; 504, it is late; 503, anything else.
+Other answers: 500, the server reports a fault that overload does not explain; 504, it is late; 410 (for /), its etcd has stopped; 503, anything else.
 
 To wake up costs more processor time than to work, so everything happens in one round each INTERVAL_MS. A request for / waits for the result of the
 next round: a proxy learns of a hang as soon as this program does, and asks half as often as it would otherwise.
@@ -37,8 +37,12 @@ SILENT = 2.5
 ABANDONED = 10.0
 # Seconds for which a closed port of etcd counts. By then the API server reports it itself, and etcd may have its metrics on another address.
 ETCD_CLOSED = 5.0
+# Seconds without any answer after which etcd has stopped. The API server's own check of etcd fails then, and so does the member's place in elections.
+ETCD_SILENT = 2.0
 # etcd is asked in every so many rounds. An election, which writes wait for anyway, takes longer.
 ETCD_ROUNDS = 3
+# This check is a third of what /readyz costs, and fails only while the API server starts.
+AFTER_START = "?exclude=informer-sync"
 BACKLOG = 4096
 # Further requests get the last result: select() takes no file descriptor above 1023.
 HELD = 900
@@ -53,6 +57,7 @@ class Report(NamedTuple):
 
 
 OK = Report(200, "OK")
+WITHOUT_ETCD = Report(410, "etcd has stopped")
 
 
 class Answer(NamedTuple):
@@ -101,6 +106,13 @@ def ready(api: State, etcd: State, timeout: float) -> Report:
     return _report(api, timeout, frozenset())
 
 
+def etcd_has_stopped(api: State, etcd: State, metrics: State, timeout: float) -> bool:
+    """Return whether etcd is frozen or gone. One that waits for its disk still serves metrics, which are asked for once it is late."""
+    silent = etcd.waiting > ETCD_SILENT and metrics.waiting > ETCD_SILENT - 0.5
+    gone = ETCD_SILENT < etcd.answer.age < ETCD_CLOSED and _report(api, timeout, frozenset()) != OK
+    return silent or gone
+
+
 def usable(api: State, etcd_has_leader: bool) -> Report:
     """Return whether clients may stay on the API server. Its own check of etcd also times out when it or the disk is only slow, so etcd is asked."""
     # Without etcd, /readyz takes four seconds.
@@ -138,9 +150,9 @@ def when_readable(call: Callable[[], Result]) -> Generator[None, None, Result]:
 class Check:
     """Asks a server on this host for one path, one request at a time: a slow server is asked less often. It never blocks."""
 
-    def __init__(self, address: tuple[str, int], path: str, context: ssl.SSLContext | None = None) -> None:
-        # HTTP/1.0 is never answered in chunks.
-        self._request = f"GET {path} HTTP/1.0\r\nConnection: keep-alive\r\n\r\n".encode()
+    def __init__(self, address: tuple[str, int], path: str, context: ssl.SSLContext | None = None, once_ready: str = "") -> None:
+        """`once_ready` is added to the path as long as the server answers 200 on the same connection."""
+        self._path, self._once_ready, self._query = path, once_ready, ""
         self._address, self._context = address, context
         self._socket: socket.socket | None = None
         self._steps: Iterator[None] | None = None
@@ -197,7 +209,8 @@ class Check:
                 self._socket = secured = self._context.wrap_socket(self._socket, server_hostname="kubernetes", do_handshake_on_connect=False)
                 yield from when_readable(secured.do_handshake)
         connection, received = self._socket, b""
-        connection.send(self._request)
+        # HTTP/1.0 is never answered in chunks.
+        connection.send(f"GET {self._path}{self._query} HTTP/1.0\r\nConnection: keep-alive\r\n\r\n".encode())
         yield
         while not is_complete(received):
             part = yield from when_readable(lambda: connection.recv(65536))
@@ -207,14 +220,15 @@ class Check:
         head, _blank, body = received.partition(b"\r\n\r\n")
         if not head:
             raise ConnectionError("closed the connection")
+        self._answer = Answer(int(head.split()[1]), body, "")
+        self._query = self._once_ready if self._answer.status == 200 else ""
         if b"keep-alive" not in head.lower():
             self._close()
-        self._answer = Answer(int(head.split()[1]), body, "")
 
     def _close(self) -> None:
         if self._socket:
             self._socket.close()
-        self._socket = None
+        self._socket, self._query = None, ""
 
 
 def reply(client: socket.socket, report: Report) -> None:
@@ -230,6 +244,7 @@ class Health:
         self._listener, self._api, self._etcd, self._metrics, self._timeout = listener, api, etcd, metrics, timeout
         self._held: list[socket.socket] = []
         self._knows_etcd = False
+        self._last = OK
 
     def round(self, with_etcd: bool) -> None:
         """Check, and answer the proxies that have asked since the last round."""
@@ -240,14 +255,23 @@ class Health:
         self._knows_etcd = self._knows_etcd or etcd.answer.status != 0
         if not (etcd.waiting > self._timeout or (self._knows_etcd and self._api.state().answer.failed & ETCD_CHECKS)):
             self._metrics.forget()
-        elif with_etcd:
+        elif with_etcd or self._metrics.state().answer == Answer():
             self._metrics.ask()
         if with_etcd:
             self._etcd.ask()
         self._wait()
-        report = ready(self._api.state(), self._etcd.state(), self._timeout)
+        self._last = self._report(b"/")
         while self._held:
-            reply(self._held.pop(), report)
+            reply(self._held.pop(), self._last)
+
+    def pause(self, seconds: float) -> None:
+        """Wait for the next round. That etcd has stopped is told at once: HAProxy hides the last HTTP status from its watcher during a check."""
+        if self._last != WITHOUT_ETCD:
+            time.sleep(seconds)
+            return
+        end = time.monotonic() + seconds
+        while (left := end - time.monotonic()) > 0 and select.select([self._listener], [], [], left)[0]:
+            self._accept()
 
     def _wait(self) -> None:
         """Wait until the API server and etcd have answered or are late. Answers that come later are read in a later round."""
@@ -274,7 +298,7 @@ class Health:
             except (OSError, IndexError):
                 client.close()
                 continue
-            if path == b"/" and len(self._held) < HELD:
+            if path == b"/" and len(self._held) < HELD and self._last != WITHOUT_ETCD:
                 self._held.append(client)
             else:
                 reply(client, self._report(path))
@@ -282,7 +306,9 @@ class Health:
     def _report(self, path: bytes) -> Report:
         api = self._api.state()
         if path == b"/":
-            return ready(api, self._etcd.state(), self._timeout)
+            etcd = self._etcd.state()
+            stopped = self._knows_etcd and etcd_has_stopped(api, etcd, self._metrics.state(), self._timeout)
+            return WITHOUT_ETCD if stopped else ready(api, etcd, self._timeout)
         if path == b"/usable":
             return usable(api, has_leader(self._metrics.state()))
         return living(api) if path == b"/living" else Report(404, "Not Found")
@@ -308,11 +334,11 @@ def main(address: str, port: str, api_port: str, etcd_port: str, interval: str, 
     os.setgroups([])
     os.setgid(nobody.pw_gid)
     os.setuid(nobody.pw_uid)
-    api, etcd = Check((address, int(api_port)), "/readyz", context), ("127.0.0.1", int(etcd_port))
+    api, etcd = Check((address, int(api_port)), "/readyz", context, AFTER_START), ("127.0.0.1", int(etcd_port))
     health = Health(listener, api, Check(etcd, "/livez"), Check(etcd, "/metrics"), int(timeout) / 1000)
     for number in itertools.count():
         health.round(with_etcd=number % ETCD_ROUNDS == 0)
-        time.sleep(int(interval) / 1000)
+        health.pause(int(interval) / 1000)
 
 
 if __name__ == "__main__":

@@ -42,8 +42,8 @@ PAUSE = 0.1
 TIMEOUT = 0.6
 # HAProxy's socket answers as quickly, or HAProxy hangs, which its monitor tells.
 COMMAND_TIMEOUT = 0.1
-# Seconds between two looks at HAProxy's servers, which cost several times what a request to its monitor does.
-LOOK = 0.5
+# Seconds between two looks at HAProxy's servers while all are ready. A look costs several times what a request to its monitor does.
+LOOK = 1.0
 # Seconds for which a proxy whose checks all fail keeps the address.
 GRACE = 2.0
 # A server that has sent something within so many seconds is not probed: it needs no further load.
@@ -58,8 +58,10 @@ UNREADY = 3.0
 UNREACHED = "L4"
 # These are of a server that has accepted the connection and is late; 504 is how a health reporter says so.
 LATE = ("L6TOUT", "L7TOUT", "504")
-USABLE, LIVING = "usable_api_servers", "living_api_servers"
-BACKENDS = ("api_servers", USABLE, LIVING, "reachable_api_servers", "unchecked_api_servers")
+# How a health reporter says that its etcd has stopped.
+WITHOUT_ETCD = "410"
+READY, USABLE, LIVING = "api_servers", "usable_api_servers", "living_api_servers"
+BACKENDS = (READY, USABLE, LIVING, "reachable_api_servers", "unchecked_api_servers")
 # RTMGRP_IPV4_IFADDR and RTMGRP_IPV6_IFADDR of linux/rtnetlink.h: the kernel tells of every address that comes or goes.
 ADDRESSES = 0x10 | 0x100
 
@@ -104,6 +106,10 @@ class Server(NamedTuple):
     sessions: int = 0
     checking: bool = False
     """Its last check got a wrong HTTP status, and the next one is under way."""
+    ready: bool = False
+    """It gets new connections."""
+    without_etcd: bool = False
+    """Its etcd member is frozen or gone, so its watches get no events."""
 
 
 def servers(statistics: str) -> dict[str, Server]:
@@ -120,6 +126,8 @@ def servers(statistics: str) -> dict[str, Server]:
             address=row.get("addr", ""),
             sessions=sum(int(other.get("scur") or 0) for (_backend, same), other in rows.items() if same == name),
             checking=row["check_status"] == "* L7STS",
+            ready=(READY, name) in rows and is_up(rows[READY, name]),
+            without_etcd=(READY, name) in rows and result(rows[READY, name]) == WITHOUT_ETCD,
         )
         for (backend, name), row in rows.items()
         if backend == USABLE
@@ -232,6 +240,9 @@ class Useless:
         others = any(server.useful for server in known.values())
         self._since = {name: self._since.get(name, now) for name, server in known.items() if others and not server.useful and server.says_no}
         unready = {name for name, since in self._since.items() if now - since >= UNREADY}
+        # Without a quorum no server is ready any more by the time that an etcd is known to have stopped.
+        if any(server.ready for server in known.values()):
+            unready |= {name for name, server in known.items() if server.without_etcd}
         return unready | {name for name in doubted if others and self.has_stopped(name)}
 
 
@@ -311,13 +322,15 @@ def news() -> socket.socket:
     return link
 
 
-def wait(link: socket.socket, seconds: float) -> None:
-    """Wait that long, or until there is news of an address."""
-    if select.select([link], [], [], seconds)[0]:
-        # What it says is looked up; more than fits into its buffer (ENOBUFS) is news as well.
-        with contextlib.suppress(OSError):
-            while link.recv(65536):
-                pass
+def wait(link: socket.socket, seconds: float) -> bool:
+    """Wait that long, or until there is news of an address; return whether there is."""
+    if not select.select([link], [], [], seconds)[0]:
+        return False
+    # What it says is looked up; more than fits into its buffer (ENOBUFS) is news as well.
+    with contextlib.suppress(OSError):
+        while link.recv(65536):
+            pass
+    return True
 
 
 def main(path: str, port: int, file: str = "", settling: float = 0, address: bytes = b"") -> None:
@@ -327,13 +340,13 @@ def main(path: str, port: int, file: str = "", settling: float = 0, address: byt
     shut: set[str] = set()
     known_servers: dict[str, Server] = {}
     healthy_since = most_since = served = time.monotonic()
-    looked = -math.inf
+    looked, has_address = -math.inf, address != b"" and holds(address)
     while True:
         # In this order: what HAProxy says is newer than what somebody wrote when it died.
         known = read(file) if file else None
         healthy = ask(port)
         now = time.monotonic()
-        if healthy is False or (healthy and now - looked >= LOOK):
+        if healthy is False or (healthy and (now - looked >= LOOK or not all(server.ready for server in known_servers.values()))):
             # One that did not answer in time has the servers that it had.
             known_servers, looked = updated(known_servers, servers(command(path, "show stat -1 4 -1"))), now
         most = 2 * sum(server.reached for server in known_servers.values()) > len(known_servers)
@@ -349,19 +362,21 @@ def main(path: str, port: int, file: str = "", settling: float = 0, address: byt
             healthy_since = now
         # Who said so goes on, also a watcher that was started again.
         keeps = most and (now - most_since >= settling or known == ACTIVE)
-        told = worth(healthy, known, now - healthy_since >= settling, keeps and address != b"" and holds(address))
+        told = worth(healthy, known, now - healthy_since >= settling, keeps and has_address)
         if file and told != known:
             print(f"HAProxy {WORDS[told]}", flush=True)
             tell(file, told)
         useless = dead.look(known_servers, now) if healthy is not None else shut
         for server in useless - shut:
-            why = "reports that it is not ready" if known_servers[server].says_no else "has stopped answering"
+            found = known_servers[server]
+            why = "has lost its etcd" if found.without_etcd else "reports that it is not ready" if found.says_no else "has stopped answering"
             print(f"{server} {why}: its connections are shut", flush=True)
             for backend in BACKENDS:
                 command(path, "shutdown sessions server", f"{backend}/{server}")
         shut = useless
         # A command may have taken that long; what it has not taken is saved.
-        wait(link, max(PAUSE, now + PAUSE + COMMAND_TIMEOUT - time.monotonic()))
+        if wait(link, max(PAUSE, now + PAUSE + COMMAND_TIMEOUT - time.monotonic())) or looked == now:
+            has_address = address != b"" and holds(address)
 
 
 if __name__ == "__main__":

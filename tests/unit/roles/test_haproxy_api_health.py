@@ -55,6 +55,22 @@ def test_a_server_is_not_ready_before_it_notices_its_etcd(etcd: Any, expected: i
     assert reporter.ready(state(), etcd, 0.12).status == expected
 
 
+@pytest.mark.parametrize(
+    ("api", "etcd", "metrics", "expected"),
+    [
+        pytest.param(state(waiting=1), state(waiting=2.1), state(waiting=1.9), True, id="frozen"),
+        pytest.param(state(waiting=1), state(waiting=1.9), state(waiting=1.7), False, id="not for long"),
+        pytest.param(state(waiting=9), state(waiting=9), state(waiting=0.1), False, id="it waits for its disk"),
+        pytest.param(state(waiting=1), state(0, age=2.1), state(0), True, id="killed"),
+        pytest.param(state(waiting=1), state(0, age=1.9), state(0), False, id="it restarts"),
+        pytest.param(state(), state(0, age=3), state(0), False, id="its metrics have moved"),
+        pytest.param(state(waiting=1), state(0, age=60), state(0), False, id="they moved long ago, and the API server is slow"),
+    ],
+)
+def test_etcd_has_stopped(api: Any, etcd: Any, metrics: Any, expected: bool) -> None:
+    assert reporter.etcd_has_stopped(api, etcd, metrics, 0.12) is expected
+
+
 def test_failed_checks_are_read_from_the_answer() -> None:
     assert reporter.Answer(500, (FIXTURES / "readyz_without_etcd.txt").read_bytes()).failed == {"etcd", "etcd-readiness"}
 
@@ -67,6 +83,7 @@ class Server(http.server.ThreadingHTTPServer):
     def __init__(self) -> None:
         self.answers = threading.Event()
         self.answers.set()
+        self.paths: list[str] = []
         server = self
 
         class Handler(http.server.BaseHTTPRequestHandler):
@@ -77,6 +94,7 @@ class Server(http.server.ThreadingHTTPServer):
                 super().setup()
 
             def do_GET(self) -> None:
+                server.paths.append(self.path)
                 server.answers.wait(30)
                 self.send_response_only(200)
                 self.send_header("Connection", "keep-alive")
@@ -131,6 +149,38 @@ def test_a_proxy_gets_the_result_of_the_next_request(server: Server, ask: Ask) -
     assert ask(READY) == b"HTTP/1.0 504 the API server is late"
     server.answers.set()
     assert ask(READY) == b"HTTP/1.0 200 OK"
+
+
+def test_a_new_connection_begins_with_the_whole_check(server: Server) -> None:
+    check = reporter.Check(("127.0.0.1", server.server_port), "/readyz", None, "?less")
+    for _connection in range(2):
+        for _request in range(2):
+            check.ask()
+            while check.is_asking and select.select([check], [], [], 30)[0]:
+                check.advance()
+        check.forget()
+    assert server.paths == ["/readyz", "/readyz?less"] * 2
+
+
+def test_a_frozen_etcd_is_reported_between_rounds(server: Server, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(reporter, "ETCD_SILENT", 0.6)
+    checks = [reporter.Check(("127.0.0.1", server.server_port), path) for path in ("/readyz", "/livez", "/metrics")]
+    with reporter.listen("127.0.0.1", 0) as listener:
+        health = reporter.Health(listener, *checks, 0.05)
+        while not checks[1].state().answer.status:
+            health.round(with_etcd=True)
+        server.answers.clear()
+        while checks[1].state().waiting < 0.6 or checks[2].state().waiting < 0.1:
+            health.round(with_etcd=True)
+            health.pause(0.02)
+        health.round(with_etcd=True)
+        with socket.create_connection(listener.getsockname(), 5) as client:
+            client.sendall(READY)
+            select.select([listener], [], [], 30)
+            health.pause(0.5)
+            assert client.recv(1024).startswith(b"HTTP/1.0 410 etcd has stopped")
+    for check in checks:
+        check.forget()
 
 
 def test_a_closed_port_is_reported() -> None:

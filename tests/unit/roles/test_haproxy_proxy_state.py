@@ -118,6 +118,7 @@ READY, USABLE, LIVING = "api_servers", "usable_api_servers", "living_api_servers
 # check_status, check_code, last_chk
 DEAD_CHECK, SAYS_NO, LATE, REPORTED_LATE = "* L4TOUT,,", "L7STS,500,", "* L6TOUT,,", "L7STS,504,"
 REFUSED, UNKNOWN_PATH, CHECKING = "L4CON,,Connection refused", "L7STS,503,", "* L7STS,0,"
+WITHOUT_ETCD = "L7STS,410,"
 
 
 def rows(ready: Sequence[str] = (), usable: Sequence[str] = (), living: Sequence[str] = (), check: str = DEAD_CHECK) -> str:
@@ -298,6 +299,9 @@ SHUT_CP2 = [("shutdown sessions server", f"{backend}/cp2") for backend in (READY
             id="no quorum of etcd, for a while",
         ),
         pytest.param([lives(*MOST), "", "", "", lives(*MOST)], SHUT_CP2, id="HAProxy does not say"),
+        pytest.param([rows(MOST, ALL, ALL, WITHOUT_ETCD)], SHUT_CP2, id="its etcd has stopped: at once"),
+        pytest.param([rows(NONE, ALL, ALL, WITHOUT_ETCD)] * 9, [], id="so have those of the others"),
+        pytest.param([rows(MOST, ALL, ALL, REPORTED_LATE)] * 9, [], id="it is only late"),
     ],
 )  # fmt: skip
 def test_connections_of_useless_servers_are_shut(

@@ -16,7 +16,7 @@ from ansible.template import Templar, trust_as_template
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill import drill_timings
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint import state_file
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import ClusterInputs
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.failover import SET_BY, Timings
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.failover import SET_BY, Timings, worst_cases
 
 ROLES = Path(__file__).parents[3] / "roles"
 MODEL = asdict(Timings())
@@ -60,11 +60,16 @@ def test_keepalived() -> None:
 
 def test_the_watcher() -> None:
     program = program_of("proxy_state")
-    silent = program_of("api_health").SILENT + program.LOOK + program.SILENT + 2 * program.COMMAND_TIMEOUT
+    silent = program_of("api_health").SILENT + program.SILENT + program.PAUSE + 3 * program.COMMAND_TIMEOUT
     seconds = {"watch_pause": program.PAUSE, "watch_timeout": program.TIMEOUT, "watch_command": program.COMMAND_TIMEOUT, "watch_silent": silent}
     assert {name: round(1000 * value) for name, value in seconds.items()} == {name: MODEL[name] for name in seconds}
     (settling,) = re.findall(rf"{re.escape(state_file.PATH)} (\S+)", configured("haproxy", "proxy-state.service.j2", haproxy_state_file=state_file.PATH))
     assert 1000 * float(settling) == MODEL["settling"]
+
+
+def test_the_reporter_checks_etcd_as_often_as_the_model_says() -> None:
+    (case,) = (case for case in worst_cases(Timings(etcd_election=0)) if case.fault == "etcd_leader_frozen")
+    assert program_of("api_health").ETCD_ROUNDS * drill_timings.REPORT_WAIT in {term.milliseconds for term in case.terms}
 
 
 def test_variables_that_set_them_are_of_the_roles() -> None:

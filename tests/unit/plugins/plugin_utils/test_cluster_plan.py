@@ -1090,7 +1090,7 @@ REFUSED = [
     ),
     (
         "dead servers found too late for the budget", {"inputs": {"cluster_proxy_dead_fall": 5}}, "cluster_failover_budget",
-        "api_server_hung_watches can cost 1.7 s, and the budget is 1 s; lower cluster_proxy_dead_fall, or raise the budget",
+        "api_server_hung_watches can cost 1.4 s, and the budget is 1 s; lower cluster_proxy_dead_fall, or raise the budget",
     ),
     (
         "a budget smaller than what no input changes", {"inputs": {"cluster_failover_budget": 0.04}}, "cluster_failover_budget",

@@ -83,7 +83,7 @@ def test_the_inputs_table_names_timings_and_inputs() -> None:
         (dataclasses.replace(GUIDE, reads_answers=True), "api_server_hung", 2000 + 3 * 2000 + 2 * 2000 + 50),
         (GUIDE, "api_server_hung", math.inf),
         (GUIDE, "active_router_frozen", math.inf),
-        (SOUND, "api_server_hung_watches", 1000 + 2 * 250 + 25 + 50 + 8200 + 100),
+        (SOUND, "api_server_hung_watches", 1000 + 2 * 250 + 25 + 50 + 7900 + 100),
         (GUIDE, "api_server_hung_watches", math.inf),
         (SOUND, "active_router_powered_off", 300 + 47 + 50),
         (dataclasses.replace(SOUND, redispatch=False, check_fall=3), "active_router_powered_off", 100 + 3 * 100 + 2 * 25 + 50),
@@ -133,7 +133,7 @@ def test_the_sum_is_told_in_words() -> None:
     [
         (SOUND, {}),
         (dataclasses.replace(SOUND, check_timeout=900), {"api_server_hung": "haproxy_check_timeout", "active_router_frozen": "haproxy_check_timeout"}),
-        (dataclasses.replace(SOUND, dead_fall=3), {"api_server_hung_watches": "haproxy_dead_interval"}),
+        (dataclasses.replace(SOUND, dead_fall=4), {"api_server_hung_watches": "haproxy_dead_interval"}),
         # What the watcher waits on purpose is on top.
         (dataclasses.replace(SOUND, watch_silent=5000), {}),
         (dataclasses.replace(SOUND, announce_again=1000), {"vrrp_blocked": "vrrp_garp_master_refresh in keepalived.conf"}),
@@ -168,8 +168,8 @@ def test_over_budget(timings: Timings, refused: dict[str, str]) -> None:
         ("keepalived_killed", 397),
         ("api_server_killed", 50),
         ("api_server_hung", 270),
-        # 9875 ms, 9000 of which are allowed beyond the budget.
-        ("api_server_hung_watches", 875),
+        # 9575 ms, 9000 of which are allowed beyond the budget.
+        ("api_server_hung_watches", 575),
     ],
 )
 def test_a_budget_holds_what_costs_as_much_and_not_a_millisecond_more(fault: str, cost: int) -> None:

@@ -66,9 +66,9 @@ WRITTEN = [
     ("cluster_balancer_test: no", "is the boolean false; write fail, warn or skip"),
     ("{cluster_endpoint_type: load_balancer, cluster_vrrp_router_id: 5}", "cluster_vrrp_router_id has no effect. Write cluster_endpoint_type: vip"),
     ("cluster_balancer_wait: 60", "has no effect. Write cluster_endpoint_type: load_balancer"),
-    ("cluster_failover_budget: 0.1", "haproxy_hung can cost 0.897 s and api_server_hung_watches can cost 0.875 s, and the budget is 0.1 s; lower"),
+    ("cluster_failover_budget: 0.1", "haproxy_hung can cost 0.897 s and api_server_hung_watches can cost 0.575 s, and the budget is 0.1 s; lower"),
     ("cluster_vrrp_advert_interval: 1000", "keepalived_killed can cost 3.515 s, and the budget is 1 s; lower cluster_vrrp_advert_interval, or raise"),
-    ("cluster_proxy_check_interval: 5000", "api_server_hung_watches can cost 14.875 s, and the budget is 1 s; lower cluster_proxy_check_interval"),
+    ("cluster_proxy_check_interval: 5000", "api_server_hung_watches can cost 14.575 s, and the budget is 1 s; lower cluster_proxy_check_interval"),
     # Versions, and where they come from.
     ("cluster_kubernetes_version: 1.37", "is the number 1.37, which is ambiguous"),
     ("cluster_kubernetes_version: 1.37.2-1.1", "is not an exact Kubernetes version"),
