@@ -65,4 +65,4 @@ files: build ## Write tests/tarball.txt, the list of what may leave the clone, f
 
 tables: setup ## Write docs/reference/inputs.md and the tables of the roles' READMEs from what they describe
 	python tests/role_tables.py
-	PYTHONPATH=collections python -m ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs > docs/reference/inputs.md
+	PYTHONPATH=collections python -m ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.inputs_page > docs/reference/inputs.md

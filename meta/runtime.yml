@@ -364,45 +364,45 @@ import_redirection:
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.api_server_files:
     redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.api_server_files
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.balancer_verdict:
-    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.balancer_verdict
+    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.balancer_verdict
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.bundle_action:
     redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.bundle_action
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.calico_manifest:
-    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.calico_manifest
+    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.calico_manifest
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.cluster_bundle:
     redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources.cluster_bundle
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.cluster_checks:
-    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster_checks
+    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._compat.checks.cluster_checks
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.cluster_endpoint:
-    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.cluster_endpoint
+    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.cluster_inputs:
-    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs
+    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._compat.modules.cluster_inputs
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.cluster_model:
-    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.cluster_model
+    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._compat.modules.cluster_model
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.cluster_plan:
-    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan
+    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._compat.modules.cluster_plan
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.cluster_questions:
-    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.cluster_questions
+    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_questions
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.cluster_summary:
-    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_summary
+    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._compat.modules.cluster_summary
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.component_fields:
     redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.component_fields
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.component_flags:
     redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.component_flags
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.connections:
-    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.connections
+    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.connections
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.containerd_config:
-    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.containerd_config
+    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.containerd_config
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.containerd_settings:
     redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.containerd_settings
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.controller_action:
     redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.drain_checks:
-    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.drain_checks
+    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.visits.drain_checks
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.drift:
     redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.drift
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.drift_action:
-    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.drift_action
+    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.drift_action
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.drill_analysis:
     redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_analysis
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.drill_overload:
@@ -412,11 +412,11 @@ import_redirection:
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.drill_scene:
     redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_scene
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.encryption:
-    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.encryption
+    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.encryption
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.encryption_checks:
-    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.encryption_checks
+    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.encryption_checks
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.endpoint_checks:
-    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.endpoint_checks
+    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.endpoint_checks
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.etcd_topology:
     redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.etcd_topology
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.etcd_upkeep:
@@ -430,9 +430,9 @@ import_redirection:
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.http_proxy:
     redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.http_proxy
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.input_conversion:
-    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_conversion
+    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_conversion
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.input_kinds:
-    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_kinds
+    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_kinds
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.inventory_groups:
     redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.inventory_groups
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.inventory_lines:
@@ -444,47 +444,47 @@ import_redirection:
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.kubeadm_fields:
     redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.kubeadm_fields
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.kubeadm_patches:
-    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.kubeadm_patches
+    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.kubeadm_patches
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.kubeadm_settings:
     redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.kubeadm_settings
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.kubeconfig:
-    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.kubeconfig
+    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.kubeconfig
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.kubelet_certificates:
-    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.kubelet_certificates
+    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.kubelet_certificates
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.left_behind:
-    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.left_behind
+    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.visits.left_behind
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.machine_checks:
-    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machine_checks
+    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines.machine_checks
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.manifest_source:
     redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources.manifest_source
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.member_checks:
-    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.member_checks
+    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.visits.member_checks
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.network_tests:
-    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.network_tests
+    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines.network_tests
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.new_nodes:
-    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.new_nodes
+    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines.new_nodes
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.node_files:
-    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.node_files
+    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.node_files
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.node_marks:
-    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.node_marks
+    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.node_marks
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.obstacles:
-    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.obstacles
+    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.visits.obstacles
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.other_variables:
     redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.other_variables
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.package_checks:
-    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.package_checks
+    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines.package_checks
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.package_repository:
     redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources.package_repository
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.phrases:
-    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.phrases
+    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.preservation:
-    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.preservation
+    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.preservation
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.procedure_checks:
-    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.procedure_checks
+    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.visits.procedure_checks
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.procedure_report:
-    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.procedure_report
+    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure_report
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.procedure_run:
-    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.procedure_run
+    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure_run
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.procedures:
     redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.procedures
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.reboot:
@@ -504,18 +504,18 @@ import_redirection:
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.security_profile:
     redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.security_profile
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.snapshot_archive:
-    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.snapshot_archive
+    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.snapshot_archive
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.snapshot_checks:
     redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.snapshot_checks
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.unsupported_clusters:
-    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.unsupported_clusters
+    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.visits.unsupported_clusters
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.upgrade:
-    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade
+    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.upgrade
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.upgrade_checks:
     redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade_checks
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.vault:
     redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.vault
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.verification:
-    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verification
+    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._compat.modules.verification
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.visits:
-    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.visits
+    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.visits

@@ -9,7 +9,7 @@ from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.action.cluster_verdict import show
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.balancer import Backend
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.balancer_verdict import Evidence, judge
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.balancer_verdict import Evidence, judge
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction, registered
 
 BACKEND = {"name": {"type": "str", "required": True}, "address": {"type": "str", "required": True}}

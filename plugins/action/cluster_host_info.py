@@ -14,8 +14,8 @@ from ansible.utils.display import Display
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import PATIENCE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.ansible_values import resolved
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.cluster_questions import NAMES, questions
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.connections import diagnosed, said
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_questions import NAMES, questions
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.connections import diagnosed, said
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.procedures import CHOSEN_BY
 
 MODULE = "quorum.kubeadm.node_info"

@@ -17,18 +17,19 @@ from ansible.vars.hostvars import HostVarsVars
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import inventory_groups, vault
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.ansible_values import plain, resolved
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.cluster_endpoint import Groups
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import PREFIX, Problem
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.cluster_model import Request, is_restored, restoring
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import Groups
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import PREFIX
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Request, is_restored, restoring
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import Refused, make_plan
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_conversion import to_bool, to_int
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_conversion import to_bool, to_int
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.other_variables import unread
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.procedure_run import judge, this_run
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure_run import judge, this_run
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.procedures import NUMBER_WORDS, PROCEDURES, RESTORE, SWITCHED_WORDS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restoration import Snapshot, from_archive, from_host, lacking_keys, place
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.secret_modules import hidden
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.snapshot_archive import ArchiveError
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.snapshot_archive import ArchiveError
 
 HOSTS = {"type": "list", "elements": "str"}
 

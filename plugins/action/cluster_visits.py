@@ -11,7 +11,7 @@ from ansible.utils.display import Display
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.procedures import PROCEDURES
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.visits import lines, visits
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.visits import lines, visits
 
 
 class ActionModule(ControllerAction):

@@ -12,7 +12,7 @@ from typing import Any
 from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.kubeconfig import is_as_wanted, with_server, write
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.kubeconfig import is_as_wanted, with_server, write
 
 
 class ActionModule(ActionBase):  # type: ignore[misc]  # the base class is untyped

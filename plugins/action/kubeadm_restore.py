@@ -15,7 +15,7 @@ from ansible.errors import AnsibleActionFail
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.restored_node import SNAPSHOT, STAGED
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import vault
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.secret_modules import SecretAction
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.snapshot_archive import Archive, ArchiveError
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.snapshot_archive import Archive, ArchiveError
 
 
 class ActionModule(SecretAction):

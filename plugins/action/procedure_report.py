@@ -14,7 +14,7 @@ from ansible.utils.display import Display
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_analysis import Record
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.procedure_report import Visit, costs, lines, shifted
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure_report import Visit, costs, lines, shifted
 
 
 def visits_of(hosts: Iterable[str], variables: Mapping[str, Mapping[str, Any]]) -> list[Visit]:

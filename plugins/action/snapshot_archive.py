@@ -15,7 +15,7 @@ from ansible.errors import AnsibleActionFail
 from ansible.utils.display import Display
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.file_parts import PART
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures import snapshot_archive as archive
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import snapshot_archive as archive
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import vault
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.ansible_values import plain
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.secret_modules import SecretAction

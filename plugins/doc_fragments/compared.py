@@ -7,7 +7,7 @@ from __future__ import annotations
 
 
 class ModuleDocFragment:
-    """The options of `plugin_utils/_drift/drift_action.py`."""
+    """The options of `plugin_utils/_ansible/drift_action.py`."""
 
     DOCUMENTATION = r"""
 notes:

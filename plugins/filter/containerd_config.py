@@ -45,7 +45,7 @@ from typing import Any
 
 from ansible.errors import AnsibleFilterError
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render import containerd_config as config
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import containerd_config as config
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.ansible_values import plain
 
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.visits import failures
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.visits import failures
 
 
 def serving(

@@ -48,8 +48,9 @@ from ansible.release import __version__
 from ansible.utils.display import Display
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import inventory_groups
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.cluster_endpoint import Groups
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import PREFIX, Problem
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import Groups
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import PREFIX
 
 NAMESPACE = "quorum.kubeadm."
 # As in meta/runtime.yml.

@@ -16,7 +16,8 @@ import yaml
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar, trust_as_template
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import PREFIX, SECRETS, ClusterInputs, HostInputs
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import SECRETS, ClusterInputs, HostInputs
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import PREFIX
 
 from .task_files import FILES, ROOT, included, read, tasks
 

@@ -10,7 +10,7 @@ from typing import Any
 
 from ansible.errors import AnsibleError, AnsibleValueOmittedError
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import Untemplated
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import Untemplated
 
 
 def plain(value: Any) -> Any:

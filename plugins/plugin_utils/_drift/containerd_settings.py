@@ -12,8 +12,8 @@ from typing import Any
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.containerd_facts import CONFIG
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.node_settings import HEADER
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import MEMBER_STATES
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render import containerd_config as config
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.containerd_config import CRI, IMAGES, RUNC, RUNTIME, FieldPath
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import containerd_config as config
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.containerd_config import CRI, IMAGES, RUNC, RUNTIME, FieldPath
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.inventory_lines import Findings
 
 INPUT = "cluster_containerd_config"

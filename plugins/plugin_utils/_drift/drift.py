@@ -4,7 +4,7 @@
 """What is there beside what is described: each difference between a living cluster and its inventory, and the procedure that applies it.
 
 What kubeadm makes of the description is asked of kubeadm itself, on each node (module kubeadm_files); here the two are compared as structure. What the next
-run of `site` applies by itself is no difference, and what can never change is refused before (check_changes in cluster_checks.py).
+run of `site` applies by itself is no difference, and what can never change is refused before (check_changes in change_checks.py).
 """
 
 from __future__ import annotations
@@ -22,11 +22,11 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_st
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_config import HIDDEN, VARIABLES
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import taint_kind, taint_text
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import MEMBER_STATES
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures import encryption
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render import api_server_files, kubeadm_patches
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import aligned
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import kubeadm_patches
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.node_marks import CONTROL_PLANE_TAINT, is_passing
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render import api_server_files, encryption
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas import api_server_fields
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_summary import aligned
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.node_marks import CONTROL_PLANE_TAINT, is_passing
 
 Brings = Literal["upgrade", "reconfigure", "rotate_encryption_key"]
 # In the order in which a person runs them: an upgrade writes the cluster's own documents anew on each node, so what differs goes after it. API servers have

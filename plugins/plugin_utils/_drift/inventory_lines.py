@@ -12,7 +12,7 @@ from typing import Any
 
 import yaml
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.phrases import listed
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
 
 BEGIN, END = "# --- ", "# --- end"
 ALL_HOSTS = "group_vars/all"

@@ -13,7 +13,7 @@ from typing import Any, Literal, NamedTuple
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state import encryption_at_rest
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift import drift
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas import api_server_fields
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.containerd_config import leaves
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.containerd_config import leaves
 
 KUBELET = "kubelet"
 # Where the ClusterConfiguration describes each static pod.

@@ -18,7 +18,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_co
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift import drift
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas import kubeadm_fields
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.component_fields import KUBELET_CONFIGURATION
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.containerd_config import leaves
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.containerd_config import leaves
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.inventory_lines import Findings, Template, from_vault
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.kubeadm_edits import KUBELET, OWN_FILES, SECTIONS, Edit, edits
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.procedures import DISCARD_SETTINGS

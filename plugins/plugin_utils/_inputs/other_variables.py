@@ -10,8 +10,10 @@ import re
 from collections.abc import Collection, Iterable, Mapping
 from typing import Any
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import INPUT_NAMES, OTHER_WORDS, PREFIX
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_kinds import texts
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_kinds import texts
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import INPUT_NAMES
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import OTHER_WORDS
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import PREFIX
 
 # Variables of this collection's roles, by the input that playbooks give them. Inputs without `cluster_`.
 OF_ROLES = {

@@ -9,7 +9,7 @@ import ipaddress
 from collections.abc import Mapping, Sequence
 from typing import NamedTuple
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import Address, Network
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import Address, Network
 
 # Where an address comes from, as messages say it.
 INPUT = "cluster_node_address"

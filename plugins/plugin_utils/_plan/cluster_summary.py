@@ -7,17 +7,12 @@ from __future__ import annotations
 
 import os
 import shlex
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from typing import Any
 
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import aligned
+
 PLAYBOOK = "quorum.kubeadm.verify"
-
-
-def aligned(rows: Iterable[tuple[Sequence[str], str]]) -> list[str]:
-    """Rows of subjects and what is said of them, as indented lines with two columns; of no subject nothing is said."""
-    told = [(", ".join(subjects), said) for subjects, said in rows if subjects]
-    width = max(len(subject) for subject, _said in told)
-    return [f"  {subject:<{width}}  {said}" for subject, said in told]
 
 
 def verify_command(typed: str, inventories: Sequence[str], collection: str, here: str) -> str:

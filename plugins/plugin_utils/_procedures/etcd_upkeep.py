@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.cluster_model import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 
 ABOVE = "etcd_defragment_above"
 # MiB. A member is away for seconds, so it has to be worth it.

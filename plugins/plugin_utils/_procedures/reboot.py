@@ -7,12 +7,13 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import Problem
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.cluster_model import Host, Situation
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.left_behind import limit_without
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.procedure_run import Run
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.procedures import REBOOT
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import MEMBER_STATES
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.visits.left_behind import limit_without
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure_run import Run
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.procedures import REBOOT
 
 # PROC_PID_INIT_INO in include/linux/proc_ns.h: the PID namespace of a machine that is no container.
 ROOT_PID_NAMESPACE = "4026531836"

@@ -8,15 +8,16 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 from typing import NamedTuple, TypedDict
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._host import ports
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import Member
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.maintenance_gate import majority
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import Member
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host import ports
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import MEMBER_STATES, url_host
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.api_server_files import AUDIT_LOGS
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.cluster_model import Host, Situation, is_place_of, peer_addresses
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_summary import aligned
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import aligned
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.etcd_topology import tolerated_failures
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host, is_place_of, peer_addresses
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.procedures import REMOVE_NODE, RESET, SITE
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.api_server_files import AUDIT_LOGS
 
 CLEAN_LATER = "To clean it later, put it into the inventory, and run this again"
 

@@ -8,10 +8,11 @@ from __future__ import annotations
 import difflib
 from collections.abc import Iterator
 
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed, shortened
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import grouped, may_serve
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures import removal
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import Problem
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.cluster_model import Situation, grouped, may_serve
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.phrases import listed, shortened
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.procedures import RESET, SITE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.removal import dead_members, remove_command
 

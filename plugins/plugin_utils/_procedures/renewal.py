@@ -14,8 +14,9 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certific
     is_due,
 )
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import MEMBER_STATES
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.cluster_model import Host, Situation
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.visits import Order
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.visits import Order
 
 
 def _is_renewed(certificate: Certificate) -> bool:

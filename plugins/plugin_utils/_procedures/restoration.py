@@ -14,16 +14,16 @@ from typing import Any, TypedDict
 
 import yaml
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import encryption_at_rest
-from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import first_certificate
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import Cluster
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcdutl import BUMP
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import CA_CERTIFICATE, Membership
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import PORTS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.restored_node import FoundSnapshot
+from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import first_certificate
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state import encryption_at_rest
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import CA_CERTIFICATE, Membership
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.shared_keys import SHARED, missing
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import Problem
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.snapshot_archive import Archive, ArchiveError, Cipher, taken_at
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.snapshot_archive import Archive, ArchiveError, Cipher, taken_at
 
 TIME = "%Y-%m-%d %H:%M UTC"
 # Revisions a second: more than any cluster writes on average. The Leases of 5,000 nodes, the most that Kubernetes supports, make 500.

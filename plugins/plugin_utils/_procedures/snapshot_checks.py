@@ -9,10 +9,10 @@ from collections.abc import Iterator
 from pathlib import Path
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.restored_node import DATABASE
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render import kubeconfig
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import Problem
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.cluster_model import Situation
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.phrases import listed, shortened
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed, shortened
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import kubeconfig
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.procedures import NO, SITE
 
 

@@ -10,15 +10,17 @@ from collections.abc import Iterator
 import yaml
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import UNFINISHED_STATES
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks import drain_checks, machine_checks
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures import upgrade
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render import calico_manifest
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas import feature_gates
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import Problem, release
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.cluster_model import Situation
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.phrases import listed
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import release
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines import machine_checks
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.visits import drain_checks
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import calico_manifest
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model import upgrade
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.procedures import DESPITE_BUDGETS, RECONFIGURE, SITE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.removal import remove_command
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas import feature_gates
 
 # The first release of Calico that is tested with a minor of Kubernetes (docs.tigera.io, system requirements of each release).
 OLDEST_CALICO = {35: (3, 30), 36: (3, 32), 37: (3, 33)}

@@ -20,7 +20,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state import encry
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import RELOADED_FLAGS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.api_server_fields import API, DIRECTORY, PATHS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import ClusterInputs
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.encryption import is_described
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.encryption import is_described
 
 AUDIT_LOGS = "/var/log/kubernetes/audit"
 # Days, files beside the one that is written, and megabytes of each: at most 1.1 GB on a control plane.

@@ -11,12 +11,15 @@ from typing import Any, TypedDict
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import ports
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.firewall import EVERYBODY, Opening
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import NodeTraffic, Peer, Port
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.calico_manifest import ENCAPSULATIONS
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import FIREWALL_PEERS, Problem, as_address
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.cluster_model import Host, Situation
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.kubeadm_documents import node_addresses
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.phrases import listed
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import as_address
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.calico_manifest import ENCAPSULATIONS
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.document_checks import FIREWALL_PEERS
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.procedures import VERIFY
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.kubeadm_documents import node_addresses
 
 NODES, PODS, CONTROL_PLANES, PROXIES = FIREWALL_PEERS
 SOURCES: dict[Peer, list[str]] = {

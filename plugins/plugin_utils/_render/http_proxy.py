@@ -9,7 +9,8 @@ from collections.abc import Iterator
 from typing import TypedDict
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.package_proxy import hosts_of, is_excepted
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.cluster_model import Host, Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 
 
 class HttpProxy(TypedDict):

@@ -9,10 +9,12 @@ from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import ports
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import CA_CERTIFICATE
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render import api_server_files, kubeadm_patches, node_marks
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.cluster_model import ETCD_PREFLIGHT, Host, Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import kubeadm_patches, node_marks
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import ETCD_PREFLIGHT, Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render import api_server_files
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.kubelet_certificates import kubelet_certificates
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.kubeadm_fields import merged
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.kubelet_certificates import kubelet_certificates
 
 Document = dict[str, Any]
 

@@ -14,7 +14,7 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import API_SERVER_FILES
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_kinds import Fault
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_kinds import Fault
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.kubeadm_fields import (
     DURATION,
     PATH,

@@ -17,7 +17,7 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.component_flags import CIPHER_SUITES
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_kinds import PORT_TEXT, Fault
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_kinds import PORT_TEXT, Fault
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.kubeadm_fields import (
     DURATION,
     PATH,

@@ -12,7 +12,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_kinds import Fault
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_kinds import Fault
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.kubeadm_fields import slips
 
 NEWEST = 37

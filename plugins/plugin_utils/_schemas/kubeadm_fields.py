@@ -16,7 +16,7 @@ from typing import Any, NamedTuple, Union
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas import component_flags
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.component_flags import FLAGS
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_kinds import KINDS, PORT_TEXT, Fault, field_advice, shown
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_kinds import KINDS, PORT_TEXT, Fault, field_advice, shown
 
 
 class Elsewhere(NamedTuple):

@@ -12,11 +12,10 @@ import gzip
 import re
 from urllib.error import HTTPError, URLError
 
-from ansible.module_utils.urls import ConnectionError as UrlConnectionError
-from ansible.module_utils.urls import SSLValidationError, open_url
+from ansible.module_utils.urls import ConnectionError as UrlConnectionError, SSLValidationError, open_url
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.machine import System
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import release
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import release
 
 # Seconds.
 PATIENCE = 5

@@ -10,7 +10,7 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.action import cluster_reconfiguration
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift import drift_action
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import drift_action
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.drift import Difference, Drift
 
 from .conftest import run_action

@@ -11,7 +11,7 @@ import pytest
 from ansible.errors import AnsibleConnectionFailure
 from ansible.plugins.action import ActionBase
 from ansible_collections.quorum.kubeadm.plugins.action import cluster_host_info, network_report
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.connections import explain
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.connections import explain
 
 from .conftest import run_action
 

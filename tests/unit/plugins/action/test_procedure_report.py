@@ -11,7 +11,7 @@ from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.action import procedure_report
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.procedure_report import shifted
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure_report import shifted
 
 from .conftest import run_action
 

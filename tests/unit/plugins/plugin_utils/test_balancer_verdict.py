@@ -12,8 +12,8 @@ from typing import Any
 
 import pytest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.balancer import Backend
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.balancer_verdict import Evidence, Verdict, judge
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verification import lines
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.balancer_verdict import Evidence, Verdict, judge
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.verification import lines
 
 FIXTURES = Path(__file__).parents[2] / "fixtures" / "balancer"
 BACKENDS = [Backend("b1", "198.18.74.11"), Backend("b2", "198.18.74.12"), Backend("b3", "198.18.74.13")]

@@ -15,7 +15,7 @@ import pytest
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.manifests import workloads
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.calico_manifest import (
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.calico_manifest import (
     ENCAPSULATIONS,
     MTU,
     CalicoManifestError,

@@ -18,14 +18,17 @@ import pytest
 from ansible_collections.quorum.kubeadm.plugins.filter.hostvars import planned_hosts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.upgrade_facts import parse_deprecated_apis
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs import cluster_inputs
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import cluster_bundle
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.cluster_endpoint import Groups
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import Untemplated
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.cluster_model import Request
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import Plan, Refused, make_plan, router_id
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import Groups
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import Untemplated
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.inputs_page import markdown
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Request
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.failover import priorities
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.procedure_run import Verdict
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure_run import Verdict
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import Refused, make_plan
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.endpoint_plan import router_id
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.plan_types import Plan
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.procedures import PROCEDURES
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import cluster_bundle
 
 from ...machines import FIXTURES
 from ...samples import clean_machine
@@ -1692,7 +1695,7 @@ def test_a_sooner_election() -> None:
 
 def test_the_page_about_the_inputs_is_current() -> None:
     page = Path(__file__).parents[4] / "docs" / "reference" / "inputs.md"
-    assert page.read_text(encoding="utf-8") == cluster_inputs.markdown(), f"print it again: see {cluster_inputs.__name__}"
+    assert page.read_text(encoding="utf-8") == markdown(), f"print it again: see {cluster_inputs.__name__}"
 
 
 # Upgrades.

@@ -11,8 +11,9 @@ import pytest
 import yaml
 
 from ansible_collections.quorum.kubeadm.plugins.modules import node_info
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import PREFIX, Untemplated
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.cluster_questions import NAMES, questions
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import Untemplated
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import PREFIX
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_questions import NAMES, questions
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.procedures import PROCEDURES
 
 NOTHING: dict[str, Any] = {

@@ -13,10 +13,11 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import FILE, Layout, Provider, layout, mark
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import read_inputs
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.cluster_model import look
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import Plan, Refused, make_plan
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.encryption import files, planned
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import read_inputs
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import look
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import Refused, make_plan
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.plan_types import Plan
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.encryption import files, planned
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restoration import Snapshot
 
 from .test_cluster_plan import CLUSTER, CONTROL_PLANES, LEASE, SIX, living, node, plan, request

@@ -13,10 +13,11 @@ from typing import Any
 
 import pytest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill import drill_faults
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks import endpoint_checks
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory import endpoint_checks
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model import failover
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import PREFIX, ClusterInputs
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.cluster_model import ProxyTimings
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import ClusterInputs
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import PREFIX
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import ProxyTimings
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.failover import Timings, over_budget, worst_cases
 from hypothesis import given
 from hypothesis import strategies as st

@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import Plan
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.plan_types import Plan
 
 from .test_cluster_plan import ADDRESSES, CLUSTER, CONTROL_PLANES, SIX, living, plan, request
 from .test_refusals import told

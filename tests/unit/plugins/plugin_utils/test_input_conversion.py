@@ -8,9 +8,10 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import DEFINITIONS, read, read_inputs
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.cluster_questions import questions
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_conversion import CONVERSIONS
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import DEFINITIONS
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import read, read_inputs
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_questions import questions
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_conversion import CONVERSIONS
 
 ACCEPTED = [
     ("drain_timeout", "900", 900),

@@ -10,9 +10,11 @@ from typing import Any
 import pytest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_config
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import inventory_groups
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import read_inputs
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.cluster_model import look, restoring
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import Plan, Refused
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import read_inputs
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import restoring
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import look
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import Refused
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.plan_types import Plan
 
 from .test_cluster_plan import ADDRESSES, CLUSTER, CONTROL_PLANES, SIX, living, node, plan, request
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.procedure_report import Visit, costs, lines, merged, shifted
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure_report import Visit, costs, lines, merged, shifted
 
 CLOSED = "object: closed"
 Records = list[list[Any]]

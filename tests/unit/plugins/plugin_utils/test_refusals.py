@@ -14,10 +14,10 @@ import pytest
 import yaml
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import inventory_groups
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render import calico_manifest
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import calico_manifest
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import cluster_bundle, manifest_source, package_repository
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import Untemplated
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.cluster_model import Request
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import Untemplated
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Request
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import Refused, make_plan
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.inventory_groups import Started
 

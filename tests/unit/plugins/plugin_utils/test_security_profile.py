@@ -12,8 +12,10 @@ import yaml
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs import security_profile
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.api_server_files import AUDIT_POLICY
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import ClusterInputs, HostInputs, read_inputs
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import Plan, Refused
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import ClusterInputs, HostInputs
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import read_inputs
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import Refused
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.plan_types import Plan
 
 from .test_cluster_plan import CLUSTER, LEAVING, living, plan
 

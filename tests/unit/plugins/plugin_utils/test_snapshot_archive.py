@@ -21,7 +21,7 @@ from ansible.parsing.vault import VaultSecret
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd_snapshot
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import vault
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.snapshot_archive import (
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.snapshot_archive import (
     Archive,
     ArchiveError,
     Contents,

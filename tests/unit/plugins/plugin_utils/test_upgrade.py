@@ -10,8 +10,8 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures import upgrade
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade import NodeVersions, next_upgrade, path_problems
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model import upgrade
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.upgrade import NodeVersions, next_upgrade, path_problems
 
 OLD, NEW = "1.36.5", "1.37.2"
 

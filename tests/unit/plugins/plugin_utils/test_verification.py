@@ -11,7 +11,8 @@ from typing import Any, NamedTuple
 
 import pytest
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.drift import Difference, Drift
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verification import NOT_CHECKED, Check, Evidence, lines, verify
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import NOT_CHECKED, Check, Evidence
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.verification import lines, verify
 
 CONTROL_PLANES = ("cp1", "cp2", "cp3")
 HOSTS = (*CONTROL_PLANES, "w1", "w2", "w3")

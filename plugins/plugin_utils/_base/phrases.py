@@ -1,0 +1,26 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""How messages put several things into one sentence."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+
+
+def listed(names: Iterable[str]) -> str:
+    """`a`, `a and b`, `a, b and c`."""
+    texts = list(dict.fromkeys(names))
+    return " and ".join([", ".join(texts[:-1]), texts[-1]] if len(texts) > 1 else texts)
+
+
+def shortened(ca_hash: str | None) -> str:
+    """A CA's hash as far as a person compares it."""
+    return f"CA {ca_hash[:23]}…" if ca_hash else "no CA"
+
+
+def aligned(rows: Iterable[tuple[Sequence[str], str]]) -> list[str]:
+    """Rows of subjects and what is said of them, as indented lines with two columns; of no subject nothing is said."""
+    told = [(", ".join(subjects), said) for subjects, said in rows if subjects]
+    width = max(len(subject) for subject, _said in told)
+    return [f"  {subject:<{width}}  {said}" for subject, said in told]

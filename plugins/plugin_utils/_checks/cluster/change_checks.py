@@ -1,0 +1,115 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Checks of what the inventory would change on an existing cluster."""
+
+from __future__ import annotations
+
+import ipaddress
+from collections.abc import Iterable, Iterator
+
+import yaml
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import Documents, scalar
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import MEMBER_STATES
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import as_address, release
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.procedures import RECONFIGURE, UPGRADE
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render import api_server_files
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas import api_server_fields
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.kubeadm_fields import duration
+
+
+def check_version(situation: Situation) -> Iterator[Problem]:
+    living, inputs = situation.request.cluster, situation.inputs
+    if living is None or not living["reachable"] or "cluster_kubernetes_version" in situation.refused_inputs:
+        return
+    # While an upgrade is under way, those who join get what the others have.
+    if inputs.kubernetes_version != living["version"] and not situation.upgrade_under_way:
+        is_newer = (release(inputs.kubernetes_version) or ()) > (release(living["version"] or "") or ())
+        yield Problem(
+            "cluster_kubernetes_version",
+            f"is {inputs.kubernetes_version}, but the cluster has {living['version'] or 'none'}",
+            "write the cluster's value" + (f", or run `ansible-playbook {UPGRADE.playbook}`, which upgrades the cluster" if is_newer else ""),
+        )
+
+
+def _networks(texts: Iterable[str]) -> str:
+    return ", ".join(str(ipaddress.ip_network(text)) for text in texts)
+
+
+def check_changes(situation: Situation) -> Iterator[Problem]:
+    """What can never change on an existing cluster; what another procedure applies is no problem, and drift tells of it."""
+    living, inputs = situation.request.cluster, situation.inputs
+    if living is None or not living["reachable"]:
+        return
+    given = {
+        "cluster_name": (inputs.name, living["name"], "the name cannot be changed"),
+        "cluster_endpoint_name": (
+            f"{inputs.endpoint_name}:{situation.endpoint_port}",
+            living["endpoint"],
+            "the endpoint's name and port cannot be changed: every kubeconfig contains them",
+        ),
+        "cluster_dns_domain": (inputs.dns_domain, living["dns_domain"], "the domain of Services cannot be changed"),
+        "cluster_pod_subnets": (_networks(inputs.pod_subnets), _networks(living["pod_subnets"]), "the pod network cannot be changed"),
+        "cluster_service_subnets": (_networks(inputs.service_subnets), _networks(living["service_subnets"]), "the Service network cannot be changed"),
+    }
+    for name, (wanted, there, reason) in given.items():
+        if wanted != there and name not in situation.refused_inputs:
+            yield Problem(name, f"is {wanted}, but the cluster has {there or 'none'}", f"write the cluster's value; {reason}")
+    yield from _changed_documents(situation, living["documents"])
+    members = {member["name"]: member["addresses"] for member in living["nodes"]}
+    for host in situation.nodes:
+        known = [address for address in members.get(host.name, []) if as_address(address)]
+        # Of an address that is on none of its networks, that is said already.
+        if host.state in MEMBER_STATES and host.address and host.interface and known and str(host.address) not in known:
+            yield Problem(
+                f"cluster_node_address of {host.host}",
+                f"{host.address} ({host.address_source}) is not the node's address in the cluster, {listed(known)}",
+                "write the cluster's value; to change it, remove the node from the cluster and join it again",
+            )
+
+
+def check_read_files(situation: Situation) -> Iterator[Problem]:
+    """What API servers of the cluster read, and a new one has to find at its start."""
+    living, joining = situation.request.cluster, situation.joining_as(control_plane=True)
+    flags = (living["documents"]["cluster"] or "") if living and joining else ""
+    there = [file["path"] for file in api_server_files.files(situation.inputs)]
+    missing = [path for path in api_server_fields.PATHS.values() if path in flags and path not in there]
+    if missing:
+        yield Problem(
+            listed(joining),
+            f"would not start as a control plane: the cluster's API servers read {listed(missing)}, which the inventory does not describe any more",
+            f"run `ansible-playbook {RECONFIGURE.playbook}` first, which takes that out of the cluster's settings",
+        )
+
+
+def _changed_documents(situation: Situation, documents: Documents) -> Iterator[Problem]:
+    """What can never change of kubeadm's documents."""
+    inputs = situation.inputs
+    driver = scalar(documents["kubelet"] or "", "cgroupDriver")
+    if driver and driver != inputs.cgroup_driver and "cluster_cgroup_driver" not in situation.refused_inputs:
+        yield Problem(
+            "cluster_cgroup_driver",
+            f"is {inputs.cgroup_driver}, but the cluster has {driver}",
+            "write the cluster's value: a node cannot change its driver while pods run on it",
+        )
+    name = "caCertificateValidityPeriod"
+    wanted, there = inputs.kubeadm_config.get(name), scalar(documents["cluster"] or "", name)
+    if wanted and there and duration(str(wanted)) != duration(there):
+        yield Problem(
+            "cluster_kubeadm_config",
+            f"has {name} {wanted}, but the cluster's CA was made for {there}",
+            "write the cluster's value, or leave it out; a CA that is there keeps its dates",
+        )
+    etcd = ((yaml.safe_load(documents["cluster"] or "") or {}).get("etcd") or {}).get("local") or {}
+    described = (inputs.kubeadm_config.get("etcd") or {}).get("local") or {}
+    for name in ("serverCertSANs", "peerCertSANs"):
+        if documents["cluster"] and set(described.get(name) or []) != set(etcd.get(name) or []):
+            yield Problem(
+                "cluster_kubeadm_config",
+                f"has etcd.local.{name} {listed(described.get(name) or []) or 'not'}, but the cluster has {listed(etcd.get(name) or []) or 'none'}",
+                "write the cluster's value; these names are in certificates that kubeadm makes when a node joins, and keeps when it renews them",
+            )

@@ -1,0 +1,111 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What keeps API servers from reading what they have encrypted, or from being given another key: one small check each."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import FILE, FILE_FLAG, IDENTITY, KEY_SIZES, KMS, Provider, decoded, mark
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.document_checks import NEW_SECRET
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.security_profile import PROFILES
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.procedures import RECONFIGURE, ROTATE_ENCRYPTION_KEY
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render import encryption
+
+KEYS, PROVIDER, SOCKET = "cluster_encryption_keys", "cluster_encryption_provider", "cluster_encryption_kms_socket"
+
+
+def check_encryption_inputs(situation: Situation) -> Iterator[Problem]:
+    """Inputs that do not go together."""
+    inputs = situation.inputs
+    if {KEYS, PROVIDER, SOCKET} & situation.refused_inputs:
+        return
+    flags = [flag.get("name") for flag in (inputs.kubeadm_config.get("apiServer") or {}).get("extraArgs") or []]
+    encrypts = "encryption_provider" in PROFILES[inputs.security_profile] and inputs.encryption_provider not in (KMS, IDENTITY)
+    if encrypts and not encryption.is_described(inputs) and FILE_FLAG not in flags:
+        yield Problem(
+            "cluster_security_profile",
+            f"is {inputs.security_profile}, which encrypts Secrets in etcd, and {KEYS} has no key",
+            f"write a name and a secret from your vault there ({NEW_SECRET}), or {PROVIDER}: {IDENTITY}, which leaves them readable",
+        )
+    if inputs.encryption_provider == KMS and not inputs.encryption_kms_socket:
+        yield Problem(SOCKET, f"is not set, and {PROVIDER} is {KMS}", "write the path of the socket on the control planes, such as /run/kms/kms.sock")
+    elif inputs.encryption_provider not in (KMS, IDENTITY):
+        if inputs.encryption_kms_socket and not inputs.encryption_keys:
+            yield Problem(KEYS, f"is not set, and {PROVIDER} is {inputs.encryption_provider}", f"write a key, or {PROVIDER}: {KMS}")
+        # The others only decrypt, and may be of another provider.
+        for key in inputs.encryption_keys[:1]:
+            size = len(decoded(key["secret"]) or b"")
+            if size not in KEY_SIZES[inputs.encryption_provider]:
+                yield Problem(KEYS, f"the secret of {key['name']} has {size} bytes, and {inputs.encryption_provider} takes 32", NEW_SECRET)
+    if encryption.is_described(inputs) and FILE_FLAG in flags:
+        yield Problem("cluster_kubeadm_config", f"has the flag {FILE_FLAG}, which {KEYS} sets", "leave out one of them")
+
+
+def _is_known(provider: Provider, situation: Situation) -> bool:
+    """Whether the inventory has what decrypts."""
+    inputs = situation.inputs
+    if provider["kind"] == KMS:
+        return encryption.socket_of(provider) == inputs.encryption_kms_socket
+    marks = {key["name"]: mark(key["name"], key["secret"]) for key in inputs.encryption_keys}
+    return provider["kind"] == IDENTITY or marks.get(provider["name"]) == provider["mark"]
+
+
+def check_encryption_keys(situation: Situation) -> Iterator[Problem]:
+    """Keys that objects still need, and that the inventory does not have."""
+    if {KEYS, SOCKET} & situation.refused_inputs:
+        return
+    lacking = [one for providers in encryption.needed(situation).values() for one in providers if not _is_known(one, situation)]
+    names = [key["name"] for key in situation.inputs.encryption_keys]
+    holders = {host for host, made in encryption.there(situation).items() for providers in made.values() if any(one in lacking for one in providers)}
+    restoration = situation.request.restoration
+    where = f"{FILE} on {listed(sorted(holders))} has it"
+    if not holders and restoration and restoration.snapshot:
+        path = restoration.snapshot["path"]
+        where = " and ".join(f"`tar -xf {path} files{file}` and `ansible-vault view files{file}` show it" for file in restoration.snapshot["encryption"])
+    stop = f"to encrypt nothing any more, write {PROVIDER}: {IDENTITY} beside it, and run `ansible-playbook {ROTATE_ENCRYPTION_KEY.playbook}`"
+    for one in (one for number, one in enumerate(lacking) if one not in lacking[:number]):
+        if one["kind"] == KMS:
+            socket = encryption.socket_of(one) or one["name"]
+            yield Problem(SOCKET, f"is not {socket}, by which objects in etcd are encrypted", f"write it; {stop}")
+        elif one["name"] in names:
+            other = f"has another secret for {one['name']} than the one by which objects in etcd are encrypted"
+            yield Problem(KEYS, other, f"give the new key a new name; {where}")
+        else:
+            yield Problem(KEYS, f"lacks the key {one['name']}, by which objects in etcd are encrypted", f"add it after yours; {where}; {stop}")
+
+
+def check_own_file(situation: Situation) -> Iterator[Problem]:
+    """Control planes that encrypt by a file which somebody else has written: what is in it is not known."""
+    if not encryption.is_described(situation.inputs):
+        return
+    members = {host.host: host.found["encryption"] for host in situation.control_planes if host.found and host.state == "control_plane"}
+    for host, found in members.items():
+        if found["flag"] not in (None, FILE) or found["layout"] == {}:
+            yield Problem(
+                host,
+                f"encrypts by {found['flag'] or FILE}, which these playbooks have not written",
+                f"leave {KEYS} out, and keep that file in cluster_files; or decrypt everything first, as Kubernetes' documentation says",
+            )
+
+
+def check_rotation(situation: Situation) -> Iterator[Problem]:
+    """Whether all API servers can be given another key: one that is left out could not read what the others write."""
+    if not encryption.is_described(situation.inputs) and not encryption.there(situation):
+        return
+    members = [host for host in situation.control_planes if host.state != "clean"]
+    for host in members:
+        if not host.in_run:
+            yield Problem(host.host, "is left out by --limit, and could not read what the others write", "run without --limit")
+        elif host.found and not host.found["api_ready"]:
+            yield Problem(host.host, f"its API server is not ready ({host.found['api_problem'] or 'no reason given'})", "see `crictl ps` there")
+        elif host.found and (host.found["encryption"]["flag"] != FILE or host.found["encryption"]["layout"] is None):
+            yield Problem(host.host, f"its API server does not read {FILE} yet", f"run `ansible-playbook {RECONFIGURE.playbook}` first")
+    living, known = situation.request.cluster, [host.name for host in members]
+    for node in living["nodes"] if living else ():
+        if node["control_plane"] and node["name"] not in known:
+            yield Problem(node["name"], "is a control plane, and not in the inventory: it could not read what the others write", "write it into the inventory")

@@ -1,0 +1,480 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What keeps machines from becoming nodes: one small check each, of those that are to initialise or join.
+
+What kubeadm's preflight refuses has the name of its check there, and is a warning where `cluster_ignore_preflight_errors` has that name.
+"""
+
+from __future__ import annotations
+
+import ipaddress
+import itertools
+import re
+from collections.abc import Callable, Iterator
+from statistics import median_low
+from typing import NamedTuple
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.hosts_file import is_loopback_name
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.pod_interfaces import is_pod_interface
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.machine_condition import CNI_CONFIGURATION, Space
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ETCD_DATA, MANIFESTS, MEMBER_STATES, STATIC_PODS
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import Network
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.endpoint_checks import check_virtual_ip
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.node_files import NamedFile, named_files
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import HostInputs
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model import upgrade
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import OTHER_KUBERNETES, Host, grouped
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Node
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import ETCD_PREFLIGHT, Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.procedures import RECONFIGURE
+
+# ControlPlaneNumCPU and ControlPlaneMem (MiB) in cmd/kubeadm/app/constants/constants.go.
+PROCESSORS, MEMORY_MB = 2, 1700
+# KernelSpec in validators/types_unix.go of k8s.io/system-validators v1.12.1, of which kubeadm only warns.
+OLDEST_KERNEL = (5, 4)
+# Of a worker kubeadm asks for no memory; with less than that, system, kubelet and pod network leave next to nothing for pods.
+WORKER_MEMORY_MB = 900
+# DefaultEvictionHard in pkg/kubelet/eviction/defaults_linux.go: with less than this part free, the kubelet takes no pods.
+KEPT_FREE = {"/var/lib/containerd": ("imagefs.available", "15%"), "/var/lib/kubelet": ("nodefs.available", "10%")}
+# Seconds. An API server refuses the service account tokens of another one whose clock is a minute ahead (DefaultLeeway of go-jose); etcd warns from one on.
+APART, NOTABLY_APART = 30, 2
+# What Calico writes; containerd takes the first by name.
+CALICO_CONFIGURATION = "10-calico.conflist"
+
+
+class Finding(NamedTuple):
+    """What is wrong with one machine, and what to do."""
+
+    wrong: str
+    write: str
+    preflight: str = ""
+    """The check of kubeadm's preflight that would find the same."""
+
+
+# What one machine has by itself.
+
+
+def _size(_situation: Situation, host: Host, found: Node) -> Iterator[Finding]:
+    processors, memory = found["condition"]["processors"], found["memory_mb"]
+    if host.control_plane and processors < PROCESSORS:
+        yield Finding(f"has {processors} processor, and kubeadm requires {PROCESSORS} of a control plane", "give the machine another one", "NumCPU")
+    if host.control_plane and memory < MEMORY_MB:
+        yield Finding(f"has {memory} MiB of memory, and kubeadm requires {MEMORY_MB} of a control plane", "give the machine more", "Mem")
+    reserved = [host.inputs.kubelet_config.get(name, {}) for name in ("systemReserved", "kubeReserved")]
+    evicting = _threshold(host, "memory.available", memory)
+    for resource, unit, there, kept_free in (("memory", " MiB of memory", memory, evicting), ("cpu", " processors", processors, 0)):
+        kept = sum(_amount(part.get(resource, "0")) for part in reserved) / (2**20 if resource == "memory" else 1) + kept_free
+        if kept >= there:
+            wrong = f"has {there}{unit}, of which cluster_kubelet_config reserves {kept:g}: nothing is left for pods"
+            yield Finding(wrong, f"lower systemReserved and kubeReserved{', or evictionHard' if kept_free else ''}")
+
+
+def _processors(_situation: Situation, host: Host, found: Node) -> Iterator[Finding]:
+    """Processors that are to be kept for the system, and that a machine does not have (getReservedCPUs in cmd/kubelet/app/server.go)."""
+    reserved, there = host.inputs.kubelet_config.get("reservedSystemCPUs", ""), found["condition"]["processors"]
+    if reserved and max(map(int, re.findall("[0-9]+", reserved))) >= there:
+        wrong = f"has the processors 0 to {there - 1}, and cluster_kubelet_config reserves {reserved}, with which no kubelet starts"
+        yield Finding(wrong, "correct reservedSystemCPUs")
+
+
+def _amount(text: str) -> float:
+    """An amount as Kubernetes writes it."""
+    number, unit = re.fullmatch("([0-9.]+(?:[eE][-+]?[0-9]+)?)(.*)", text).groups()  # type: ignore[union-attr]  # the input was checked
+    small = {"m": 1e-3, "u": 1e-6, "n": 1e-9}
+    return float(number) * (small.get(unit) or (1024 if unit.endswith("i") else 1000) ** " KMGTPE".index(unit[:1].upper() or " "))
+
+
+def _system(_situation: Situation, host: Host, found: Node) -> Iterator[Finding]:
+    condition = found["condition"]
+    if not condition["systemd"]:
+        yield Finding("does not run systemd, which has to run containerd and the kubelet", "use a system that systemd boots")
+    if not condition["cgroup_v2"] and host.inputs.kubelet_config.get("failCgroupV1") is not False:
+        yield Finding(
+            "has control groups of version 1, with which the kubelet does not start",
+            "boot it with systemd.unified_cgroup_hierarchy=1; or write failCgroupV1: false into cluster_kubelet_config, and SystemVerification into "
+            "cluster_ignore_preflight_errors",
+        )
+    if condition["barred"] and not host.inputs.kubelet_config.get("featureGates", {}).get("KubeletInUserNamespace"):
+        wrong = f"is a container that may not use {listed(condition['barred'])}, without which no kubelet starts"
+        yield Finding(wrong, "give it the right to, or take a virtual machine")
+    if condition["read_only"]:
+        yield Finding(f"{listed(condition['read_only'])} cannot be written", "see `findmnt --target` and `lsattr -d` of it there")
+    if condition["few_inodes"] and not host.inputs.kubelet_config.get("evictionHard"):
+        yield Finding(f"{listed(condition['few_inodes'])} has next to no inodes left, and the kubelet runs no pods then", "delete files: see `df -i` there")
+    if condition["hosts_file_problem"]:
+        yield Finding(f"/etc/hosts {condition['hosts_file_problem']}", "make it a file there")
+
+
+def disks(host: Host) -> list[list[Space]]:
+    """The places on a host that matter to a node, those on one disk together."""
+    by_device: dict[int, list[Space]] = {}
+    for place in host.found["condition"]["space"] if host.found else ():
+        by_device.setdefault(place["device"], []).append(place)
+    return list(by_device.values())
+
+
+def _threshold(host: Host, signal: str, size_mb: int, default: str = "0%") -> int:
+    """What the kubelet wants to stay free of a resource, MiB."""
+    # One threshold that is set puts all others at nothing (mergeDefaultEvictionSettings).
+    thresholds = host.inputs.kubelet_config.get("evictionHard")
+    text = str(thresholds.get(signal, "0%") if isinstance(thresholds, dict) else default)
+    return int(size_mb * float(text[:-1]) / 100 if text.endswith("%") else _amount(text) / 2**20)
+
+
+def kept_free_mb(host: Host, place: Space) -> int:
+    """What the kubelet wants to stay free in a place, MiB."""
+    signal, default = KEPT_FREE.get(place["path"], ("", "0%"))
+    return _threshold(host, signal, place["size_mb"], default)
+
+
+def _space(_situation: Situation, host: Host, found: Node) -> Iterator[Finding]:
+    # A machine that has the programs has most of what a node takes.
+    takes = 0 if found["kubelet"]["version"] else 1
+    for disk in disks(host):
+        needed = takes * sum(upgrade.room_mb(place["path"], host.control_plane, 0) for place in disk)
+        kept_free = max(kept_free_mb(host, place) for place in disk)
+        if disk[0]["free_mb"] < needed + kept_free:
+            yield Finding(
+                f"{listed(place['path'] for place in disk)} has {disk[0]['free_mb']} MB left; a node takes {needed} MB"
+                + (f", and runs no pods with less than {kept_free} MB free" if kept_free else ""),
+                "make room there" + (", or lower evictionHard in cluster_kubelet_config" if kept_free else ""),
+            )
+
+
+def _leftovers(situation: Situation, host: Host, found: Node) -> Iterator[Finding]:
+    """What earlier clusters have left on a machine that has nothing of kubeadm."""
+    if host.state != "clean":
+        return
+    if host.other_kubernetes:
+        name, write = OTHER_KUBERNETES[host.other_kubernetes]
+        yield Finding(f"runs {name}, which is a Kubernetes of its own", f"if nobody needs it, run `{write}` there")
+        return
+    left = found["condition"]["leftovers"]
+    pods = [subnet for name, subnet in situation.subnets if name == "cluster_pod_subnets"]
+    of_pods = {name for name, address, _network in host.networks() if any(address in subnet for subnet in pods)}
+    # The kernel makes tunl0 by itself, and others use it too.
+    interfaces = [name for name in (one["name"] for one in found["interfaces"]) if is_pod_interface(name) and (name in of_pods or not name.startswith("tunl"))]
+    if interfaces:
+        delete = "; ".join(f"ip link delete {name}" for name in interfaces)
+        yield Finding(f"has the interface {listed(interfaces)} of an earlier pod network", f"run `{delete}` there, or reboot it")
+    if any(listener["process"] == "kubelet" for listener in found["listening"]):
+        yield Finding("runs a kubelet that belongs to no cluster of kubeadm", "run `systemctl disable --now kubelet` there, or stop what has started it")
+    earlier = [name for name in left["cni"] if name < CALICO_CONFIGURATION] if situation.inputs.pod_network == "calico" else []
+    if earlier:
+        yield Finding(
+            f"/{CNI_CONFIGURATION} has {listed(earlier)}, which containerd would take before Calico's", "remove what is left there of another network"
+        )
+    if host in situation.etcd_members and not host.etcd_is_empty:
+        yield Finding(
+            f"/{ETCD_DATA} is not empty: it has {listed(left['etcd'][:3])}",
+            f"if nobody needs the data of that earlier etcd, run `rm -r /{ETCD_DATA}/*` there",
+            ETCD_PREFLIGHT,
+        )
+    for name in left["static_pods"]:
+        if name.removesuffix(".yaml") in STATIC_PODS:
+            yield Finding(f"has /{MANIFESTS}/{name} of an earlier cluster", "run `kubeadm reset` there", f"FileAvailable--etc-kubernetes-manifests-{name}")
+
+
+FINDERS: tuple[Callable[[Situation, Host, Node], Iterator[Finding]], ...] = (_size, _processors, _system, _space, _leftovers)
+
+
+def _newcomers(situation: Situation) -> list[tuple[Host, Node]]:
+    """Those that initialise or join; whoever only registers again is a node already, and so is a control plane that is restored where it was."""
+    steps = situation.course.steps
+    return [
+        (host, host.found)
+        for host in situation.nodes
+        if host.found and steps.get(host.host, "none") not in ("none", "register") and not situation.is_taken_back(host)
+    ]
+
+
+def _is_ignored(finding: Finding, situation: Situation, host: Host) -> bool:
+    """Whether the user has told kubeadm to make a warning of it."""
+    registration = host.inputs.kubeadm_node_config.get("nodeRegistration") or {}
+    names = [*situation.inputs.ignore_preflight_errors, *(registration.get("ignorePreflightErrors") or [])]
+    return bool(finding.preflight) and not {finding.preflight.lower(), "all"}.isdisjoint(str(name).lower() for name in names)
+
+
+def _found(situation: Situation, ignored: bool) -> Iterator[Problem]:
+    """What is found on machines by themselves, one problem for all that have it; those that the user ignores, or the others."""
+    alike: dict[Finding, list[str]] = {}
+    for find in FINDERS:
+        for host, found in _newcomers(situation):
+            for finding in find(situation, host, found):
+                if _is_ignored(finding, situation, host) is ignored:
+                    alike.setdefault(finding, []).append(host.host)
+    for finding, hosts in alike.items():
+        yield Problem(listed(hosts), finding.wrong, finding.write)
+
+
+def check_machines(situation: Situation) -> Iterator[Problem]:
+    yield from _found(situation, ignored=False)
+
+
+# What shows when machines are compared with each other, or with the inputs.
+
+
+def clocks(situation: Situation) -> Iterator[tuple[str, float]]:
+    """By how many seconds, at the least, a host's clock is ahead of that of most; what may be due to the time that reading it took, is nothing."""
+    read = {host.host: host.found["clock_ahead"] for host in situation.nodes if host.found}
+    middle = median_low([sum(bounds) / 2 for bounds in read.values()]) if read else 0
+    for host, (least, most) in read.items():
+        yield host, max(0.0, least - middle) or min(0.0, most - middle)
+
+
+def apart(seconds: float) -> str:
+    return f"its clock is {abs(seconds):.0f} s {'ahead of' if seconds > 0 else 'behind'} the others"
+
+
+def check_clocks(situation: Situation) -> Iterator[Problem]:
+    for host, ahead in clocks(situation) if _newcomers(situation) else ():
+        if abs(ahead) > APART:
+            yield Problem(host, apart(ahead), "let chrony or systemd-timesyncd set it: see `timedatectl` there")
+
+
+def check_own_names(situation: Situation) -> Iterator[Problem]:
+    """Names that lead to the machine that asks, and to no other."""
+    name = situation.inputs.endpoint_name
+    if is_loopback_name(name):
+        yield Problem("cluster_endpoint_name", f"{name} is every machine's name for itself", "write another one, such as api.example.org")
+    for host in situation.nodes:
+        if is_loopback_name(host.name):
+            write = "write the machine's own in the inventory, and ansible_connection: local for it if Ansible runs there"
+            yield Problem(host.host, f"{host.name} is every machine's name for itself, and cannot be a node's", write)
+    owners = [host.host for host in situation.nodes if host.found and host.name != name and name in host.found["condition"]["names"]]
+    if owners:
+        yield Problem("cluster_endpoint_name", f"{name} is a name of {listed(owners)} itself", "write one that no machine has")
+
+
+def check_unused_address(situation: Situation) -> Iterator[Problem]:
+    """Whether somebody has the virtual IP that is to be taken; once the members of a cluster know it, it is that one's."""
+    vip, proxies = situation.endpoint_address, situation.proxies
+    if not situation.endpoint_type.floating or vip is None or any(proxy.found is None for proxy in proxies):
+        return
+    known = [host.found["resolved"]["hosts_file"] for host in situation.nodes if host.found and host.state in MEMBER_STATES and host.found["resolved"]]
+    if not situation.course.initialise and all(str(vip) in addresses or not addresses for addresses in known):
+        return
+    # What no proxy can carry is not asked for further.
+    if any(check_virtual_ip(situation)):
+        return
+    subject, write = "cluster_endpoint_address", "write an unused address of the same network"
+    found = {host.host: host.found for host in situation.hosts.values() if host.found}
+    behind = [name for name, node in found.items() if any(route["gateway"] == str(vip) for route in node["routes"])]
+    holders = [proxy for proxy in proxies if any(vip == address for _name, address, _network in proxy.networks())]
+    # A run that was cut short has left it where our HAProxy is.
+    foreign = [proxy.host for proxy in holders if not any(listener["process"] == "haproxy" for listener in found[proxy.host]["listening"])]
+    neighbour = next(((node["taken_by"], name) for name, node in found.items() if node["taken_by"]), None)
+    if behind:
+        yield Problem(subject, f"{vip} is the gateway of {listed(behind)}", write)
+    elif foreign:
+        yield Problem(subject, f"{vip} is on an interface of {listed(foreign)} already, where no HAProxy runs", f"take it off there, or {write}")
+    elif neighbour and not holders:
+        yield Problem(subject, f"{vip} is in use: a machine that is none of these, {neighbour[0]}, answered {neighbour[1]} for it", write)
+
+
+def _contains(network: Network, other: Network) -> bool:
+    return network.version == other.version and other.subnet_of(network)  # type: ignore[arg-type]
+
+
+def check_routes(situation: Situation) -> Iterator[Problem]:
+    """Routes that would take packets away from pods and Services."""
+    addresses = {str(address) for host in situation.hosts.values() for _name, address, _network in host.networks()}
+    living = situation.request.cluster
+    nodes = addresses.union(*(node["addresses"] for node in living["nodes"])) if living else addresses
+    for host, found in _newcomers(situation):
+        own = {network for _name, _address, network in host.networks()}
+        for (name, subnet), route in itertools.product(situation.subnets, found["routes"]):
+            network = ipaddress.ip_network(route["network"])
+            # `kubeadm reset` leaves the routes of a pod network without tunnels, and the next one makes them anew.
+            if name == "cluster_pod_subnets" and route["gateway"] in nodes:
+                continue
+            # Where there is no default route, one for all Services is what they need.
+            if network not in own and _contains(subnet, network) and (network != subnet or name == "cluster_pod_subnets"):
+                wrong = f"{subnet} contains {network}, to which {host.host} has a route by {route['interface']}"
+                yield Problem(name, wrong, "write a network that nothing else uses")
+
+
+def check_way_to_services(situation: Situation) -> Iterator[Problem]:
+    """A packet needs a route before kube-proxy gives it another target. With IPVS, a host has the addresses of all Services itself."""
+    services = next((subnet for name, subnet in situation.subnets if name == "cluster_service_subnets"), None)
+    if services is None or situation.inputs.kube_proxy_config.get("mode") == "ipvs":
+        return
+    without: dict[str, list[str]] = {}
+    for host, found in _newcomers(situation):
+        if found["default_address"] is None and not any(_contains(ipaddress.ip_network(route["network"]), services) for route in found["routes"]):
+            without.setdefault(host.interface or "INTERFACE", []).append(host.host)
+    for interface, hosts in without.items():
+        yield Problem(
+            listed(hosts),
+            f"has no default route, and none to the Services' network {services}",
+            f"give it a default route, or one for them: `ip route add {services} dev {interface}`, also at boot",
+        )
+
+
+def check_same_network(situation: Situation) -> Iterator[Problem]:
+    """A default route through another network than that of the others, such as that of a management network, gives a node an address there."""
+    chosen = [host for host in situation.nodes if host.found and host.network and not host.inputs.node_address]
+    networks = [host.network for host in chosen]
+    common = max(networks, key=networks.count, default=None)
+    for host, _found in _newcomers(situation) if networks.count(common) > 1 else ():
+        there = next((address for _name, address, network in host.networks() if network == common and address != situation.endpoint_address), None)
+        if host in chosen and host.network != common and there:
+            yield Problem(
+                f"cluster_node_address of {host.host}",
+                f"is not set, and {host.address_source} is {host.address}, while the other nodes are in {common}",
+                f"write {there}, or {host.address} if that is meant",
+            )
+
+
+def _copies(situation: Situation) -> Iterator[str]:
+    """Machines that were copied with what has to be unique: kubeadm's guide, "Verify the MAC address and product_uuid are unique for every node"."""
+    new = [host.host for host, _found in _newcomers(situation)]
+    ids = [(host.host, host.found["condition"]) for host in situation.nodes if host.found]
+    for what, write, read in (
+        (
+            "/etc/machine-id",
+            "Run `rm /etc/machine-id && systemd-machine-id-setup` on all but one, and reboot them",
+            [(host, one["machine_id"]) for host, one in ids],
+        ),
+        ("product_uuid", "Let the hypervisor give each its own", [(host, one["product_uuid"]) for host, one in ids]),
+    ):
+        for value in dict.fromkeys(value for _host, value in read if value):
+            hosts = [host for host, other in read if other == value]
+            if len(hosts) > 1 and not set(new).isdisjoint(hosts):
+                yield f"{listed(hosts)} have the same {what}, as copies of one machine have: a DHCP server may give them one address. {write}."
+
+
+def _firewalls(situation: Situation, new: list[Host]) -> Iterator[str]:
+    """Firewalls that are left to their owner, of whose ports the module closed_ports tries those of TCP alone."""
+    alike: dict[str, list[Host]] = {}
+    for host in new:
+        running = host.found["condition"]["firewall"] if host.found else ""
+        if running and running != situation.inputs.firewall:
+            alike.setdefault(running, []).append(host)
+    for running, those in alike.items():
+        hosts, moves = [host.host for host in those], situation.endpoint_type.mover == "keepalived" and any(host in situation.proxies for host in those)
+        if situation.inputs.firewall != "none" and running != "nftables":
+            yield f"{listed(hosts)}: {running} runs there, beside the {situation.inputs.firewall} of cluster_firewall. Stop it, or write {running} there."
+            continue
+        # A table of nftables cannot let in what another one drops.
+        write = "Open them in its ruleset" if running == "nftables" else f"Open them there, or write cluster_firewall: {running}"
+        yield f"{listed(hosts)}: {running} runs there. Whether it lets in the pod network{' and VRRP' if moves else ''} cannot be tried beforehand. {write}."
+
+
+def _packets(situation: Situation, new: list[Host]) -> Iterator[str]:
+    """Machines of one network that send packets of different sizes: the larger ones get lost, and whoever sends them waits, as TLS does."""
+    sizes = {
+        host.host: (host.network, interface.get("mtu"))
+        for host in situation.nodes
+        for interface in (host.found["interfaces"] if host.found else ())
+        if interface["name"] == host.interface and interface.get("mtu")
+    }
+    for network in dict.fromkeys(network for network, _size in sizes.values()):
+        alike = {host: size for host, (there, size) in sizes.items() if there == network}
+        usual = max(alike.values(), key=list(alike.values()).count)
+        other = [host for host, size in alike.items() if size != usual]
+        if other and not {host.host for host in new}.isdisjoint(alike):
+            yield f"{listed(other)}: the MTU is {alike[other[0]]}, and {usual} on the others in {network}: large packets get lost. Give all the same."
+
+
+def _swapped(situation: Situation, new: list[Host]) -> Iterator[str]:
+    """Machines that have the name of another host of the inventory, as after a slip in ansible_host."""
+    names = {host.host for host in situation.nodes}
+    others = {host.host: host.found["hostname"] for host in new if host.found and host.found["hostname"] in names - {host.host}}
+    if others:
+        yield f"{listed(others)}: there is a machine that calls itself {listed(others.values())}, as another host here is called. Is ansible_host right?"
+
+
+def _kernels(new: list[Host]) -> Iterator[str]:
+    """Containers and some virtual servers have another kernel than their system would bring."""
+    for kernel, hosts in grouped(new, lambda host: host.found["kernel"] if host.found else "").items():
+        version = re.match(r"(\d+)\.(\d+)", kernel)
+        if version and (int(version[1]), int(version[2])) < OLDEST_KERNEL:
+            yield f"{listed(hosts)}: the kernel {kernel} is older than {'.'.join(map(str, OLDEST_KERNEL))}, the oldest that Kubernetes supports. Update it."
+
+
+def _nameservers(new: list[Host]) -> Iterator[str]:
+    """The cluster's DNS asks those of its machine for other names; at a loopback address it would ask itself, and ends (plugin loop of CoreDNS)."""
+    asked = [(host, host.found["condition"]["nameservers"]) for host in new if host.found and not host.inputs.kubelet_config.get("resolvConf")]
+    none = [host.host for host, servers in asked if servers == []]
+    if none:
+        yield (
+            f"{listed(none)}: /etc/resolv.conf has no name server, and the cluster's DNS does not start without one. Write one there; if there is none, "
+            "any address does, such as nameserver 192.0.2.53."
+        )
+    lost = [host.host for host, servers in asked if servers and all(text.startswith("127.") or text == "::1" for text in servers)]
+    if lost:
+        yield (
+            f"{listed(lost)}: /etc/resolv.conf names the machine itself as its only name server, and the cluster's DNS would ask itself there. Write a file "
+            "with others on each, and its path into cluster_kubelet_config as resolvConf."
+        )
+
+
+def warnings_of_machines(situation: Situation) -> Iterator[str]:
+    """What is allowed and yet worth knowing of machines that become nodes, and of clocks."""
+    new = _newcomers(situation)
+    for problem in _found(situation, ignored=True):
+        yield f"{problem.subject}: {problem.wrong}; kubeadm is told to ignore it."
+    small = [host.host for host, found in new if not host.control_plane and found["memory_mb"] < WORKER_MEMORY_MB]
+    if small:
+        yield f"{listed(small)}: less than {WORKER_MEMORY_MB} MiB of memory leave next to nothing for pods."
+    for name, ahead in clocks(situation):
+        if abs(ahead) > NOTABLY_APART:
+            yield f"{name}: {apart(ahead)}. Let chrony or systemd-timesyncd set it; etcd warns of more than one."
+    ahead_of_us = [found["clock_ahead"] for _host, found in new]
+    if ahead_of_us and all(least > APART or most < -APART for least, most in ahead_of_us):
+        yield (
+            f"The clocks of all new hosts are {abs(ahead_of_us[0][0]):.0f} s away from the controller's. Where theirs are wrong, certificates of "
+            "repositories and registries count as expired, or as not yet valid: see `timedatectl` there."
+        )
+    yield from _copies(situation)
+    yield from _firewalls(situation, [host for host, _found in new])
+    for found_by in (_packets, _swapped):
+        yield from found_by(situation, [host for host, _found in new])
+    yield from _kernels([host for host, _found in new])
+    yield from _nameservers([host for host, _found in new])
+    for host, found in new if situation.inputs.pod_network != "none" else ():
+        left = found["condition"]["leftovers"] if host.state == "clean" else None
+        configurations = [name for name in left["cni"] if name > CALICO_CONFIGURATION or situation.inputs.pod_network == "manifests"] if left else []
+        if configurations:
+            yield f"{host.host}: /{CNI_CONFIGURATION} has {listed(configurations)}, which pods that start before the pod network is there will get."
+        static_pods = [name for name in left["static_pods"] if name.removesuffix(".yaml") not in STATIC_PODS] if left else []
+        if static_pods:
+            yield f"{host.host}: the kubelet will run {listed(static_pods)} in /{MANIFESTS}."
+
+
+def check_sysctls(situation: Situation) -> Iterator[Problem]:
+    for host in situation.nodes:
+        for name in host.found.get("absent_sysctls", ()) if host.found and host.in_run else ():
+            yield Problem(host.host, f"its kernel has no parameter {name}, which cluster_sysctls sets", "correct it: `sysctl -a` lists them all")
+
+
+def check_kernel_modules(situation: Situation) -> Iterator[Problem]:
+    for host in situation.nodes:
+        found = host.found if host.in_run else None
+        absent = found["condition"]["missing_modules"] if found else []
+        if found and absent:
+            kernel = found["kernel"]
+            package = f"kernel-modules-extra-{kernel}" if found["system"]["packages"] == "rpm" else f"linux-modules-extra-{kernel}"
+            # Of the default, no name is misspelt.
+            correct = "" if set(absent) <= set(HostInputs().kernel_modules) else "correct the name in cluster_kernel_modules; if it is right, "
+            write = f"{correct}install {package} there, or another kernel; where it is built in, take it out of cluster_kernel_modules"
+            yield Problem(host.host, f"its kernel {kernel} has no module {listed(absent)}", write)
+
+
+def check_named_files(situation: Situation) -> Iterator[Problem]:
+    """What a component needs and a node lacks: of an API server that does not find its policy, kubeadm only says after minutes that it does not answer."""
+    inputs, new = situation.inputs, [host for host, _found in _newcomers(situation)]
+    written = {file["path"] for file in inputs.files}
+    lacking: dict[NamedFile, list[str]] = {}
+    for host in situation.nodes if situation.request.procedure is RECONFIGURE else new:
+        absent = set(host.found.get("absent_files", ()) if host.found else ()) - (written if host.control_plane else set())
+        for file in named_files(inputs, host.inputs):
+            if file.path in absent and (host.control_plane or not file.of_control_planes):
+                lacking.setdefault(file, []).append(host.host)
+    for file, hosts in lacking.items():
+        write = "put it there, or write it into cluster_files" if set(hosts) <= {host.host for host in situation.control_planes} else "put it there"
+        yield Problem(file.input_name, f"has {file.place}, and there is no {file.path} on {listed(hosts)}", write)

@@ -1,0 +1,54 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Whether the repositories of packages have what nodes are to get."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import NamedTuple
+
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.procedures import UPGRADE
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import package_repository
+
+
+class Wanted(NamedTuple):
+    """A package that a node gets, and the inputs that say which and whence."""
+
+    package: str
+    version: str
+    """Empty where any will do."""
+    form: str
+    url: str
+    version_input: str
+    url_input: str
+
+
+def wanted_packages(situation: Situation, host: Host) -> Iterator[Wanted]:
+    inputs, found = situation.inputs, host.found
+    form = found["system"]["packages"] if found and host.in_run else ""
+    if found is None or not form:
+        return
+    if inputs.install_source == "packages" and found["kubelet"]["version"] != situation.version:
+        url = inputs.repository_url.replace("{minor}", f"1.{situation.kubernetes_minor}")
+        yield Wanted("kubeadm", situation.version, form, f"{url}/{form}", "cluster_kubernetes_version", "cluster_repository_url")
+    if situation.containerd_source == "repository" and (not found["containerd"]["version"] or host.host in situation.containerd_todo):
+        url = f"{inputs.containerd_repository_url}/{package_repository.place_of_docker(found['system'])}"
+        yield Wanted("containerd.io", inputs.containerd_version, form, url, "cluster_containerd_version", "cluster_containerd_repository_url")
+
+
+def check_packages(situation: Situation) -> Iterator[Problem]:
+    """For new clusters and upgrades. What joins later gets what was there before, and may have it already."""
+    if not situation.request.online or not (situation.course.initialise or situation.request.procedure is UPGRADE):
+        return
+    for wanted in dict.fromkeys(one for host in situation.nodes for one in wanted_packages(situation, host)):
+        if {wanted.version_input, wanted.url_input} & situation.refused_inputs:
+            continue
+        there = package_repository.versions(wanted.url, wanted.form, wanted.package)
+        if there == []:
+            yield Problem(wanted.url_input, f"there is no {wanted.package} at {wanted.url}", "write where upstream's is, or a mirror of it")
+        elif there and wanted.version not in ("", *there):
+            yield Problem(wanted.version_input, f"is {wanted.version}, which {wanted.url} does not have", f"write {there[-1]}, the newest that it has")

@@ -1,0 +1,112 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Checks of the versions of containerd and Kubernetes, and of where they come from."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import release
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import cluster_bundle
+
+OLDEST_CONTAINERD = {36: (2, 0, 0), 37: (2, 0, 0)}
+
+
+def check_containerd(situation: Situation) -> Iterator[Problem]:
+    inputs, oldest = situation.inputs, OLDEST_CONTAINERD.get(situation.kubernetes_minor)
+    distribution = situation.containerd_source == "distribution"
+    package = "containerd" if distribution else "containerd.io"
+    if situation.containerd_source == "bundle":
+        bundle = situation.bundle_path(situation.version)
+        version = cluster_bundle.containerd_version(bundle) if bundle else None
+        if version and inputs.containerd_version not in ("", version):
+            yield Problem(
+                "cluster_containerd_version",
+                f"is {inputs.containerd_version}, but {bundle} has containerd {version}",
+                "leave it out, or make the bundle with that version",
+            )
+        elif version and oldest and (release(version) or ()) < oldest and not inputs.allow_old_containerd:
+            yield Problem(
+                "cluster_bundle_path",
+                f"{bundle} has containerd {version}, and Kubernetes {situation.version} requires {oldest[0]}.{oldest[1]} or later",
+                "make the bundle with a later one, or set cluster_allow_old_containerd to true",
+            )
+        return
+    for host in situation.nodes:
+        if host.in_run and host.found:
+            # What is installed stays, unless an exact version is wanted.
+            version = inputs.containerd_version or host.found["containerd"]["version"] or (host.found["containerd"]["candidate"] if distribution else None)
+            newest = host.found["containerd"]["candidate"] if distribution else None
+            if version is None and distribution:
+                yield Problem(host.host, "its distribution has no containerd package", "set cluster_containerd_source to repository or bundle")
+            elif newest and version != host.found["containerd"]["version"] and (release(version or "") or ()) > (release(newest) or ()):
+                wrong = f"its distribution has containerd {newest}, and cluster_containerd_version is {version}"
+                yield Problem(host.host, wrong, "leave that out, or set cluster_containerd_source to repository or bundle")
+            elif version and oldest and (release(version) or ()) < oldest and not inputs.allow_old_containerd:
+                yield Problem(
+                    host.host,
+                    f"containerd {version} does not support Kubernetes {situation.version}, which requires {oldest[0]}.{oldest[1]} or later",
+                    "set cluster_containerd_version to a later one, cluster_containerd_source to repository or bundle, or cluster_allow_old_containerd to true",
+                )
+            there = host.found["containerd"]
+            docker = there.get("docker")
+            if docker and there["package"] != package and version != there["version"] and not situation.keeps_containerd(host):
+                yield Problem(
+                    host.host,
+                    f"{package} {version} would take the place of the package {there['package']}, and {docker}, which needs that, would go with it",
+                    f"leave out cluster_containerd_version, which keeps containerd {there['version']}, or remove {docker} if nobody needs it",
+                )
+
+
+def check_bundle(situation: Situation) -> Iterator[Problem]:
+    inputs = situation.inputs
+    if not situation.uses_bundle or {"cluster_bundle_path", "cluster_kubernetes_version"} & situation.refused_inputs:
+        return
+    if not inputs.bundle_path:
+        source = "cluster_install_source" if inputs.install_source == "bundle" else "cluster_containerd_source"
+        yield Problem("cluster_bundle_path", f"is not set, and {source} is bundle", "write the bundle's directory on the controller")
+        return
+    hosts = [host for host in situation.nodes if host.in_run and not situation.left_to_upgrade(host)]
+    for version in dict.fromkeys([situation.version_of(host) for host in hosts] or [situation.version]):
+        # Nodes that have everything are given nothing, and what they are given is verified there again.
+        new = [
+            host for host in hosts if situation.version_of(host) == version and (situation.course.steps[host.host] != "none" or not _has_kubelet(host, version))
+        ]
+        bundle = situation.bundle_path(version)
+        found = cluster_bundle.faults(
+            bundle,
+            version,
+            kubernetes=inputs.install_source == "bundle",
+            containerd=situation.containerd_source == "bundle",
+            contents=bool(new),
+        )
+        for fault in found:
+            if isinstance(fault, cluster_bundle.OtherVersion):
+                yield Problem(
+                    "cluster_kubernetes_version",
+                    f"is {version}, but {bundle} holds Kubernetes {fault.there}",
+                    f"write {fault.there}, or the path of a bundle of {version} into cluster_bundle_path",
+                )
+            else:
+                yield Problem("cluster_bundle_path", f"{bundle}: {fault}", "make or copy it again, or write {version} in the path where there is one for each")
+
+
+def check_repository(situation: Situation) -> Iterator[Problem]:
+    """A URL that names a minor version leads to the packages of that version alone."""
+    inputs = situation.inputs
+    written = re.search(r"(?<![0-9.])v?1\.([2-9][0-9])(?![0-9.])", inputs.repository_url)
+    if inputs.install_source == "packages" and written and int(written[1]) != situation.kubernetes_minor:
+        yield Problem(
+            "cluster_repository_url",
+            f"{inputs.repository_url} is for Kubernetes 1.{written[1]}, and {situation.version} is wanted",
+            f"write {inputs.repository_url[: written.start()]}v{{minor}}{inputs.repository_url[written.end() :]}",
+        )
+
+
+def _has_kubelet(host: Host, version: str) -> bool:
+    return host.found is not None and host.found["kubelet"]["version"] == version

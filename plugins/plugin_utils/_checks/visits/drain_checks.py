@@ -1,0 +1,79 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What would stop a drain, found before the first node is touched."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Any, cast
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import Budget
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.drain_facts import DrainFacts
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.procedures import DESPITE_BUDGETS, EVICT_UNMANAGED, SKIP_DRAIN, UPGRADE
+
+SHOWN_PODS = 10
+
+
+def _facts(situation: Situation) -> DrainFacts | None:
+    """None where cluster_info was not asked for them."""
+    return cast(Mapping[str, Any], situation.request.cluster or {}).get("drain_facts")
+
+
+def check_unmanaged_pods(situation: Situation, emptied: Sequence[Host]) -> Iterator[Problem]:
+    """Pods without a controller are gone for good once their node is drained or removed."""
+    facts = _facts(situation)
+    for host in emptied if facts and not situation.said(EVICT_UNMANAGED) else ():
+        pods = facts["unmanaged"].get(host.name, []) if facts else []
+        if pods:
+            more = [f"{len(pods) - SHOWN_PODS} more"] if len(pods) > SHOWN_PODS else []
+            yield Problem(
+                host.host,
+                f"has pods without a controller, which nothing would recreate after their eviction: {listed([*pods[:SHOWN_PODS], *more])}",
+                f"delete them or give them a controller, or add -e {EVICT_UNMANAGED}=yes to evict them",
+            )
+
+
+def check_destinations(situation: Situation, drained: Sequence[Host]) -> Iterator[Problem]:
+    """A budget lets only so many pods go until replacements are ready, and these need another node."""
+    facts, living = _facts(situation), situation.request.cluster
+    if facts is None or living is None:
+        return
+    returning = [situation.hosts[host].name for host in situation.left_in_maintenance]
+    usable = {node["name"] for node in living["nodes"] if node["ready"] or node["name"] in returning} - {host.name for host in situation.leaving}
+    hosts = {host.name: host.host for host in drained}
+    for pods in facts["protected"]:
+        # An operator changes such a budget when the node is cordoned.
+        if situation.said(DESPITE_BUDGETS) and not pods["spare"]:
+            continue
+        if pods["node"] in hosts and pods["ready"] > pods["spare"] and usable.isdisjoint(pods["destinations"]):
+            yield Problem(
+                hosts[pods["node"]],
+                f"cannot be drained: PodDisruptionBudget {pods['budget']} lets {pods['spare']} of its {pods['ready']} pods there go, and no other node "
+                "can run their replacements",
+                f"add or uncordon a node, or relax the budget; or add -e {SKIP_DRAIN}=yes, which drains no node and interrupts the pods where they are",
+            )
+
+
+def strict_budgets(situation: Situation, drained: Sequence[Host]) -> list[Budget]:
+    """The budgets that allow no eviction now, and have a pod on a node that is drained; not those whose pods are all on a node that is left behind."""
+    facts, living = _facts(situation), situation.request.cluster
+    names = {host.name for host in drained if host.in_run and not situation.said(SKIP_DRAIN)}
+    strict = living["strict_budgets"] if living and names else []
+    if facts is None:
+        return strict
+    concerned = {pods["budget"] for pods in facts["protected"] if pods["node"] in names}
+    return [budget for budget in strict if f"{budget['namespace']}/{budget['name']}" in concerned]
+
+
+def warn_of_budgets(situation: Situation, drained: Sequence[Host]) -> Iterator[str]:
+    """Such a budget may allow an eviction by the time that its node is drained. An upgrade, which is not left half done, refuses it."""
+    for budget in strict_budgets(situation, drained) if situation.request.procedure is not UPGRADE else ():
+        yield (
+            f"PodDisruptionBudget {budget['namespace']}/{budget['name']} allows no eviction now ({budget['healthy']} pods are healthy, {budget['required']} "
+            "have to be). If that lasts, the drain of a node with one of its pods fails after cluster_drain_timeout."
+        )

@@ -1,0 +1,55 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The checks that depend on which nodes a run visits and drains. That is known once the inputs and the hosts have passed all other checks."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.visits import drain_checks, left_behind, member_checks, unsupported_clusters
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures import reboot, removal
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.procedures import RECONFIGURE
+
+
+def _visited(situation: Situation, todo: Collection[str]) -> list[Host]:
+    """`reconfigure` finds its nodes only after the plan, so all of the run count."""
+    every = situation.request.procedure is RECONFIGURE
+    return [host for host in [*situation.leaving, *situation.nodes] if host.host in todo or (every and host.in_run)]
+
+
+def _in_service(situation: Situation, visited: list[Host]) -> list[Host]:
+    return [host for host in visited if host not in situation.leaving or removal.is_in_service(host, situation)]
+
+
+def problems(situation: Situation, todo: Collection[str], drains: bool) -> list[Problem]:
+    """What would stop the run halfway. `todo` and `drains` are those of the plan."""
+    visited = _visited(situation, todo)
+    in_service = _in_service(situation, visited)
+    return [
+        *unsupported_clusters.check_etcd(situation, visited),
+        *unsupported_clusters.check_runtime(situation, visited),
+        *left_behind.check_quorum(situation, visited),
+        *left_behind.check_last_proxy(situation, visited),
+        *left_behind.check_skew(situation),
+        *reboot.check_controller(situation),
+        *member_checks.check_writable(situation, visited),
+        *member_checks.check_clocks(situation, visited),
+        *member_checks.check_disks(situation, visited),
+        # A node that is removed loses its pods with or without a drain.
+        *drain_checks.check_unmanaged_pods(situation, [host for host in in_service if drains or host in situation.leaving]),
+        *drain_checks.check_destinations(situation, in_service if drains else []),
+    ]
+
+
+def warnings(situation: Situation, todo: Collection[str], drains: bool) -> list[str]:
+    """What the run goes on in spite of."""
+    visited = _visited(situation, todo)
+    return [
+        *filter(None, [left_behind.planned(situation)["notice"]]),
+        *member_checks.warn_of_disks(situation, visited),
+        *drain_checks.warn_of_budgets(situation, _in_service(situation, visited) if drains else []),
+    ]

@@ -1,0 +1,235 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The hosts of the cluster, with their names and addresses."""
+
+from __future__ import annotations
+
+import ipaddress
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from dataclasses import dataclass, replace
+from datetime import datetime
+from typing import Any, TypeVar
+from urllib.parse import urlsplit
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import Cluster
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import Member
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.pod_interfaces import is_pod_interface
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certificates import has_expired
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import MEMBER_STATES, State
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import Address, Network, as_address
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import HostInputs
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model import address_choice
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.address_choice import Candidate, Choice, Machine
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Node, Request
+
+Key = TypeVar("Key")
+
+# Other distributions of Kubernetes, by the process that listens there: what each is called, and what takes it off a machine.
+OTHER_KUBERNETES = {
+    "k3s-server": ("k3s", "k3s-uninstall.sh"),
+    "k3s-agent": ("k3s", "k3s-agent-uninstall.sh"),
+    "rke2": ("RKE2", "rke2-uninstall.sh"),
+    "kubelite": ("MicroK8s", "snap remove --purge microk8s"),
+    "k0s": ("k0s", "k0s stop && k0s reset"),
+}
+
+
+def _networks(found: Node | None) -> Iterator[tuple[str, Address, Network]]:
+    for interface in found["interfaces"] if found else []:
+        for entry in interface["addresses"]:
+            address = ipaddress.ip_interface(f"{entry['address'].partition('%')[0]}/{entry['prefix']}")
+            yield interface["name"], address.ip, address.network
+
+
+@dataclass(frozen=True)
+class Host:
+    """One host of the cluster."""
+
+    host: str
+    control_plane: bool
+    node: bool
+    """Whether it is to be a node of the cluster; a proxy of a separate group is not."""
+    in_run: bool
+    inputs: HostInputs
+    found: Node | None
+    name: str
+    address: Address | None
+    address_source: str
+    """Where the address comes from, as a message about it says it."""
+    other_addresses: tuple[Candidate, ...] = ()
+    """Of a new node, the addresses that the inventory points to and that it does not get."""
+    address_is_ambiguous: bool = False
+    also_worker: bool = False
+    """Whether it is a control plane that has no taint because it is in the group workers too."""
+
+    @property
+    def state(self) -> State | None:
+        return self.found["state"] if self.found else None
+
+    @property
+    def ca_hash(self) -> str | None:
+        return self.found["ca_hash"] if self.found else None
+
+    def expired(self, now: datetime) -> list[str]:
+        """The certificates on the host that are no longer valid."""
+        return [certificate["name"] for certificate in (self.found["certificates"] if self.found else []) if has_expired(certificate, now)]
+
+    @property
+    def etcd_is_empty(self) -> bool:
+        """Whether there is no data of an etcd; a file system of its own has a directory for what `e2fsck` recovers."""
+        return self.found is None or set(self.found["condition"]["leftovers"]["etcd"]) <= {"lost+found"}
+
+    @property
+    def other_kubernetes(self) -> str:
+        """On a machine that is to be a node, the process of another distribution, which has ports, interfaces and files of one; empty where there is none."""
+        listening = self.found["listening"] if self.found and self.node and self.state == "clean" else []
+        return next((one["process"] for one in listening if one["process"] in OTHER_KUBERNETES), None) or ""
+
+    def networks(self) -> Iterator[tuple[str, Address, Network]]:
+        """Each address on the host's interfaces, with the interface and the network it is in."""
+        return _networks(self.found)
+
+    @property
+    def interface(self) -> str:
+        """The interface that carries the host's address; empty when it is not known."""
+        return next((name for name, address, _network in self.networks() if address == self.address), "")
+
+    @property
+    def network(self) -> Network | None:
+        return next((network for _name, address, network in self.networks() if address == self.address), None)
+
+    def second_address(self, version: int, vip: Address | None) -> Address | None:
+        """The address of another family on the same interface, for a dual-stack cluster; not the virtual one, which comes and goes."""
+        own = (address for name, address, _network in self.networks() if name == self.interface)
+        return next((address for address in own if address.version == version and address != vip), None)
+
+
+def _node_name(host: str, found: Node | None, cluster: Cluster | None) -> str:
+    """A member keeps its name; an inventory that names hosts by their addresses leaves the host's own name, which the cluster knows of one that is silent."""
+    if found and found["node_name"]:
+        return found["node_name"]
+    if as_address(host) is None:
+        return host
+    known = [node["name"] for node in cluster["nodes"] if host in node["addresses"]] if cluster and not found else []
+    return found["hostname"] if found else known[0] if known else host
+
+
+def _outward(found: Node, vip: Address | None) -> str | None:
+    """The address of the default route; not the virtual one where there is another, which the kernel sends from if it has the network's prefix length."""
+    if vip is None or as_address(found["default_address"] or "") != vip:
+        return found["default_address"]
+    beside = (one["address"] for interface in found["interfaces"] if interface["name"] == found["default_interface"] for one in interface["addresses"])
+    return next((text for text in beside for address in [as_address(text)] if address and address != vip and address.version == vip.version), str(vip))
+
+
+def _candidates(*sources: tuple[Any, str]) -> list[Candidate]:
+    """Those of some values that are addresses, each with its source."""
+    return [Candidate(address, source) for text, source in sources for address in [as_address(str(text).strip())] if address]
+
+
+def _machine(host: str, request: Request, vip: Address | None) -> Machine:
+    found, variables = request.found.get(host), request.variables.get(host, {})
+    return Machine(
+        networks={address: network for name, address, network in _networks(found) if address != vip and not (address.is_loopback or is_pod_interface(name))},
+        default=as_address(_outward(found, vip) or "") if found else None,
+        named=_candidates(
+            (variables.get("ip"), address_choice.IP), (variables.get("ansible_host"), address_choice.ANSIBLE_HOST), (host, address_choice.NAME)
+        ),
+    )
+
+
+def _recorded(name: str, cluster: Cluster | None) -> list[Candidate]:
+    nodes = [node for node in cluster["nodes"] if node["name"] == name] if cluster else []
+    return _candidates(*((address, address_choice.RECORD) for node in nodes for address in node["addresses"]))
+
+
+def _kept_address(host: str, request: Request, machine: Machine) -> Choice | None:
+    """The address that a host has in the cluster already, whatever the inventory points to; None for a new one."""
+    found = request.found.get(host)
+    recorded = _recorded(_node_name(host, found, request.cluster), request.cluster)
+    if found is None:
+        return Choice(*recorded[0]) if recorded else None
+    # A restore plans the control planes that it replaces as clean machines.
+    before = request.restoration.replaced.get(host, found) if request.restoration else found
+    is_member = before["state"] in MEMBER_STATES
+    joined = _candidates((found.get("node_ip"), address_choice.JOINED)) if is_member else []
+    known = [one for one in (*recorded, *joined) if one.address in machine.networks]
+    if known and all(one.address != machine.default for one in known):
+        return Choice(*known[0])
+    return Choice(machine.default, address_choice.DEFAULT_ROUTE) if known or is_member else None
+
+
+def _addresses(request: Request, inputs: Mapping[str, HostInputs], vip: Address | None) -> dict[str, Choice]:
+    """The address of every host: the one that is set, else the one that it has in the cluster, else the one that is chosen for it."""
+    machines = {host: _machine(host, request, vip) for host in request.hosts}
+    nodes = dict.fromkeys([*request.groups.control_planes, *request.groups.workers])
+    given = {host: Choice(as_address(inputs[host].node_address), address_choice.INPUT) for host in machines if inputs[host].node_address}
+    kept = {host: given.get(host, choice) for host in nodes for choice in [_kept_address(host, request, machines[host])] if choice}
+    members = [choice.address for choice in kept.values() if choice.address]
+    on_default_route = all(choice.address == machines[host].default for host, choice in kept.items() if host in request.found)
+    chosen = {host: given.get(host) or kept.get(host) or address_choice.choose(machines[host], vip, members, on_default_route) for host in nodes}
+    # Where the user sets the nodes' addresses, the proxies' are the user's to set too.
+    automatic = {host: choice.address for host, choice in chosen.items() if host in request.found and host not in given}
+    moved = [address for host, address in automatic.items() if address and address != machines[host].default]
+    chosen |= {host: given.get(host) or address_choice.choose_for_proxy(machines[host], moved) for host in machines if host not in nodes}
+    for host in [host for host, choice in chosen.items() if choice.address is None]:
+        unverified = [*_recorded(host, request.cluster), *(one for one in machines[host].named if one.source != address_choice.IP)]
+        chosen[host] = Choice(*unverified[0]) if unverified else Choice(None, "")
+    return chosen
+
+
+def _without_taint(inputs: HostInputs) -> HostInputs:
+    """kubeadm leaves its taint out where it is given a list of taints, even an empty one."""
+    config = inputs.kubeadm_node_config
+    return replace(inputs, kubeadm_node_config={**config, "nodeRegistration": {**config.get("nodeRegistration", {}), "taints": []}})
+
+
+def resolve_hosts(request: Request, inputs: Mapping[str, HostInputs], vip: Address | None) -> list[Host]:
+    """The hosts of the cluster with their names and addresses, in the inventory's order; `vip` is on one of them, and no host's own."""
+    hosts = []
+    addresses = _addresses(request, inputs, vip)
+    for host in request.hosts:
+        found, choice = request.found.get(host), addresses[host]
+        control_plane, worker = host in request.groups.control_planes, host in request.groups.workers
+        also_worker = control_plane and worker and "taints" not in inputs[host].kubeadm_node_config.get("nodeRegistration", {})
+        hosts.append(
+            Host(
+                host=host,
+                control_plane=control_plane,
+                node=control_plane or worker,
+                in_run=host in request.run,
+                inputs=_without_taint(inputs[host]) if also_worker else inputs[host],
+                found=found,
+                name=_node_name(host, found, request.cluster),
+                address=choice.address,
+                address_source=choice.source,
+                other_addresses=choice.others,
+                address_is_ambiguous=choice.ambiguous,
+                also_worker=also_worker,
+            )
+        )
+    return hosts
+
+
+def peer_addresses(member: Member) -> list[str]:
+    """The addresses at which the other members of etcd reach one."""
+    return [host for url in member["peer_urls"] for host in [urlsplit(url).hostname] if host]
+
+
+def is_place_of(member: Member, host: Host) -> bool:
+    """Tell whether a member of etcd has the name or the address of a host."""
+    return member["name"] == host.name or str(host.address) in peer_addresses(member)
+
+
+def may_serve(host: Host) -> bool:
+    """Tell whether a host is a control plane that belongs to a cluster, as far as is known."""
+    return host.control_plane and host.state in (None, "control_plane")
+
+
+def grouped(hosts: Iterable[Host], key: Callable[[Host], Key]) -> dict[Key, list[str]]:
+    """The names of hosts that have something in common."""
+    groups: dict[Key, list[str]] = {}
+    for host in hosts:
+        groups.setdefault(key(host), []).append(host.host)
+    return groups

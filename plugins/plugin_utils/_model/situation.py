@@ -1,0 +1,465 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The inventory and the cluster side by side: what the checks and the plan read."""
+
+from __future__ import annotations
+
+import ipaddress
+import os
+import re
+from collections.abc import Sequence
+from dataclasses import dataclass, field, replace
+from functools import cached_property
+from pathlib import Path
+from typing import Any, TypedDict
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import MAINTENANCE, Cluster, ProcedureLease
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host import ports
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import On, Port
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import MEMBER_STATES
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import Address, Network, as_address
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import calico_manifest
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import ENDPOINT_TYPES, EndpointType, Groups
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import ClusterInputs, HostInputs
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import Inputs
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.other_variables import GIVEN_TO_ROLES, MEANT
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model import address_choice, upgrade
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.course import Course, set_course
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.etcd_topology import ETCD_TOPOLOGIES, EtcdTopology
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host, is_place_of, may_serve, peer_addresses, resolve_hosts
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Request
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.visits import Order, walking_order
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.procedures import UPGRADE, YES
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import cluster_bundle
+
+# The check of kubeadm's preflight that wants an empty directory for etcd's data.
+ETCD_PREFLIGHT = "DirAvailable--var-lib-etcd"
+
+
+class ProxyTimings(TypedDict):
+    """How soon HAProxy notices that an API server is gone; milliseconds, and a count."""
+
+    check_interval: int
+    check_timeout: int
+    dead_interval: int
+    dead_timeout: int
+    dead_fall: int
+    connect_timeout: int
+
+
+@dataclass(frozen=True)
+class Situation:
+    """What the user wants and what there is, side by side: what the checks look at and the plan is made from."""
+
+    request: Request
+    inputs: ClusterInputs
+    refused_inputs: frozenset[str]
+    hosts: dict[str, Host]
+    course: Course
+    leaving: list[Host] = field(default_factory=list)
+    """The nodes that this run takes out of the cluster. All else is about the cluster without them, also the groups of the request."""
+    inventory: Groups = Groups((), (), ())
+    """The groups with them."""
+
+    @cached_property
+    def unread(self) -> dict[str, str]:
+        """The variables that are taken for inputs and are none, each with the input that is meant, where that is not set.
+
+        What another tool calls its own is no concern of a cluster that is there.
+        """
+        request = self.request
+        given = {name for values in request.variables.values() for name, value in values.items() if value is not None}
+        # What is said with -e is meant for this run, whatever the inventory has.
+        said = {name: meant for name, meant in request.unread.items() if name in request.said}
+        return {
+            **{name: meant for name, meant in said.items() if meant not in request.said and name not in GIVEN_TO_ROLES},
+            **{
+                name: meant
+                for name, meant in request.unread.items()
+                if name not in said and meant not in given and (self.course.initialise or name not in MEANT)
+            },
+        }
+
+    @property
+    def endpoint_type(self) -> EndpointType:
+        return ENDPOINT_TYPES[self.inputs.endpoint_type]
+
+    @property
+    def etcd(self) -> EtcdTopology:
+        return ETCD_TOPOLOGIES["stacked"]
+
+    @property
+    def active_router(self) -> str | None:
+        """The host that has the endpoint's address, where it floats."""
+        vip = self.endpoint_address if self.endpoint_type.floating else None
+        return next((host.host for host in [*self.proxies, *self.leaving] if any(address == vip for _name, address, _network in host.networks())), None)
+
+    @property
+    def etcd_leader(self) -> str | None:
+        """The host whose member leads etcd, where that is known."""
+        members = self.request.cluster["etcd_members"] if self.request.cluster else []
+        leaders = [member["name"] for member in members if member["leader"]]
+        return next((host.host for host in [*self.etcd_members, *self.leaving] if host.name in leaders), None)
+
+    @property
+    def lease(self) -> ProcedureLease | None:
+        """The Lease of the procedures, where one is at work or was cut short."""
+        return self.request.cluster["lease"] if self.request.cluster else None
+
+    def said(self, word: str) -> bool:
+        """Whether a word was switched on."""
+        return self.request.words.get(word) in YES
+
+    @property
+    def left_in_maintenance(self) -> list[str]:
+        """The hosts of this run that an earlier one entered and did not leave."""
+        nodes = self.request.cluster["nodes"] if self.request.cluster else []
+        marked = [node["name"] for node in nodes if MAINTENANCE in node["annotations"]]
+        return [host.host for host in self.nodes if host.in_run and host.name in marked]
+
+    @property
+    def left_behind(self) -> list[Host]:
+        """The nodes that are not Ready and that --limit excludes, in a procedure that visits nodes."""
+        nodes = self.request.cluster["nodes"] if self.request.cluster and self.request.procedure.walks else []
+        down = [node["name"] for node in nodes if not node["ready"]]
+        return [host for host in self.nodes if not host.in_run and host.name in down]
+
+    @property
+    def etcd_members(self) -> list[Host]:
+        """The hosts on which a member of etcd runs, or will."""
+        return [self.hosts[name] for name in self.etcd.members(self.request.groups)]
+
+    @property
+    def endpoint_port(self) -> int:
+        return self.endpoint_type.port if self.inputs.endpoint_port is None else self.inputs.endpoint_port
+
+    @property
+    def endpoint_host_port(self) -> str:
+        return f"{self.inputs.endpoint_name}:{self.endpoint_port}"
+
+    @property
+    def proxies_have_etcd(self) -> bool:
+        """Whether every API server has a proxy of its own beside it, which can ask the etcd there and tell the others."""
+        beside = {proxy.host for proxy in self.proxies} == {host.host for host in self.control_planes}
+        return self.endpoint_type.floating and self.etcd.beside_api_servers and beside
+
+    def ports(self, host: Host) -> list[Port]:
+        """The ports that a host must have for itself, as the inputs say them, with the address that each listens on; `*`: all of them."""
+        proxy = host in self.proxies
+        has: dict[On, bool] = {
+            "node": host.node,
+            "control_plane": host.control_plane,
+            "etcd_member": host in self.etcd_members,
+            "proxy": proxy,
+            "proxied": host.control_plane and bool(self.proxies),
+        }
+        given: dict[int, dict[str, Any]] = {
+            ports.ENDPOINT: {"number": self.endpoint_port, "address": self.endpoint_type.proxy_address},
+            ports.STATISTICS: {"address": host.inputs.statistics_address or "own"},
+        }
+        needed = (port._replace(**given.get(port.number, {})) for port in ports.PORTS if has[port.on])
+        return [port._replace(address=str(host.address)) if port.address == "own" else port for port in needed]
+
+    @property
+    def proxy_timings(self) -> ProxyTimings:
+        inputs = self.inputs
+        check_interval = self.endpoint_type.check_interval if inputs.proxy_check_interval is None else inputs.proxy_check_interval
+        return ProxyTimings(
+            check_interval=check_interval,
+            check_timeout=inputs.proxy_check_timeout,
+            dead_interval=max(1000, 3 * check_interval) if inputs.proxy_dead_interval is None else inputs.proxy_dead_interval,
+            dead_timeout=inputs.proxy_dead_timeout,
+            dead_fall=inputs.proxy_dead_fall,
+            connect_timeout=inputs.proxy_connect_timeout,
+        )
+
+    @property
+    def endpoint_address(self) -> Address | None:
+        return as_address(self.inputs.endpoint_address)
+
+    @property
+    def balancer_addresses(self) -> list[Address]:
+        """Where the load balancer is: as the user says, or as DNS tells hosts whose own /etc/hosts does not say otherwise."""
+        if self.endpoint_address is not None:
+            return [self.endpoint_address]
+        known = [host.found["resolved"] for host in self.nodes if host.found and host.found["resolved"]]
+        told = [address for resolved in known if resolved and not resolved["hosts_file"] for address in resolved["addresses"]]
+        return [address for address in map(as_address, dict.fromkeys(told)) if address]
+
+    @property
+    def nodes(self) -> list[Host]:
+        return [host for host in self.hosts.values() if host.node]
+
+    @property
+    def control_planes(self) -> list[Host]:
+        return [host for host in self.hosts.values() if host.control_plane]
+
+    @property
+    def proxies(self) -> list[Host]:
+        """The hosts on which our HAProxy serves the endpoint."""
+        return [self.hosts[name] for name in self.endpoint_type.proxies(self.request.groups)]
+
+    @property
+    def proxies_left_out(self) -> dict[str, bool]:
+        """The proxies that this run excludes, each with whether it could take part. Of a worker outside the run, the cluster alone knows that."""
+        ready = [node["name"] for node in self.request.cluster["nodes"] if node["ready"]] if self.request.cluster else []
+        return {proxy.host: proxy.found is not None or proxy.name in ready for proxy in self.proxies if not proxy.in_run}
+
+    @property
+    def subnets(self) -> list[tuple[str, Network]]:
+        """The cluster's own networks, each with the input it comes from; not those that were refused."""
+        given = (("cluster_pod_subnets", self.inputs.pod_subnets), ("cluster_service_subnets", self.inputs.service_subnets))
+        return [(name, ipaddress.ip_network(subnet)) for name, subnets in given if name not in self.refused_inputs for subnet in subnets]
+
+    @property
+    def kubernetes_minor(self) -> int:
+        return upgrade.minor(self.version)
+
+    @property
+    def configured_version(self) -> str | None:
+        """The version in kubeadm-config, which the cluster is to have."""
+        living = self.request.cluster
+        return living["version"] if living is not None and living["reachable"] else None
+
+    @cached_property
+    def versions(self) -> list[upgrade.NodeVersions]:
+        """What each member of the cluster has, by itself and as the cluster knows it."""
+        living = self.request.cluster
+        running = {node["name"]: node["version"] for node in living["nodes"]} if living else {}
+        return [
+            upgrade.NodeVersions(
+                host=host.host,
+                control_plane=host.control_plane,
+                kubelet=host.found["kubelet"]["version"] if host.found else None,
+                running=running.get(host.name),
+                components={name: image.rpartition(":")[2].removeprefix("v") for name, image in host.found["images"].items()} if host.found else {},
+            )
+            for host in self.nodes
+            if host.state in MEMBER_STATES or (host.found is None and host.name in running)
+        ]
+
+    @cached_property
+    def upgrade(self) -> upgrade.Upgrade | None:
+        """What an upgrade has to do next; None for other procedures."""
+        if self.request.procedure is not UPGRADE or self.configured_version is None:
+            return None
+        order = [*self.order["control_planes"], *self.order["workers"]]
+        # A worker that is down does not hold the others at its next version.
+        down = [host.host for host in self.left_behind if not host.control_plane]
+        walked = sorted((one for one in self.versions if one.host not in down), key=lambda versions: order.index(versions.host))
+        return upgrade.next_upgrade(walked, self.configured_version, self.inputs.kubernetes_version, self.inputs.upgrade_path, self.etcd_tag)
+
+    @property
+    def etcd_tag(self) -> str | None:
+        """The tag of etcd's image that the user has written."""
+        etcd = self.inputs.kubeadm_config.get("etcd") or {}
+        return (etcd.get("local") or {}).get("imageTag")
+
+    @property
+    def order(self) -> Order:
+        """The nodes in the order in which a procedure visits them; the dead ones first, since etcd counts them until they are out of it."""
+        groups, dead = self.request.groups, [host.host for host in self.leaving if host.found is None]
+        control_planes, workers = ([host.host for host in self.leaving if host.control_plane is kind] for kind in (True, False))
+        return walking_order(
+            [*control_planes, *groups.control_planes],
+            [*workers, *groups.workers],
+            self.etcd_leader,
+            self.active_router,
+            dead or self.left_in_maintenance,
+        )
+
+    @property
+    def upgrade_under_way(self) -> bool:
+        """Whether an upgrade has begun, and not every node is done; workers may just be ahead of a snapshot that is restored."""
+        return self.configured_version is not None and self.request.restoration is None and upgrade.is_mixed(self.versions, self.configured_version)
+
+    @property
+    def version(self) -> str:
+        """The version of Kubernetes that this run is about."""
+        following = self.upgrade
+        return following["version"] if following else self.inputs.kubernetes_version
+
+    def left_to_upgrade(self, host: Host) -> bool:
+        """Whether a member's programs are left alone, because an upgrade is under way and this is another procedure.
+
+        Beside a control plane that is restored, no kubelet may be newer.
+        """
+        if self.request.restoration and host.found:
+            return host.state in MEMBER_STATES and upgrade.older(host.found["kubelet"]["version"], self.version)
+        return host.state in MEMBER_STATES and self.upgrade is None and self.upgrade_under_way
+
+    def version_of(self, host: Host) -> str:
+        """The version of Kubernetes that a node is to have after this run."""
+        if self.left_to_upgrade(host):
+            return (host.found["kubelet"]["version"] if host.found else None) or self.version
+        if self.configured_version is None or self.upgrade is not None or not self.upgrade_under_way:
+            return self.version
+        return upgrade.joining_version(host.control_plane, self.versions, self.configured_version)
+
+    def bundle_path(self, version: str) -> str:
+        """Where the bundle of a version is."""
+        return self.inputs.bundle_path.replace("{version}", version)
+
+    @property
+    def containerd_source(self) -> str:
+        follows = "bundle" if self.inputs.install_source == "bundle" else "repository"
+        return self.inputs.containerd_source or follows
+
+    @cached_property
+    def containerd_version(self) -> str | None:
+        """The version of containerd that nodes are to have; None where any will do that is there."""
+        if self.containerd_source != "bundle":
+            return self.inputs.containerd_version or None
+        return cluster_bundle.containerd_version(self.bundle_path(self.version)) if self.inputs.bundle_path else None
+
+    def keeps_containerd(self, host: Host) -> bool:
+        """Whether a node's containerd stays as it is: replacing it wants the node out of service, which only an upgrade does."""
+        return host.state in MEMBER_STATES and self.request.procedure is not UPGRADE
+
+    @property
+    def containerd_todo(self) -> list[str]:
+        """The nodes of this run that an upgrade gives another containerd."""
+        wanted = self.containerd_version if self.request.procedure is UPGRADE else None
+        return [host.host for host in self.nodes if wanted and host.in_run and host.found and host.found["containerd"]["version"] not in (None, wanted)]
+
+    @cached_property
+    def calico_release(self) -> str:
+        """The release of that manifest; empty where a path or a URL does not tell."""
+        manifest = self.calico_manifest
+        if not manifest:
+            return self.inputs.calico_version
+        if os.path.isfile(manifest):
+            return calico_manifest.node_release(Path(manifest).read_text(encoding="utf-8", errors="replace"))
+        named = re.search(r"/v([0-9]+\.[0-9]+\.[0-9]+)/", manifest)
+        return named[1] if named else ""
+
+    @property
+    def keeps_swap(self) -> bool:
+        return any(node.inputs.swap == "keep" for node in self.nodes)
+
+    @property
+    def uses_bundle(self) -> bool:
+        return "bundle" in (self.inputs.install_source, self.containerd_source)
+
+    @property
+    def calico_manifest(self) -> str:
+        """Calico's manifest: the user's, else the bundle's; empty is upstream's of the release."""
+        bundled = os.path.join(self.bundle_path(self.version), "manifests", "calico.yaml")
+        return self.inputs.calico_manifest or (bundled if self.uses_bundle and os.path.isfile(bundled) else "")
+
+    @property
+    def calico_installed(self) -> bool:
+        """Whether the cluster has the release of Calico that is described; of a manifest of the user's own, whether it has any."""
+        there = calico_manifest.node_release(self.request.cluster["addons"].get("calico-node", "")) if self.request.cluster else ""
+        return bool(there) and (bool(self.calico_manifest) or there == self.inputs.calico_version)
+
+    def joining_as(self, control_plane: bool) -> list[str]:
+        """The hosts that join as control planes, or those that join as workers."""
+        return [host for host in self.course.joining if self.hosts[host].control_plane is control_plane]
+
+    @property
+    def replacing(self) -> list[Host]:
+        """Machines that have to join by a name that the cluster knows already, that of a dead machine, or will know: of a join that was cut short.
+
+        The kubelet of such a join goes on by itself, so the cluster may hear of its node later than this look at it.
+        """
+        known = {node["name"] for node in self.request.cluster["nodes"]} if self.request.cluster else set()
+        # Of a cluster that is restored, the first control plane forgets the others itself.
+        joining = [host for host in map(self.hosts.__getitem__, self.course.joining) if not (host.control_plane and self.request.restoration)]
+        return [host for host in joining if host.name in known or host.state == "half_joined"]
+
+    @property
+    def replaced(self) -> list[Host]:
+        """New machines in the place of members that etcd still knows, and whose member no longer answers."""
+        members = self.request.cluster["etcd_members"] if self.request.cluster else []
+        dead = [member for member in members if not member["healthy"]]
+        return [host for host in self.etcd_members if self.course.steps.get(host.host) == "join" and any(is_place_of(member, host) for member in dead)]
+
+    @property
+    def outside_etcd(self) -> list[Host]:
+        """Control planes of this run of which etcd has no member: the cluster was restored, or the member was removed, while they were away."""
+        members = self.request.cluster["etcd_members"] if self.request.cluster else []
+        # None are known where etcd did not answer.
+        there = [host for host in self.control_planes if host.in_run and host.state == "control_plane"] if members else []
+        return [host for host in there if not any(is_place_of(member, host) for member in members)]
+
+    def is_taken_back(self, host: Host) -> bool:
+        """Whether a restore first takes a machine back: it is planned as a new one, and has its pod network and its data still."""
+        return self.request.restoration is not None and host.host in self.request.restoration.replaced
+
+    def carrier(self, proxy: Host) -> tuple[str, Address, Network] | None:
+        """The interface of a proxy that can carry the endpoint's address, its own address there and the network."""
+        vip, wanted = self.endpoint_address, proxy.inputs.vrrp_interface
+        candidates = [
+            (name, address, network)
+            for name, address, network in proxy.networks()
+            if vip is not None and vip in network and address != vip and wanted in ("", name)
+        ]
+        return next((candidate for candidate in candidates if candidate[1] == proxy.address), candidates[0] if candidates else None)
+
+
+def _stranger(name: str, cluster: Cluster) -> Host | None:
+    """A node that the cluster alone knows, by its name; a member of etcd that never started has none but its address."""
+    node = next((node for node in cluster["nodes"] if node["name"] == name), None)
+    peers = {member["name"] or address: address for member in cluster["etcd_members"] for address in peer_addresses(member)[:1]}
+    if node is None and name not in peers:
+        return None
+    return Host(
+        host=name,
+        control_plane=name in peers or bool(node and node["control_plane"]),
+        node=True,
+        in_run=False,
+        inputs=HostInputs(),
+        found=None,
+        name=name,
+        address=as_address((node["addresses"] if node else [peers[name]])[0]),
+        address_source=address_choice.RECORD,
+    )
+
+
+def _as_last_known(host: Host, cluster: Cluster | None) -> Host:
+    """A machine that a killed removal has cleaned no longer has the name of its Node, which has its address and is still out of service."""
+    nodes = cluster["nodes"] if cluster and host.found and not host.found["node_name"] else []
+    return next((replace(host, name=node["name"]) for node in nodes if MAINTENANCE in node["annotations"] and str(host.address) in node["addresses"]), host)
+
+
+def _leaving(request: Request, hosts: Sequence[Host]) -> list[Host]:
+    """The nodes that are to leave the cluster, by their names in the inventory or in the cluster, each as what it is there."""
+    cluster = request.cluster
+    serving = {node["name"] for node in cluster["nodes"] if node["control_plane"]} | {one["name"] for one in cluster["etcd_members"]} if cluster else set()
+    known = [host for host in (_as_last_known(host, cluster) for host in hosts) if host.host in request.removed or host.name in request.removed]
+    named = {name for host in known for name in (host.host, host.name)}
+    strangers = [_stranger(name, cluster) for name in request.removed if cluster and name not in named]
+    return [
+        *(replace(host, control_plane=host.control_plane or host.state == "control_plane" or host.name in serving) for host in known),
+        *(stranger for stranger in strangers if stranger),
+    ]
+
+
+def look(request: Request, inputs: Inputs) -> Situation:
+    """Bring together what is wanted and what there is; takes at least one control plane."""
+    floating = ENDPOINT_TYPES[inputs.cluster.endpoint_type].floating
+    hosts = resolve_hosts(request, inputs.hosts, as_address(inputs.cluster.endpoint_address) if floating else None)
+    # From here on, a host of both groups is a control plane only.
+    inventory = request.groups._replace(workers=[host for host in request.groups.workers if host not in request.groups.control_planes])
+    request = replace(request, groups=inventory)
+    leaving = _leaving(request, hosts)
+    gone = {host.host for host in leaving}
+    if request.procedure.walks and request.cluster:
+        # Who has left the cluster, or has not joined it yet, is neither worked on nor asked for anything.
+        gone |= {host.host for host in hosts if host.node and host.state == "clean"}
+    staying = [host for host in hosts if host.host not in gone]
+    # Without a control plane that belongs to it, there is no cluster to be planned. The checks say so.
+    if any(map(may_serve, staying)):
+        hosts = staying
+        request = replace(request, groups=Groups(*([host for host in group if host not in gone] for group in inventory)))
+    return Situation(
+        request=request,
+        inputs=inputs.cluster,
+        refused_inputs=inputs.refused,
+        hosts={host.host: host for host in hosts},
+        course=set_course(hosts, request.procedure, request.cluster, request.restoration.snapshot if request.restoration else None),
+        leaving=leaving,
+        inventory=inventory,
+    )

@@ -1,0 +1,85 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The part of a plan that is about the endpoint: the load balancer's test, the proxies and the measuring clients."""
+
+from __future__ import annotations
+
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import View
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.failover import priorities
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.plan_types import Balancer, HostsEntry, Proxy
+
+
+def router_id(address: int) -> int:
+    """A VRRP router id out of the endpoint's address: two addresses less than 255 apart never share one."""
+    return address % 255 + 1
+
+
+def _balancer(situation: Situation) -> Balancer:
+    course = situation.course
+    # What an interrupted `init` left behind listens where the test would.
+    restored = situation.request.restoration
+    ready = not course.initialise or (all(host.state == "clean" for host in situation.control_planes) and not (restored and restored.replaced))
+    # The API server of an interrupted join may answer or not. It would count as a stranger, and end the run that resets it.
+    rejoining = any(course.steps[host.host] == "rejoin" for host in situation.control_planes)
+    backends = [host for host in situation.control_planes if course.initialise or (host.found and host.found["api_ready"])]
+    return Balancer(
+        test=situation.inputs.balancer_test if situation.endpoint_type.balanced and ready and not rejoining else "skip",
+        listen=course.initialise,
+        needs_hairpin=situation.endpoint_type.needs_hairpin,
+        subject=f"{'cluster_endpoint_address' if situation.inputs.endpoint_address else 'cluster_endpoint_name'} and cluster_endpoint_port",
+        addresses=[str(address) for address in situation.balancer_addresses],
+        backends=[HostsEntry(name=host.name, address=str(host.address)) for host in backends],
+    )
+
+
+def _proxies(situation: Situation) -> dict[str, Proxy]:
+    carriers = {proxy.host: situation.carrier(proxy) for proxy in situation.proxies}
+    # A proxy that this run does not reach is still a peer of the others.
+    addresses = {proxy.host: str(carrier[1] if carrier else proxy.address) for proxy in situation.proxies for carrier in [carriers[proxy.host]]}
+    ranked = zip(situation.proxies, priorities(len(situation.proxies)))
+    proxies: dict[str, Proxy] = {}
+    for position, (proxy, priority) in enumerate(ranked):
+        carrier = carriers[proxy.host]
+        proxies[proxy.host] = Proxy(
+            address=addresses[proxy.host],
+            listen_address=_listen_address(situation),
+            interface=carrier[0] if carrier else "",
+            peers=[address for host, address in addresses.items() if host != proxy.host],
+            priority=priority,
+            owns_first=position == 0,
+            statistics_address=proxy.inputs.statistics_address or str(proxy.address),
+            etcd_address=str(proxy.address) if situation.proxies_have_etcd else "",
+        )
+    return proxies
+
+
+def _clients(situation: Situation) -> dict[str, str]:
+    """The two hosts that measure what a procedure costs, with the address or name at which each asks the endpoint.
+
+    Those of the run first; among them those on which least is done that an endpoint depends on, and as far apart in the inventory as can be, so that they
+    are not worked on at the same time.
+    """
+    view = View(situation.inputs.endpoint_address, "", "", True, False)
+    address = situation.endpoint_type.resolves_to(view) or situation.inputs.endpoint_name
+    places = ((False, False), (False, True), (True, False), (True, True))
+    kinds = [
+        [
+            host.host
+            for host in situation.nodes
+            if host.in_run is in_run and host.found and host.control_plane is control_plane and (host in situation.proxies) is proxy
+        ]
+        for in_run in (True, False)
+        for control_plane, proxy in places
+        # Behind such a load balancer, a control plane's own name of the endpoint leads to itself.
+        if not (control_plane and situation.endpoint_type.balanced and not situation.endpoint_type.needs_hairpin)
+    ]
+    ranked = [host for kind in kinds for host in ([kind[0], kind[-1], *kind[1:-1]] if len(kind) > 1 else kind)]
+    return dict.fromkeys(ranked[:2], address)
+
+
+def _listen_address(situation: Situation) -> str:
+    """HAProxy's `*` means IPv4 alone; `::` takes both."""
+    ipv6 = situation.endpoint_address is not None and situation.endpoint_address.version == 6
+    return "::" if ipv6 and situation.endpoint_type.proxy_address == "*" else situation.endpoint_type.proxy_address

@@ -1,0 +1,234 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The keys of a plan."""
+
+from __future__ import annotations
+
+from typing import Any, TypedDict
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import Layout
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines import network_tests
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.visits import left_behind
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.kubeadm_patches import Patch
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import Mover
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.course import Step
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import ProxyTimings
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.upgrade import Upgrade
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.visits import Order
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.removal import PlannedLeaving
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render import api_server_files, http_proxy
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.encryption import PlannedEncryption
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.firewall_rules import Place, PlannedFirewall
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.kubeadm_documents import Document
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.kubelet_certificates import KubeletCertificates
+
+
+class Endpoint(TypedDict):
+    """What follows from the type of the endpoint."""
+
+    port: int
+    host_port: str
+    balanced: bool
+    floating: bool
+    mover: Mover
+
+
+class Balancer(TypedDict):
+    """How a load balancer that is not ours is tested; `skip` where there is none."""
+
+    test: str
+    listen: bool
+    needs_hairpin: bool
+    subject: str
+    addresses: list[str]
+    backends: list[HostsEntry]
+
+
+class PlannedNode(TypedDict):
+    """A node, its inputs, and what it has to do."""
+
+    inputs: dict[str, Any]
+    name: str
+    address: str
+    interface: str
+    control_plane: bool
+    version: str
+    bundle_path: str
+    sandbox_image: str
+    keeps_containerd: bool
+    left_to_upgrade: bool
+    step: Step
+    reset: bool
+    endpoint_address: str
+    endpoint_address_joined: str
+    hosts_entries: list[HostsEntry]
+    sysctls: dict[str, Any]
+    marks: list[str]
+    patches: list[Patch]
+    files: list[api_server_files.File]
+    encryption: Layout
+    init_configuration: Document
+    join_configuration: Document
+    upgrade_configuration: Document
+
+
+class HostsEntry(TypedDict):
+    """A node by its name."""
+
+    name: str
+    address: str
+
+
+class Proxy(TypedDict):
+    """A host on which HAProxy serves the endpoint, and keepalived where it has a virtual address."""
+
+    address: str
+    listen_address: str
+    interface: str
+    peers: list[str]
+    priority: int
+    owns_first: bool
+    statistics_address: str
+    etcd_address: str
+
+
+class PlannedBackend(TypedDict):
+    """An API server behind the proxies."""
+
+    name: str
+    address: str
+    port: int
+
+
+class Vrrp(TypedDict):
+    """What all proxies agree on."""
+
+    router_id: int
+    state_file: str
+
+
+class ProxyPorts(TypedDict):
+    """Where HAProxies are asked how they are, each for the etcd beside it, and where their statistics page is."""
+
+    monitor: int
+    etcd: int
+    statistics: int
+
+
+class ContainerRuntime(TypedDict):
+    """Where containerd comes from, and its configuration as far as it follows from other inputs."""
+
+    source: str
+    version: str
+    systemd_cgroup: bool
+
+
+class Kubeadm(TypedDict):
+    """What kubeadm is told of the cluster; what it is told of a node is with each node."""
+
+    cluster_configuration: Document
+    kubelet_configuration: Document
+    kube_proxy_configuration: Document
+
+
+class PlannedVisit(TypedDict):
+    """What the role node_maintenance is told of a node: `serving` is a control plane that answers meanwhile, `later` are those visited after it.
+
+    `proxies` are the hosts whose HAProxy sends it no connections meanwhile, `address` is the virtual IP that it hands over.
+    `enters`: whether it is in service before, `returns`: whether it is afterwards.
+    """
+
+    name: str
+    control_plane: bool
+    serving: str
+    proxies: list[str]
+    address: str
+    later: list[str]
+    enters: bool
+    returns: bool
+
+
+class PlannedLease(TypedDict):
+    """By which name this run holds the Lease of the procedures; whether an earlier run has left it, and which, where that did not say itself that it failed.
+
+    Something of that one may still be at work on the hosts that are waited for.
+    """
+
+    run: str
+    left: bool
+    takes_over: str
+    waits_for: list[str]
+
+
+class PlannedRestore(TypedDict):
+    """The snapshot that the first control plane begins with: `path` on the controller, or on the control plane `host`.
+
+    Without a path it serves already, and what a killed run has left of that work is to be done.
+    """
+
+    path: str
+    host: str
+    replaced: list[str]
+    bump: int
+
+
+class Plan(TypedDict):
+    """The inputs as they were read, and what follows from them and from what was found; see RETURN of the module cluster_plan."""
+
+    inputs: dict[str, Any]
+    endpoint: Endpoint
+    balancer: Balancer
+    primary: str
+    initialise: bool
+    ca_certificate: str
+    stale_members: list[HostsEntry]
+    stale_nodes: list[HostsEntry]
+    reset: list[str]
+    joining: list[str]
+    joining_control_planes: list[str]
+    joining_workers: list[str]
+    registering: list[str]
+    unnamed: list[str]
+    ways: dict[str, list[str]]
+    marked: list[str]
+    present: list[str]
+    awaited: list[str]
+    order: Order
+    visits: dict[str, PlannedVisit]
+    leaving: dict[str, PlannedLeaving]
+    left_behind: left_behind.LeftBehind
+    endpoint_changes: bool
+    todo: list[str]
+    compared: list[str]
+    expired: Order
+    notes: dict[str, str]
+    drains: bool
+    lease: PlannedLease
+    words: dict[str, Any]
+    revoke: bool
+    nodes: dict[str, PlannedNode]
+    proxies: dict[str, Proxy]
+    proxy_ports: ProxyPorts
+    proxy_timings: ProxyTimings
+    firewall: PlannedFirewall
+    places: dict[str, list[Place]]
+    vrrp_tests: dict[str, network_tests.VrrpTest]
+    repository_tests: dict[str, network_tests.RepositoryTest]
+    backends: list[PlannedBackend]
+    reporters: list[str]
+    clients: dict[str, str]
+    vrrp: Vrrp
+    containerd: ContainerRuntime
+    http_proxy: http_proxy.HttpProxy
+    kubeadm: Kubeadm
+    kubelet_certificates: KubeletCertificates
+    fetch_kubeconfig_server: str
+    calico_manifest: str
+    calico_installed: bool
+    upgrade: Upgrade | None
+    restore: PlannedRestore | None
+    encryption: PlannedEncryption
+    warnings: list[str]
+    summary: list[str]
+    closing: list[str]

@@ -1,0 +1,74 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Verify the certificates of control planes and kubelets."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from datetime import datetime
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certificates import (
+    AUTHORITIES,
+    KUBELET_SERVER,
+    URGENT,
+    Certificate,
+    is_due,
+    is_urgent,
+    time_left,
+)
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import BELOW, Check, Evidence, _is_member, _listed, _together
+
+# In place of the days that a certificate is still valid.
+UNREADABLE, EXPIRED = -2, -1
+# By whether it is about a CA.
+ADVICE = {"run quorum.kubeadm.renew_certificates": False, "no procedure makes a CA anew yet: build a new cluster in time": True}
+
+APPROVER_TELLS = "see `journalctl -u quorum-kubelet-certificates` on control planes, where requests are approved"
+
+
+def _kubelets(evidence: Evidence) -> Iterator[Check]:
+    """Whether each kubelet serves with a certificate of the cluster's CA, and for how long. What `reconfigure` has not applied yet is drift."""
+    if not evidence.plan["inputs"]["kubelet_serving_certificates"]:
+        return
+    refused = _together((host, probe["error"] or "no certificate") for host, probe in evidence.kubelets.items() if not probe["verified"])
+    served = [(host, one) for host in evidence.kubelets for one in evidence.found[host]["certificates"] if one["name"] == KUBELET_SERVER]
+    late = _together((host, "its certificate should have been renewed") for host, one in served if is_due(one, evidence.now))
+    advice = [APPROVER_TELLS] if refused or late else []
+    control_planes = [host for host in evidence.planned(control_plane=True) if _is_member(evidence.found.get(host))]
+    idle = [host for host in control_planes if evidence.found[host]["kubelet_serving"]["approver"] != "active"]
+    if idle and evidence.kubelets:
+        advice.append(f"no request is approved on {_listed(idle)}: run quorum.kubeadm.site")
+    missing = [] if evidence.plan["kubelet_certificates"]["required"] else evidence.plan["kubelet_certificates"]["missing"]
+    open_ = [f"API servers accept any certificate until {_listed(missing)} {'has' if len(missing) == 1 else 'have'} one of the cluster"] if missing else []
+    rows = [*refused, *late, *advice, *open_, *_time_left(served, evidence.now)]
+    passed = not refused and not (idle and evidence.kubelets)
+    yield Check("Kubelets serve with certificates of the cluster", passed, "".join(f"{BELOW}{row}" for row in rows), warning=passed and bool(late or open_))
+
+
+def _certificates(evidence: Evidence) -> Iterator[Check]:
+    every = [(host, certificate) for host in evidence.plan["nodes"] if host in evidence.found for certificate in evidence.found[host]["certificates"]]
+    if not every:
+        return
+    urgent = [one for one in every if is_urgent(one[1], evidence.now)]
+    due = [one for one in every if is_due(one[1], evidence.now) and one not in urgent]
+    rest = [one for one in every if one not in urgent and one not in due]
+    rows = [*_time_left(urgent, evidence.now, advise=True), *_time_left(due, evidence.now, advise=True), *_time_left(rest, evidence.now)]
+    detail = "".join(f"{BELOW}{row}" for row in rows)
+    yield Check(f"No certificate expires within {URGENT.days} days", not urgent, detail, warning=bool(due) and not urgent)
+
+
+def _time_left(certificates: Iterable[tuple[str, Certificate]], now: datetime, advise: bool = False) -> Iterator[str]:
+    """Rows of the certificates that are valid for the same number of days, the fewest days first."""
+    rows: dict[int, dict[str, list[str]]] = {}
+    for host, certificate in certificates:
+        days = max(time_left(certificate, now).days, EXPIRED) if certificate["not_after"] else UNREADABLE
+        rows.setdefault(days, {}).setdefault(certificate["name"], []).append(host)
+    for days, having in sorted(rows.items()):
+        together: dict[str, list[str]] = {}
+        for name, hosts in having.items():
+            together.setdefault(_listed(dict.fromkeys(hosts)), []).append(name)
+        names = "; ".join(f"{_listed(names)} on {hosts}" for hosts, names in together.items())
+        said = {UNREADABLE: "cannot be read", EXPIRED: "expired"}.get(days, f"{days} day{'' if days == 1 else 's'} left")
+        advice = [word for word, concerned in ADVICE.items() if advise and any((name in AUTHORITIES) is concerned for name in having)]
+        yield f"{said}: {names}" + (f" ({'; '.join(advice)})" if advice else "")

@@ -1,0 +1,44 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Judge a cluster: what was planned beside what was found, as one line for each thing that has to be true."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.procedures import SITE
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.certificates import _certificates, _kubelets
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.endpoint import _backends, _balancer, _endpoint, _name, _proxies, _vip
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.etcd import _etcd, _room, _snapshots
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import BELOW, Check, Evidence
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.nodes import (
+    _control_planes,
+    _drift,
+    _encryption,
+    _hosts,
+    _nodes,
+    _ports,
+    _tokens,
+    _workers,
+)
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.pods import _pods
+
+
+def verify(evidence: Evidence) -> list[Check]:
+    """All checks that make sense for this cluster, in the order a person would look."""
+    if evidence.found and all(found["state"] == "clean" for found in evidence.found.values()) and len(evidence.found) >= len(evidence.plan["nodes"]):
+        return [Check("There is a cluster", False, f"no host has anything of Kubernetes: run `ansible-playbook {SITE.playbook}`")]
+    judges = (
+        *(_hosts, _nodes, _workers, _control_planes, _etcd, _room, _snapshots, _proxies, _vip, _backends, _ports, _balancer, _name, _endpoint, _pods, _tokens),
+        *(_encryption, _drift, _kubelets, _certificates),
+    )
+    return [check for judge in judges for check in judge(evidence)]
+
+
+def lines(checks: Iterable[Check]) -> list[str]:
+    """The checks as they are printed."""
+    marks = {True: "✓", False: "✗", None: "–"}
+    return [
+        f"{'!' if check.warning else marks[check.passed]} {check.name}:{'' if check.detail.startswith(BELOW) else ' '}{check.detail}" for check in checks
+    ]
