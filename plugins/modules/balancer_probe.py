@@ -155,6 +155,7 @@ from typing import Any, NamedTuple, Sequence  # noqa: E402
 
 from ansible.module_utils.basic import AnsibleModule  # noqa: E402
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import chain_context, unverified
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.balancer import (  # noqa: E402
     USER_AGENT,
     Backend,
@@ -186,13 +187,7 @@ class Target(NamedTuple):
 
     def context(self, verify: bool) -> ssl.SSLContext:
         """Return a context that verifies by the CA alone: balancer and backends have other names."""
-        context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-        context.check_hostname = False
-        if verify:
-            context.load_verify_locations(cadata=self.authority)
-        else:
-            context.verify_mode = ssl.CERT_NONE
-        return context
+        return chain_context(self.authority) if verify else unverified()
 
 
 def subject(server: ssl.SSLSocket) -> str:

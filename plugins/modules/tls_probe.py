@@ -107,13 +107,13 @@ error:
   sample: "connection refused"
 """
 
-import socket  # noqa: E402
 import ssl  # noqa: E402
 import time  # noqa: E402
 from typing import Any  # noqa: E402
 
 from ansible.module_utils.basic import AnsibleModule  # noqa: E402
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import chain_context, tls_socket
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.tls_answer import name_matches, status, subject_alt_names  # noqa: E402
 
@@ -124,8 +124,7 @@ INTERVAL = 0.5
 def probe(parameters: dict[str, Any], context: ssl.SSLContext, found: dict[str, Any]) -> None:
     """Fill in what is found, as far as it goes."""
     name = parameters["server_name"] or parameters["host"]
-    address = (parameters["host"], parameters["port"])
-    with socket.create_connection(address, timeout=parameters["timeout"]) as plain, context.wrap_socket(plain, server_hostname=name) as server:
+    with tls_socket(parameters["host"], parameters["port"], context, parameters["timeout"], name) as server:
         found["subject_alt_names"] = subject_alt_names(server.getpeercert() or {})
         found["verified"] = name_matches(name, found["subject_alt_names"])
         if not found["verified"]:
@@ -171,11 +170,9 @@ def main() -> None:
         },
         supports_check_mode=True,
     )
-    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-    # Compared afterwards: a certificate for another name is worth showing.
-    context.check_hostname = False
     try:
-        context.load_verify_locations(cadata=module.params["ca_certificate"])
+        # The name is compared afterwards: a certificate for another name is worth showing.
+        context = chain_context(module.params["ca_certificate"])
     except (ssl.SSLError, ValueError) as error:
         module.fail_json(msg=f"ca_certificate: no PEM certificate: {error}")
     wait = 0.0 if module.check_mode else module.params["wait"]

@@ -5,16 +5,14 @@
 
 from __future__ import annotations
 
-import http.client
 import json
 import ssl
-import urllib.error
-import urllib.request
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any, Callable, Iterable, Mapping, Sequence, TypedDict
+from urllib.parse import urlsplit
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import client_context
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import FAILURES, client_context, request
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ADMIN_KUBECONFIG, API_SERVER_MANIFEST, ETCD_MANIFEST, PKI, flag, url_host
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import ETCD_CLIENTS, ETCD_PEERS
@@ -23,6 +21,7 @@ ETCD_PKI = f"{PKI}/etcd"
 CLIENT_CERTIFICATE = f"{ETCD_PKI}/healthcheck-client.crt"
 CLIENT_KEY = f"{ETCD_PKI}/healthcheck-client.key"
 CLIENT_URLS_ANNOTATION = "kubeadm.kubernetes.io/etcd.advertise-client-urls"
+SCHEME_PORTS = {"http": 80, "https": 443}
 
 # A URL and what to post (None: get), answered by etcd's JSON.
 Ask = Callable[[str, "Mapping[str, Any] | None"], Any]
@@ -68,16 +67,20 @@ def client(root: Path = Path("/")) -> ssl.SSLContext:
 
 def asker(root: Path = Path("/"), timeout: float = 3.0) -> Ask:
     """Return what asks etcd."""
-    opener = urllib.request.build_opener(urllib.request.ProxyHandler({}), urllib.request.HTTPSHandler(context=client(root)))
+    context = client(root)
 
     def ask(url: str, body: Mapping[str, Any] | None) -> Any:
-        data = None if body is None else json.dumps(body).encode()
         try:
-            with opener.open(urllib.request.Request(url, data, {"Content-Type": "application/json"}), timeout=timeout) as answer:
-                return json.load(answer)
-        except urllib.error.HTTPError as error:
-            raise EtcdError(f"{url} answers {error.code}: {error.read(500).decode('utf-8', 'replace').strip()}") from None
-        except (OSError, ValueError, http.client.HTTPException) as error:
+            parts = urlsplit(url)
+            if parts.scheme not in SCHEME_PORTS or not parts.hostname:
+                raise ValueError("it is no HTTP or HTTPS URL")
+            port, path = parts.port or SCHEME_PORTS[parts.scheme], parts._replace(scheme="", netloc="").geturl()
+            data = None if body is None else json.dumps(body)
+            status, text = request(parts.hostname, port, path, context if parts.scheme == "https" else None, timeout, data)
+            if not 200 <= status < 300:
+                raise EtcdError(f"{url} answers {status}: {text[:500].strip()}")
+            return json.loads(text)
+        except (*FAILURES, ValueError) as error:
             raise EtcdError(f"{url}: {error}") from None
 
     return ask

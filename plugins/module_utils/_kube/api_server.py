@@ -11,11 +11,11 @@ import http.client
 import json
 import os
 import re
-import socket
 import ssl
 from pathlib import Path
 from typing import Any, Iterable
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import FAILURES, client_context, request, tls_socket, unverified
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ADMIN_KUBECONFIG, CA_CERTIFICATE, KUBELET_CERTIFICATE, PKI, ApiServer
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import PORTS
@@ -24,15 +24,6 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.tls_answer imp
 CLIENT = f"{PKI}/apiserver-kubelet-client"
 # Of each configuration that it reads anew while it runs, an API server tells the SHA-256 sum (pkg/util/configmetrics of k8s.io/apiserver v0.35.4 and later).
 _CONFIGURATION = re.compile(r'^apiserver_[a-z]+_config_controller_last_config_info\{(?:[^}]*,)?hash="sha256:([0-9a-f]{64})"', re.MULTILINE)
-
-
-def client_context(ca: Path, certificate: Path | None = None, key: Path | None = None) -> ssl.SSLContext:
-    """Trust one CA alone. Not create_default_context: its strict X.509 rules refuse CAs made by other tools."""
-    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-    context.load_verify_locations(cafile=str(ca))
-    if certificate and certificate.exists():
-        context.load_cert_chain(str(certificate), str(key) if key else None)
-    return context
 
 
 def administrators_context(root: Path) -> ssl.SSLContext:
@@ -49,24 +40,14 @@ def administrators_context(root: Path) -> ssl.SSLContext:
     return context
 
 
-def _get(server: ApiServer, path: str, context: ssl.SSLContext, timeout: float) -> tuple[int, str]:
-    connection = http.client.HTTPSConnection(server.address, server.port, timeout=timeout, context=context)
-    try:
-        connection.request("GET", path)
-        answer = connection.getresponse()
-        return answer.status, answer.read().decode("utf-8", "replace")
-    finally:
-        connection.close()
-
-
 def why_not_ready(root: Path, server: ApiServer, timeout: float = 2.0) -> str | None:
     """Return None when ``/readyz`` says ok, or else why it is not: one sentence."""
     where = f"{server.url}/readyz"
     try:
         # Not anonymously: that may be switched off.
         context = client_context(root / CA_CERTIFICATE, root / f"{CLIENT}.crt", root / f"{CLIENT}.key")
-        status, body = _get(server, "/readyz", context, timeout)
-    except (OSError, http.client.HTTPException) as error:
+        status, body = request(server.address, server.port, "/readyz", context, timeout)
+    except FAILURES as error:
         return f"{where} does not answer: {error}"
     if status == 200:
         return None
@@ -78,7 +59,7 @@ def metrics(root: Path, server: ApiServer, timeout: float = 20.0) -> str:
     """Return what an API server tells of itself, of a busy one tens of megabytes; raise OSError when it does not."""
     try:
         # Nobody else that this node can be may read them.
-        status, body = _get(server, "/metrics", administrators_context(root), timeout)
+        status, body = request(server.address, server.port, "/metrics", administrators_context(root), timeout)
     except http.client.HTTPException as error:
         raise OSError(f"{server.url}/metrics does not answer: {error}") from None
     if status != 200:
@@ -95,23 +76,22 @@ def read_own_node(root: Path, server: ApiServer, name: str, timeout: float = 2.0
     """Return this node's own Node object, asked for as its kubelet, or None when there is none or nobody says so."""
     try:
         context = client_context(root / CA_CERTIFICATE, root / KUBELET_CERTIFICATE)
-        status, body = _get(server, f"/api/v1/nodes/{name}", context, timeout)
+        status, body = request(server.address, server.port, f"/api/v1/nodes/{name}", context, timeout)
         node: dict[str, Any] | None = json.loads(body) if status == 200 else None
-    except (OSError, ValueError, http.client.HTTPException):
+    except (*FAILURES, ValueError):
         return None
     return node
 
 
 def static_pods_of(root: Path, address: str, timeout: float = 2.0) -> list[str]:
     """Return the names of the static pods that the kubelet at this address has taken on, asked for as an API server asks it; none where it does not tell."""
-    context = client_context(root / CA_CERTIFICATE, root / f"{CLIENT}.crt", root / f"{CLIENT}.key")
     # It signs its certificate itself.
-    context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
+    context = unverified(client_context(root / CA_CERTIFICATE, root / f"{CLIENT}.crt", root / f"{CLIENT}.key"))
     port = next(port.number for port in PORTS if port.process == "kubelet")
     try:
-        status, body = _get(ApiServer(address, port), "/pods", context, timeout)
+        status, body = request(address, port, "/pods", context, timeout)
         pods = json.loads(body)["items"] or [] if status == 200 else []
-    except (OSError, ValueError, http.client.HTTPException):
+    except (*FAILURES, ValueError):
         return []
     return [pod["metadata"]["name"] for pod in pods if pod["metadata"].get("annotations", {}).get("kubernetes.io/config.source") == "file"]
 
@@ -130,5 +110,5 @@ def served_names(root: Path, server: ApiServer, timeout: float = 2.0) -> list[st
     context = client_context(root / CA_CERTIFICATE)
     # Whatever it is for.
     context.check_hostname = False
-    with socket.create_connection((server.address, server.port), timeout) as connection, context.wrap_socket(connection) as tls:
+    with tls_socket(server.address, server.port, context, timeout) as tls:
         return subject_alt_names(tls.getpeercert() or {})

@@ -9,13 +9,13 @@ pkg/storage/etcd3/store.go of k8s.io/apiserver): to repeat this costs etcd nothi
 
 from __future__ import annotations
 
-import http.client
 import json
 import time
 from pathlib import Path
 from typing import Any, Callable, Collection, Dict, Iterable, Mapping, Optional, Tuple
 from urllib.parse import quote, urlencode
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import FAILURES, connection_to, send
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import administrators_context
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ApiServer
@@ -43,18 +43,16 @@ class NotServed(RewriteError):
 
 def asker(server: ApiServer, root: Path, deadline: Deadline, sleep: Callable[[float], None] = time.sleep) -> Ask:
     """Return what asks an API server over one connection, as the administrator; what may pass is tried again until the deadline."""
-    connection = http.client.HTTPSConnection(server.address, server.port, timeout=ANSWER, context=administrators_context(root))
+    connection = connection_to(server.address, server.port, administrators_context(root), ANSWER)
 
     def ask(method: str, path: str, body: Optional[Document]) -> Tuple[int, Document]:
         for _attempt in attempts(deadline, PAUSE, sleep, margin=PAUSE):
             try:
-                connection.request(method, path, json.dumps(body) if body else None, {"Content-Type": "application/json"} if body else {})
-                answer = connection.getresponse()
-                text = answer.read().decode("utf-8", "replace")
-                if answer.status not in PASSING:
-                    return answer.status, json.loads(text)
-                reason = f"{answer.status}: {text[:200]}"
-            except (OSError, ValueError, http.client.HTTPException) as error:
+                status, text = send(connection, method, path, json.dumps(body) if body else None)
+                if status not in PASSING:
+                    return status, json.loads(text)
+                reason = f"{status}: {text[:200]}"
+            except (*FAILURES, ValueError) as error:
                 reason = str(error)
                 # The next request opens another one.
                 connection.close()

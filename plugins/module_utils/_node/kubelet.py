@@ -5,13 +5,13 @@
 
 from __future__ import annotations
 
-import http.client
 import re
 import time
 from pathlib import Path
 from typing import Callable
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import FAILURES, request
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_output import redact
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import KUBELET_FILES
@@ -37,15 +37,11 @@ def wait_up(timeout: float, runner: Runner, root: Path, sleep: Callable[[float],
     address = re.search(r"^healthzBindAddress: \"?([0-9a-fA-F.:]+)\"?$", configuration, re.MULTILINE)
     own = {"0.0.0.0": "127.0.0.1", "::": "::1"}.get(address.group(1), address.group(1)) if address else "127.0.0.1"
     for _attempt in attempts(Deadline(timeout), PAUSE, sleep):
-        connection = http.client.HTTPConnection(own, int(port.group(1)) if port else 10248, timeout=2)
         try:
-            connection.request("GET", "/healthz")
-            answer = connection.getresponse()
+            answer = request(own, int(port.group(1)) if port else 10248, "/healthz", None, 2)
             reason = "" if answer.status == 200 else f"its /healthz answers {answer.status}"
-        except (OSError, http.client.HTTPException) as error:
+        except FAILURES as error:
             reason = f"its /healthz does not answer: {error}"
-        finally:
-            connection.close()
         if not reason:
             return
     said = runner(["journalctl", "--unit", "kubelet.service", "--lines", "40", "--output", "cat", "--no-pager"]).stdout.splitlines()

@@ -8,18 +8,17 @@ All of it without the API server and without the container runtime's tools, whic
 
 from __future__ import annotations
 
-import http.client
 import os
 import re
 import signal
-import socket
 import ssl
 import time
 from pathlib import Path
 from typing import Callable, NamedTuple, Sequence
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import FAILURES, client_context, request, tls_socket, unverified
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts, wait_until
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import client_context, has_read, why_not_ready
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import has_read, why_not_ready
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import CertificateError, der_certificate
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import FILE_FLAG, RELOAD_FLAG
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_output import redact
@@ -127,25 +126,14 @@ def outdated(root: Path = Path("/"), components: Sequence[str] = COMPONENTS, pat
 
 
 def _healthz(url_scheme: str, address: str, port: int, path: str) -> str | None:
-    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-    # They sign their certificates themselves, at each start.
-    context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
-    connection = (
-        http.client.HTTPSConnection(address, port, timeout=2, context=context)
-        if url_scheme == "https"
-        else http.client.HTTPConnection(address, port, timeout=2)
-    )
     where = f"{url_scheme}://{address}:{port}{path}"
     try:
-        connection.request("GET", path)
-        answer = connection.getresponse()
-        body = answer.read().decode("utf-8", "replace")
-    except (OSError, http.client.HTTPException) as error:
+        # They sign their certificates themselves, at each start.
+        status, body = request(address, port, path, unverified() if url_scheme == "https" else None, 2)
+    except FAILURES as error:
         return f"{where} does not answer: {error}"
-    finally:
-        connection.close()
     failing = [line for line in body.splitlines() if line.startswith("[-]")]
-    return None if answer.status == 200 else f"{where} answers {answer.status}: {', '.join(failing) or body.strip()[:200]}"
+    return None if status == 200 else f"{where} answers {status}: {', '.join(failing) or body.strip()[:200]}"
 
 
 def why_unhealthy(component: str, root: Path = Path("/")) -> str | None:
@@ -165,8 +153,7 @@ def why_unhealthy(component: str, root: Path = Path("/")) -> str | None:
 
 def shown_certificate(address: str, port: int, context: ssl.SSLContext, timeout: float = 5.0) -> bytes:
     """Return the certificate that a TLS server shows, DER; raise OSError when it shows none."""
-    context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
-    with socket.create_connection((address, port), timeout) as connection, context.wrap_socket(connection) as tls:
+    with tls_socket(address, port, unverified(context), timeout) as tls:
         return tls.getpeercert(binary_form=True) or b""
 
 

@@ -1,0 +1,74 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Direct HTTP and TLS connections from a target. They use no proxy of the environment, follow no redirect, and always have a timeout."""
+
+from __future__ import annotations
+
+import contextlib
+import http.client
+import socket
+import ssl
+from pathlib import Path
+from typing import Iterator, NamedTuple
+
+# What a request raises when it gets no complete answer.
+FAILURES = (OSError, http.client.HTTPException)
+
+
+class Answer(NamedTuple):
+    """The response to a request."""
+
+    status: int
+    text: str
+
+
+def client_context(ca: Path, certificate: Path | None = None, key: Path | None = None) -> ssl.SSLContext:
+    """Trust one CA alone. Not create_default_context: its strict X.509 rules refuse CAs made by other tools."""
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    context.load_verify_locations(cafile=str(ca))
+    if certificate and certificate.exists():
+        context.load_cert_chain(str(certificate), str(key) if key else None)
+    return context
+
+
+def chain_context(authority: str) -> ssl.SSLContext:
+    """Verify by one CA, given as PEM, and accept any name; raise ssl.SSLError or ValueError if that is no certificate."""
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    context.check_hostname = False
+    context.load_verify_locations(cadata=authority)
+    return context
+
+
+def unverified(context: ssl.SSLContext | None = None) -> ssl.SSLContext:
+    """Turn off verification of the server, in a new context or in one that has a client certificate."""
+    context = context or ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
+    return context
+
+
+@contextlib.contextmanager
+def tls_socket(address: str, port: int, context: ssl.SSLContext, timeout: float, server_name: str | None = None) -> Iterator[ssl.SSLSocket]:
+    """Connect and complete the handshake, for a caller that needs the server's certificate."""
+    with socket.create_connection((address, port), timeout) as plain, context.wrap_socket(plain, server_hostname=server_name) as secured:
+        yield secured
+
+
+def connection_to(address: str, port: int, context: ssl.SSLContext | None, timeout: float) -> http.client.HTTPConnection:
+    """Return a connection for several requests, plain HTTP without a context. A request opens it, also after it was closed."""
+    if context is None:
+        return http.client.HTTPConnection(address, port, timeout=timeout)
+    return http.client.HTTPSConnection(address, port, timeout=timeout, context=context)
+
+
+def send(connection: http.client.HTTPConnection, method: str, path: str, json_body: str | None = None) -> Answer:
+    """Send a request and read the whole response, whatever its status; raise one of FAILURES."""
+    connection.request(method, path, json_body, {} if json_body is None else {"Content-Type": "application/json"})
+    response = connection.getresponse()
+    return Answer(response.status, response.read().decode("utf-8", "replace"))
+
+
+def request(address: str, port: int, path: str, context: ssl.SSLContext | None, timeout: float, json_body: str | None = None) -> Answer:
+    """Send one GET, or a POST of JSON, on a connection of its own; raise one of FAILURES."""
+    with contextlib.closing(connection_to(address, port, context, timeout)) as connection:
+        return send(connection, "GET" if json_body is None else "POST", path, json_body)
