@@ -26,10 +26,38 @@ REPEATED = """\
 
 
 class ModuleDocFragment:
-    """The option `fault` alone, and the options that name a round."""
+    """The option `fault` alone, the options that name a round, and those of a client of the endpoint."""
 
     # Set below, as ansible-test reads plain texts alone.
     DOCUMENTATION = ROUND = ""
+
+    CLIENT = r"""
+options:
+  state:
+    description: Whether the client runs.
+    type: str
+    choices: [present, absent]
+    default: present
+  address:
+    description: The endpoint's address, or a name that resolves to it.
+    type: str
+  port:
+    description: The endpoint's port.
+    type: int
+  server_name:
+    description: The endpoint's name, against which certificates are verified.
+    type: str
+  ca_certificate:
+    description: The cluster's CA certificate, in PEM format.
+    type: str
+  token:
+    description: A token that may manage ConfigMaps in O(namespace), such as the one from M(quorum.kubeadm.drill_access).
+    type: str
+  namespace:
+    description: The namespace for the client's ConfigMaps.
+    type: str
+    default: quorum-drill
+"""
 
 
 ModuleDocFragment.DOCUMENTATION = OPTIONS % ", ".join(FAULTS)

@@ -17,36 +17,14 @@ description:
   - O(state=present) starts it and returns when all watches are open. O(state=absent) ends it and returns the records. It ends by itself after O(seconds).
   - The ConfigMaps stay for the next round. They are deleted with the namespace, by M(quorum.kubeadm.drill_access).
   - It runs in a systemd scope C(quorum-drill-load.scope). The token is given to it on standard input, and is on no disk.
-extends_documentation_fragment: quorum.kubeadm.attributes.anew
+extends_documentation_fragment:
+  - quorum.kubeadm.attributes.anew
+  - quorum.kubeadm.drill.client
 attributes:
   idempotent:
     description: It starts anew each time with O(state=present); what does not run is not ended again.
     support: partial
 options:
-  state:
-    description: Whether it runs.
-    type: str
-    choices: [present, absent]
-    default: present
-  address:
-    description: The endpoint's address.
-    type: str
-  port:
-    description: The endpoint's port.
-    type: int
-  server_name:
-    description: The endpoint's name, for which the certificates must be.
-    type: str
-  ca_certificate:
-    description: The cluster's CA, PEM.
-    type: str
-  token:
-    description: A token with which ConfigMaps may be created, listed and watched in O(namespace).
-    type: str
-  namespace:
-    description: The namespace for the ConfigMaps.
-    type: str
-    default: quorum-drill
   api_servers:
     description: The addresses of the API servers, by host.
     type: dict
@@ -100,7 +78,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill import drill_load
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import ports
-from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_background import Background
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_background import CLIENT_ARGUMENTS, CLIENT_REQUIRED_IF, Background
 
 JOB = ("address", "port", "server_name", "ca_certificate", "token", "namespace", "api_servers", "seconds")
 # 30 MB: enough to keep an API server busy, and little of etcd's default quota of 2 GB.
@@ -116,20 +94,14 @@ def main() -> None:
     """Start it, or end it."""
     module = AnsibleModule(
         argument_spec={
-            "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
-            "address": {"type": "str"},
-            "port": {"type": "int"},
-            "server_name": {"type": "str"},
-            "ca_certificate": {"type": "str"},
-            "token": {"type": "str", "no_log": True},
-            "namespace": {"type": "str", "default": "quorum-drill"},
+            **CLIENT_ARGUMENTS,
             "api_servers": {"type": "dict", "default": {}},
             "lists": {"type": "int", "default": 2},
             "direct_lists": {"type": "list", "elements": "str", "default": []},
             "seconds": {"type": "float", "default": 600},
             "directory": {"type": "path", "default": "/run/quorum-drill"},
         },
-        required_if=[("state", "present", ("address", "port", "server_name", "ca_certificate", "token"))],
+        required_if=CLIENT_REQUIRED_IF,
         supports_check_mode=False,
     )
     options = module.params

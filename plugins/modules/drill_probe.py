@@ -18,17 +18,14 @@ description:
     was recorded. It ends by itself after O(seconds).
   - One that an interrupted drill left is ended first, unless O(continued) is set.
   - It runs in a systemd scope C(quorum-drill-NAME.scope). The token is given to it on standard input, and is on no disk.
-extends_documentation_fragment: quorum.kubeadm.attributes.anew
+extends_documentation_fragment:
+  - quorum.kubeadm.attributes.anew
+  - quorum.kubeadm.drill.client
 attributes:
   idempotent:
     description: It is measured anew each time with O(state=present), unless O(continued) is set; what does not run is not ended again.
     support: partial
 options:
-  state:
-    description: Whether it runs.
-    type: str
-    choices: [present, absent]
-    default: present
   name:
     description: Its name on this host.
     type: str
@@ -37,25 +34,6 @@ options:
     description: Whether one that runs is left alone, and one that was ended, by a reboot for instance, goes on in the records that it has.
     type: bool
     default: false
-  address:
-    description: The endpoint's address, or a name that resolves to it.
-    type: str
-  port:
-    description: The endpoint's port.
-    type: int
-  server_name:
-    description: The endpoint's name, for which its certificate must be.
-    type: str
-  ca_certificate:
-    description: The cluster's CA, PEM.
-    type: str
-  token:
-    description: A token with which ConfigMaps may be created, read, watched, patched and deleted in O(namespace).
-    type: str
-  namespace:
-    description: The namespace for its object.
-    type: str
-    default: quorum-drill
   object:
     description: How the names of its objects begin.
     type: str
@@ -140,7 +118,7 @@ from typing import Any, Iterable, Sequence
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill import drill_client
-from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_background import Background
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_background import CLIENT_ARGUMENTS, CLIENT_REQUIRED_IF, Background
 
 JOB = (
     *("address", "port", "server_name", "ca_certificate", "token", "namespace", "object", "hosts", "readyz"),
@@ -162,15 +140,9 @@ def main() -> None:
     """Start it, or end it."""
     module = AnsibleModule(
         argument_spec={
-            "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
+            **CLIENT_ARGUMENTS,
             "name": {"type": "str", "default": "probe"},
             "continued": {"type": "bool", "default": False},
-            "address": {"type": "str"},
-            "port": {"type": "int"},
-            "server_name": {"type": "str"},
-            "ca_certificate": {"type": "str"},
-            "token": {"type": "str", "no_log": True},
-            "namespace": {"type": "str", "default": "quorum-drill"},
             "object": {"type": "str", "default": "probe"},
             "hosts": {"type": "dict", "default": {}},
             "readyz": {"type": "str", "default": "/readyz"},
@@ -184,7 +156,7 @@ def main() -> None:
             "directory": {"type": "path", "default": "/run/quorum-drill"},
             "controller_time": {"type": "float"},
         },
-        required_if=[("state", "present", ("address", "port", "server_name", "ca_certificate", "token"))],
+        required_if=CLIENT_REQUIRED_IF,
         supports_check_mode=False,
     )
     began, options = time.time(), module.params

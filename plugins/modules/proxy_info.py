@@ -126,10 +126,16 @@ from ansible.module_utils.basic import AnsibleModule  # noqa: E402
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint import haproxy_socket, state_file  # noqa: E402
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import run  # noqa: E402
-from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_timings import REACHABLE  # noqa: E402
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.unit_files import unit_properties  # noqa: E402
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.vrrp import hear  # noqa: E402
-from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.proxy_status import ProxiedServer, backends, holds, keepalived_state, with_paths
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.proxy_status import (
+    REACHABLE,
+    ProxiedServer,
+    backends,
+    holds,
+    keepalived_state,
+    with_paths,
+)
 
 
 # The role keepalived sends ten a second. Seconds.

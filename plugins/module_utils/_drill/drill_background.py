@@ -31,6 +31,17 @@ BOOT = (
 PAUSE = 0.05
 # Beyond its own bound, by which it should have ended.
 GRACE = 60
+# What the modules take that start a client of the endpoint: the documentation fragment `drill.client`.
+CLIENT_ARGUMENTS: dict[str, dict[str, Any]] = {
+    "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
+    "address": {"type": "str"},
+    "port": {"type": "int"},
+    "server_name": {"type": "str"},
+    "ca_certificate": {"type": "str"},
+    "token": {"type": "str", "no_log": True},
+    "namespace": {"type": "str", "default": "quorum-drill"},
+}
+CLIENT_REQUIRED_IF = [("state", "present", ("address", "port", "server_name", "ca_certificate", "token"))]
 
 BackgroundError = Refused  # its name in earlier releases
 

@@ -8,13 +8,13 @@ from __future__ import annotations
 import re
 from typing import Any, Iterable, Mapping
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.proxy_status import REACHABLE
+
 SECTIONS = ("global", "defaults", "frontend", "backend", "listen", "peers", "userlist", "resolvers", "program", "cache")
 UNITS = {"us": 0.001, "ms": 1.0, "s": 1000.0, "m": 60_000.0, "h": 3_600_000.0, "d": 86_400_000.0}
 # The backend of the role haproxy by which its watcher finds servers from which it takes all connections.
 USABLE = "usable_api_servers"
-# It has this one if it asks health reporters, which check etcd too.
-REACHABLE = "reachable_api_servers"
-# Milliseconds by which the first check may take longer then: a reporter answers it with the result of its next request.
+# Milliseconds by which the first check may take longer with the backend REACHABLE: a reporter answers it with the result of its next request.
 REPORT_WAIT = 100
 # The one by which a HAProxy without them checks the etcd of its host, and tells the others.
 ETCD = "etcd"

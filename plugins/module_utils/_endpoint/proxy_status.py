@@ -12,6 +12,9 @@ from typing import TypedDict
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.machine import interface_of, parse_addresses
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.state_file import is_fault
 
+# The backend that HAProxy has if it asks health reporters, which check etcd too.
+REACHABLE = "reachable_api_servers"
+
 
 class ProxiedServer(TypedDict):
     """A server behind HAProxy."""
