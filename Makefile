@@ -29,8 +29,8 @@ test: setup ## Everything that CI runs
 	@$(MAKE) --no-print-directory --jobs=2 --output-sync=target lint docs unit
 	@$(MAKE) --no-print-directory molecule
 
-test-long: setup ## What takes hours: an installed collection, an upgrade that is interrupted seven times, two minors, upkeep and a drill, certificates that expire, removals, restores, runs killed at random
-	tests/long/run
+test-long: setup ## What takes hours: upgrades, restores, removals, overload, killed runs and more; TESTS="restore owner" chooses some
+	tests/long/run $(TESTS)
 
 lint: setup ## yamllint, ansible-lint, ruff, shellcheck, mypy, the changelog, ansible-test sanity, galaxy-importer
 	yamllint --strict .

@@ -1,7 +1,10 @@
 # Copyright: Quorum contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The options, the fixtures and the log of results of the long tests. They need the machine for themselves."""
+"""The options, the fixtures and the log of results of the long tests. They need the machine for themselves.
+
+A test takes over the cluster of the one before it if that fits. So the tests of a file are often the stages of one cluster's life, and each runs alone too.
+"""
 
 from __future__ import annotations
 
@@ -12,7 +15,8 @@ import time
 import pytest
 from harness.cluster import Cluster
 from harness.commands import STATE, CommandFailed, command, report
-from harness.lab import Lab, Needs, sharing_order
+from harness.lab import Lab, Needs
+from harness.rounds import VICTIMS
 from harness.runs import LIMIT, tail
 
 LOGS = STATE / "long"
@@ -24,6 +28,9 @@ def pytest_addoption(parser):
     group = parser.getgroup("long tests")
     group.addoption("--running", action="store_true", help="use the lab's cluster that is up, and leave it there")
     group.addoption("--keep", action="store_true", help="leave the last cluster there at the end")
+    group.addoption("--rounds", type=int, default=20, help="kill_anywhere: the number of rounds, each with the next seed")
+    group.addoption("--seed", type=int, help="kill_anywhere: the first seed; a random one by default")
+    group.addoption("--kill", choices=list(VICTIMS), help="kill_anywhere: the run to kill, whatever the seed says")
 
 
 def pytest_configure(config):
@@ -36,12 +43,6 @@ def pytest_configure(config):
 def needs_of(item):
     marker = item.get_closest_marker("needs")
     return marker and Needs(*marker.args, **marker.kwargs)
-
-
-@pytest.hookimpl(trylast=True)
-def pytest_collection_modifyitems(config, items):
-    if not config.option.running:
-        items[:] = [items[index] for index in sharing_order([needs_of(item) for item in items])]
 
 
 @pytest.fixture(scope="session")
@@ -69,6 +70,13 @@ def cluster(request, lab):
     yield cluster
     if needs:
         lab.release(needs, passed=[one.outcome for one in request.node.stash[REPORTS]] == ["passed", "passed"])
+
+
+@pytest.fixture
+def vault(tmp_path):
+    """The option of ansible-playbook with which archives are encrypted."""
+    (tmp_path / "password").write_text("not a secret: the lab is only here\n")
+    return f"--vault-password-file={tmp_path / 'password'}"
 
 
 @pytest.hookimpl(wrapper=True)

@@ -10,20 +10,21 @@ import re
 
 from . import client, wording
 from .commands import report
+from .inventory import VERSION
 from .machines import CONTROL_PLANES, NODES
 from .runs import recap
 
 
-def assert_idle():
+def assert_idle(nodes=NODES):
     """No procedure has left anything behind."""
     client.wait_for_pods()
     assert client.cordoned() == []
     assert client.lease_holder() == ""
-    assert [node for node in NODES if node.exists("/etc/kubernetes/pki/quorum.kubeadm.unfinished")] == []
+    assert [node for node in nodes if node.exists("/etc/kubernetes/pki/quorum.kubeadm.unfinished")] == []
 
 
-def assert_healthy(cluster):
-    assert_idle()
+def assert_healthy(cluster, nodes=NODES):
+    assert_idle(nodes)
     verdict = cluster.run("verify")
     assert verdict.lines("^✗") == []
     # Drift is only a warning, with another sign.
@@ -36,22 +37,22 @@ def assert_changed_nothing(run):
     assert changed == dict.fromkeys(changed, 0)
 
 
-def assert_converged(cluster):
+def assert_converged(cluster, nodes=NODES):
     """Healthy, and site has nothing to do."""
-    assert_healthy(cluster)
+    assert_healthy(cluster, nodes)
     assert_changed_nothing(cluster.run("site"))
 
 
-def assert_version(version):
-    assert client.kubelet_versions() == {node.name: version for node in NODES}
+def assert_version(version, nodes=NODES):
+    assert client.kubelet_versions() == {node.name: version for node in nodes}
 
 
-def assert_upgraded(cluster, version):
-    assert_version(version)
+def assert_upgraded(cluster, nodes=NODES):
+    assert_version(VERSION, nodes)
     for node in CONTROL_PLANES:
         # Its own API server's port, not the endpoint's.
         assert re.findall(r"server: \w+://.*:(\d+)$", node.read("/etc/kubernetes/kubelet.conf"), re.MULTILINE) == ["6443"], node
-    assert_converged(cluster)
+    assert_converged(cluster, nodes)
 
 
 def assert_no_request_lost(run):
@@ -74,3 +75,13 @@ def assert_drill_holds(cluster, **variables):
     assert held
     assert sorted(held) == sorted(variables.get("drill_faults") or [fault["fault"] for fault in faults])
     return faults
+
+
+def assert_finds_no_file(machine, search, sample):
+    """`search` prints files with a secret such as `sample`. It meets files that it cannot read, so a planted one shows that it works, not its exit status."""
+    planted = "/var/log/planted"
+    machine.write(planted, sample)
+    machine.run("chmod", "0644", planted)
+    found = machine.shell('"$@" 2> /dev/null || true', *search, seconds=600).splitlines()
+    machine.run("rm", planted)
+    assert found == [planted], machine

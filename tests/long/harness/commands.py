@@ -14,6 +14,7 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[3]
 STATE = ROOT / "lab/.state"
 AS_ROOT = ROOT / "lab/as_root"
+FILES = ROOT / "tests/long/files"
 # Persistent SSH connections to the lab's machines, apart from the user's own.
 CONNECTIONS = Path.home() / ".ansible/cp-lab"
 

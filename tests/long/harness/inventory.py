@@ -11,6 +11,7 @@ import shutil
 import yaml
 
 from .commands import ROOT
+from .machines import NODES
 
 
 def load(path):
@@ -31,12 +32,15 @@ class Inventory:
     def __init__(self, path):
         self.path = path
 
-    def reset(self, inputs=None, source=LAB):
+    def reset(self, inputs=None, nodes=NODES, source=LAB):
         shutil.rmtree(self.path, ignore_errors=True)
         shutil.copytree(source, self.path)
         for file in self.path.glob("group_vars/all/*.yml"):
             file.write_text(file.read_text().replace("{{ inventory_dir }}/../..", str(ROOT)))
         self.describe(inputs or {})
+        with self.editing("hosts.yml") as groups:
+            for group in filter(None, groups.values()):
+                group["hosts"] = {node.name: group["hosts"][node.name] for node in nodes if node.name in group["hosts"]}
 
     @property
     def inputs(self):

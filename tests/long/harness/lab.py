@@ -26,6 +26,7 @@ BALANCED = {
 class Needs:
     inputs: dict = field(default_factory=dict)
     """What the inventory says besides the lab's. With BALANCED there is a load balancer, too."""
+    nodes: tuple = NODES
     suite: str = machines.SUITE
     """The release of Debian."""
     built: bool = True
@@ -35,13 +36,9 @@ class Needs:
 
     def is_met_by(self, left):
         """`left` is what Lab.release has recorded."""
-        return self.built and left.get("reusable", False) and (left["inputs"], left["suite"]) == (self.inputs, self.suite)
-
-
-def sharing_order(needs):
-    """The indexes of these tests, with those for the same cluster together and the ones that leave it reusable first."""
-    kinds = [one and (one.inputs, one.suite, one.built) for one in needs]
-    return sorted(range(len(needs)), key=lambda index: (kinds.index(kinds[index]), not (needs[index] and needs[index].reusable)))
+        if not (self.built and left.get("reusable")):
+            return False
+        return (left["inputs"], left["suite"], set(left["identity"]["versions"])) == (self.inputs, self.suite, {node.name for node in self.nodes})
 
 
 def identity():
@@ -64,21 +61,21 @@ class Lab:
         self.running = running
 
     def provide(self, cluster, needs):
-        now = identity() if needs.built else None
+        now = identity()
         left = json.loads(self.record.read_text()) if self.record.exists() else {}
         left = left if now and left.get("identity") == now else {}
         self.record.write_text(json.dumps({**left, "reusable": False}))
-        if self.running:
+        if self.running and needs.built:
             self._take_running(needs, now, known=bool(left))
-        elif needs.is_met_by(left) and self._is_healthy():
+        elif needs.is_met_by(left) and self._is_healthy(needs.nodes):
             report("the cluster that is there fits")
-            self.inventory.reset(needs.inputs)
+            self.inventory.reset(needs.inputs, needs.nodes)
         else:
-            self._build(cluster, needs)
+            self.build(cluster, needs)
 
     def release(self, needs, passed):
-        left = {"identity": identity(), "inputs": self.inventory.inputs, "suite": needs.suite, "reusable": passed and needs.reusable and not self.running}
-        self.record.write_text(json.dumps(left))
+        reusable = passed and needs.reusable and not self.running
+        self.record.write_text(json.dumps({"identity": identity(), "inputs": self.inventory.inputs, "suite": needs.suite, "reusable": reusable}))
 
     def clear(self):
         if self.running:
@@ -88,30 +85,33 @@ class Lab:
     def _take_running(self, needs, now, known):
         """With the inventory that the last test on it has left. Any other cluster is taken to have the lab's inputs, or PREVIOUS."""
         if not now:
-            raise AssertionError("--running: no cluster answers" if needs.built else "this test needs new machines, and --running forbids that")
+            raise AssertionError("--running: no cluster answers")
         if not known:
             self.inventory.reset(PREVIOUS if PREVIOUS_VERSION in now["versions"].values() else {})
         inputs = self.inventory.inputs
-        if {**inputs, **needs.inputs} != inputs or needs.suite != machines.SUITE:
+        if {**inputs, **needs.inputs} != inputs or (needs.nodes, needs.suite) != (NODES, machines.SUITE):
             raise AssertionError(f"--running: this test needs {needs}, and the cluster has the inputs {inputs}")
         checks.assert_version(inputs.get("cluster_kubernetes_version", VERSION))
 
     @staticmethod
-    def _is_healthy():
+    def _is_healthy(nodes):
         try:
-            checks.assert_idle()
-            return client.readiness() == {node.name: "True" for node in NODES}
-        except (AssertionError, CommandFailed):
+            checks.assert_idle(nodes)
+            assert client.readiness() == {node.name: "True" for node in nodes}
+        except (AssertionError, CommandFailed) as error:
+            report(f"the cluster that is there is not healthy: {error}")
             return False
+        return True
 
-    def _build(self, cluster, needs):
-        report("creating machines")
+    def build(self, cluster, needs):
         self.clear()
+        report("creating machines")
         if needs.suite != machines.SUITE:
             command(AS_ROOT, "lab/image/build", (STATE / "ssh").resolve().parent, seconds=900, env=environment(LAB_SUITE=needs.suite))
-        machines.create(*NODES, suite=needs.suite)
-        self.inventory.reset(needs.inputs)
+        machines.create(*needs.nodes, suite=needs.suite)
+        self.inventory.reset(needs.inputs, needs.nodes)
         if needs.inputs.get("cluster_endpoint_address") == BALANCER.address:
             add_balancer(cluster)
         if needs.built:
             cluster.run("site")
+            client.wait_for_pods()

@@ -76,6 +76,14 @@ class Machine:
         """The command lines of the processes of this program."""
         return [process.command for process in self.processes() if process.program == program]
 
+    def has_process(self, pattern):
+        """Quicker than `processes`, for a moment that is short."""
+        # In brackets, the pattern does not match the shell that has it as an argument.
+        status = self.status("pgrep", "--full", f"[{pattern[0]}]{pattern[1:]}")
+        if status > 1:
+            raise CommandFailed(f"pgrep on {self} has exit status {status}")
+        return status == 0
+
     def booted_at(self):
         return int(self.run("systemctl", "show", "--property=UserspaceTimestampMonotonic", "--value"))
 

@@ -29,6 +29,15 @@ def recap(output):
     return {host: int(changed) for host, changed in re.findall(r"^(\S+) +: ok=\d+ +changed=(\d+)", output, re.MULTILINE)}
 
 
+def changed_tasks(output):
+    """The hosts on which each task has changed something."""
+    changed = {}
+    for task, results in re.findall(r"^(?:TASK|RUNNING HANDLER) \[([^\n]*)\] \*+$(.*?)(?=^TASK |^RUNNING HANDLER |\Z)", output, re.MULTILINE | re.DOTALL):
+        for host in re.findall(r"^changed: \[([^]]*)\]", results, re.MULTILINE):
+            changed.setdefault(task, []).append(host)
+    return changed
+
+
 def tail(output, count=60):
     """The last lines that say something: a playbook's recap and its table of phases stand after them."""
     lines = [line[:400] for line in output.partition("\nPLAY RECAP")[0].splitlines() if line.strip() and not line.startswith("skipping:")]

@@ -12,6 +12,7 @@ from .commands import ROOT
 REFUSED = "nothing on any host was changed"
 NO_DRIFT = "The cluster is what the inventory describes"
 FAILED_TWICE = "requests failed twice"
+UNPROFILED = "because the cluster has no security profile"
 
 
 def _named(tree):
@@ -23,11 +24,19 @@ def _named(tree):
         yield from _named(branch)
 
 
-def name_of(matches):
-    """The name of the one play or task below playbooks/ that matches, so that no test repeats it."""
-    (name,) = {one["name"] for file in ROOT.glob("playbooks/**/*.yml") for one in _named(yaml.safe_load(file.read_text())) if matches(one)}
+def name_of(matches, files="playbooks/**/*.yml"):
+    """The name of the one play or task that matches, so that no test repeats it."""
+    (name,) = {one["name"] for file in ROOT.glob(files) for one in _named(yaml.safe_load(file.read_text())) if matches(one)}
     return name
 
 
 def containerd_restart_play():
     return name_of(lambda play: "containerd_restarts).pending" in str(play.get("hosts")))
+
+
+def rewrite_task():
+    return name_of(lambda task: "quorum.kubeadm.object_rewrite" in task)
+
+
+def configure_task(role):
+    return f"quorum.kubeadm.{role} : " + name_of(lambda task: "quorum.kubeadm.config_files" in task, f"roles/{role}/tasks/main.yml")

@@ -7,15 +7,17 @@ from __future__ import annotations
 
 import os
 import sys
+from functools import partial
 from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.tests.long.harness import checks, runs, wording
+from ansible_collections.quorum.kubeadm.tests.long.harness import checks, rounds, runs, wording
 from ansible_collections.quorum.kubeadm.tests.long.harness.commands import ROOT, CommandFailed, command
 from ansible_collections.quorum.kubeadm.tests.long.harness.inventory import PREVIOUS, Inventory
-from ansible_collections.quorum.kubeadm.tests.long.harness.lab import Needs, sharing_order
-from ansible_collections.quorum.kubeadm.tests.long.harness.waiting import wait_for
+from ansible_collections.quorum.kubeadm.tests.long.harness.lab import Needs
+from ansible_collections.quorum.kubeadm.tests.long.harness.machines import NODES
+from ansible_collections.quorum.kubeadm.tests.long.harness.waiting import meanwhile, wait_for
 
 RECAP = """
 PLAY RECAP *********************************************************************
@@ -57,6 +59,19 @@ def test_waiting_in_vain_shows_the_last_value():
 def test_a_failed_probe_is_never_accepted():
     with pytest.raises(AssertionError, match="false has exit status 1"):
         wait_for("anything", lambda: command("false"), accept=lambda output: True, seconds=0)
+
+
+def test_what_runs_meanwhile_learns_of_the_end_and_its_error_is_raised():
+    with meanwhile(lambda ended: ended.wait(30)) as future:
+        pass
+    assert future.result() is True
+    with pytest.raises(CommandFailed), meanwhile(lambda ended: command("false")):
+        pass
+
+
+def test_changes_are_listed_by_task():
+    output = "TASK [role : A] ***\nok: [cp1]\nchanged: [cp2]\n\nTASK [B] ***\nok: [cp1]\nRUNNING HANDLER [C] ***\nchanged: [w1] => (item=x)\n"
+    assert runs.changed_tasks(output + RECAP) == {"role : A": ["cp2"], "C": ["w1"]}
 
 
 def test_a_run_must_end_as_expected(start):
@@ -115,31 +130,40 @@ def test_no_request_is_lost_only_where_every_sum_says_so(printed):
         (Needs(), {"reusable": False}, False),
         (Needs(), {"suite": "trixie"}, False),
         (Needs(built=False), {}, False),
+        (Needs(nodes=NODES[:4]), {}, False),
     ],
 )
 def test_a_cluster_is_reused_only_if_it_fits(needs, left, fits):
-    assert needs.is_met_by({"inputs": {}, "suite": "bookworm", "reusable": True, **left}) is fits
-
-
-def test_tests_for_the_same_cluster_run_together_and_those_that_use_it_up_last():
-    assert sharing_order([Needs(), Needs(PREVIOUS), None, Needs(reusable=True), Needs(PREVIOUS), Needs(reusable=True)]) == [3, 5, 0, 1, 4, 2]
+    identity = {"versions": {node.name: "1.37.2" for node in NODES}}
+    assert needs.is_met_by({"identity": identity, "inputs": {}, "suite": "bookworm", "reusable": True, **left}) is fits
 
 
 def test_a_copy_of_the_inventory_keeps_its_paths_and_the_order_of_hosts(tmp_path):
     inventory = Inventory(tmp_path / "inventory")
-    inventory.reset({"a": 1})
+    inventory.reset({"a": 1}, NODES[:4])
     inventory.update(b=2)
     inventory.replace_host("cp2", "cp0", ansible_host="192.0.2.1")
     assert inventory.inputs == {"a": 1, "b": 2}
     assert inventory.read("group_vars/all/connection.yml")["lab_state"] == f"{ROOT}/lab/.state"
     assert list(inventory.read("hosts.yml")["control_planes"]["hosts"]) == ["cp1", "cp0", "cp3"]
+    assert inventory.read("hosts.yml")["workers"] == {"hosts": {"w1": {"ansible_host": "198.18.64.21"}}}
+
+
+def test_a_seed_repeats_its_round_also_when_the_run_is_named():
+    drawn = [rounds.draw(seed) for seed in range(200)]
+    assert drawn == [rounds.draw(one.seed, one.victim) for one in drawn]
+    assert {one.victim for one in drawn} == set(rounds.VICTIMS)
+    assert {one.manner for one in drawn} == set(rounds.MANNERS)
+    assert [one.balanced for one in drawn[:17]] == [False] * 8 + [True] * 8 + [False]
 
 
 @pytest.mark.parametrize("phrase", [value for name, value in vars(wording).items() if name.isupper() and isinstance(value, str)])
 def test_the_collection_has_the_phrase(phrase):
-    assert any(phrase in file.read_text() for file in ROOT.glob("plugins/plugin_utils/**/*.py"))
+    assert any(phrase in file.read_text() for file in [*ROOT.glob("plugins/plugin_utils/**/*.py"), *ROOT.glob("lab/auditing/*.py")])
 
 
-@pytest.mark.parametrize("name", [wording.containerd_restart_play])
+@pytest.mark.parametrize(
+    "name", [wording.containerd_restart_play, wording.rewrite_task, *(partial(wording.configure_task, role) for role in ("haproxy", "keepalived"))]
+)
 def test_the_playbooks_have_the_play_or_task(name):
     assert "{{" not in name()
