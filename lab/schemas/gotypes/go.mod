@@ -1,0 +1,3 @@
+module quorum.test/schemas/gotypes
+
+go 1.22

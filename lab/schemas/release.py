@@ -1,0 +1,86 @@
+"""Access to one release: its programs in a bundle, and its sources in Go modules."""
+
+from __future__ import annotations
+
+import json
+import shutil
+import subprocess
+import tarfile
+from collections.abc import Iterator
+from pathlib import Path
+from typing import IO, Any
+
+from ..bundle.compiled import SOURCES
+from ..bundle.progress import BundleError, run
+from ..bundle.toolchain import Go
+from ..bundle.versions import Release
+
+GOTYPES = Path(__file__).parent / "gotypes"
+ETCD_MODULE = "go.etcd.io/etcd/server/v3"
+SECONDS = 60
+
+
+class Sources:
+    """The Go modules that the release's go.mod files name, downloaded when they are first needed."""
+
+    def __init__(self, release: Release, go: Go, scratch: Path) -> None:
+        self._release, self._go, self._gotypes = release, go, scratch / "gotypes"
+        self._modules: dict[str, Path] = {}
+        self._declarations: dict[str, Any] = {}
+
+    def path(self, name: str) -> Path:
+        """Return the directory of an import path, or a file in it."""
+        product, module = ("etcd", ETCD_MODULE) if name.startswith(ETCD_MODULE) else ("kubernetes", "/".join(name.split("/")[:2]))
+        if module not in self._modules:
+            directory = SOURCES / self._release.sources.get(product, product)
+            answer = run([self._go.command, "mod", "download", "-json", module], cwd=directory, env=self._go.environment())
+            self._modules[module] = Path(json.loads(answer)["Dir"])
+        return self._modules[module] / name.removeprefix(module).lstrip("/")
+
+    def text(self, name: str) -> str:
+        return self.path(name).read_text(encoding="utf-8")
+
+    def code(self, *names: str) -> Iterator[str]:
+        """Yield the text of each Go file below these import paths, without tests."""
+        files = (file for name in names for file in self.path(name).rglob("*.go"))
+        return (file.read_text(encoding="utf-8") for file in files if not file.name.endswith("_test.go"))
+
+    def declarations(self, package: str) -> Any:
+        if not self._gotypes.exists():
+            run([self._go.command, "build", "-trimpath", "-o", self._gotypes, "."], cwd=GOTYPES, env=self._go.environment())
+        if package not in self._declarations:
+            self._declarations[package] = json.loads(run([self._gotypes, package, self.path(package)]))
+        return self._declarations[package]
+
+
+def program(bundle: Path, name: str, scratch: Path) -> Path:
+    """Return a program of a bundle: from bin/, or extracted from the image of that name."""
+    if (bundle / "bin" / name).exists():
+        return bundle / "bin" / name
+    image = bundle / "images" / f"{name}.tar"
+    with tarfile.open(image) as archive:
+
+        def blob(descriptor: Any) -> IO[bytes]:
+            return _content(archive, f"blobs/{descriptor['digest'].replace(':', '/')}")
+
+        manifest = json.load(blob(json.load(_content(archive, "index.json"))["manifests"][0]))
+        for descriptor in reversed(manifest["layers"]):
+            with tarfile.open(fileobj=blob(descriptor)) as layer:
+                for member in (member for member in layer.getnames() if member.lstrip("./") == f"usr/local/bin/{name}"):
+                    with (scratch / name).open("wb") as output:
+                        shutil.copyfileobj(_content(layer, member), output)
+                    (scratch / name).chmod(0o755)
+                    return scratch / name
+    raise BundleError(f"{image} has no /usr/local/bin/{name}")
+
+
+def _content(archive: tarfile.TarFile, name: str) -> IO[bytes]:
+    found = archive.extractfile(name)
+    if found is None:
+        raise BundleError(f"{name} in an image is not a file")
+    return found
+
+
+def output(*command: str | Path) -> str:
+    """Return what a program prints on both streams, whatever its exit status."""
+    return subprocess.run(command, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=SECONDS, check=False).stdout
