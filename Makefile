@@ -5,7 +5,7 @@ export ANSIBLE_COLLECTIONS_PATH := $(CURDIR)/collections
 export MOLECULE_GLOB := molecule/*/molecule.yml
 
 .DEFAULT_GOAL := help
-.PHONY: help demo drill audit clean test test-long lint unit molecule bench setup build files compat docs tables
+.PHONY: help demo drill audit clean test test-long lint unit molecule bench setup build files compat docs tables minor
 
 help: ## List these commands
 	@awk -F ':.*## ' '/^[a-z-]+:.*## /{ printf "  make %-10s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -66,3 +66,7 @@ files: build ## Write tests/tarball.txt, the list of what may leave the clone, f
 tables: setup ## Write docs/reference/inputs.md and the tables of the roles' READMEs from what they describe
 	python tests/role_tables.py
 	PYTHONPATH=collections python -m ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.inputs_page > docs/reference/inputs.md
+
+minor: ## Write the tables of flags, feature gates and fields of a Kubernetes release: make minor VERSION=1.37.2
+	lab/setup --also $(or $(VERSION),$(error name the release, such as: make minor VERSION=1.37.2))
+	python -m lab.schemas.generate $(VERSION)

@@ -16,8 +16,9 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.calico_manifest import TESTED as CALICO_RELEASES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import Check
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.kubeadm_fields import PREFLIGHT_CHECKS, slips
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.minors import MINORS
 
-KUBERNETES_MINORS = (35, 36, 37)
+KUBERNETES_MINORS = tuple(MINORS)
 DEFAULT_KUBERNETES_VERSION = "1.37.2"
 
 

@@ -13,6 +13,7 @@ from typing import Literal, NamedTuple, TypedDict
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import release
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.minors import MINORS
 
 Mode = Literal["apply", "node"]
 
@@ -20,14 +21,9 @@ Mode = Literal["apply", "node"]
 COMPONENTS = ("kube-apiserver", "kube-controller-manager", "kube-scheduler")
 ETCD = "etcd"
 
-# By the target's minor: a minor of etcd, and the oldest release of it that may be there. etcd 3.6 makes zombie members of those before 3.5.26
-# (etcd#20967), and etcd 3.7 wants every member to be at least 3.6.11 (etcd's upgrade_3_7 guide); kubeadm looks at neither (kubeadm#3247).
-OLDEST_ETCD: Mapping[int, Mapping[tuple[int, ...], tuple[int, ...]]] = {
-    36: {(3, 5): (3, 5, 26)},
-    37: {(3, 5): (3, 6, 11), (3, 6): (3, 6, 11)},
-}
-# DefaultEtcdVersion in cmd/kubeadm/app/constants/constants.go of v1.35.4, v1.36.3 to v1.36.5 and v1.37.2, by minor.
-KUBEADM_ETCD: Mapping[int, str] = {35: "3.6.6-0", 36: "3.6.8-0", 37: "3.7.0-0"}
+# By the target's minor: a minor of etcd, and the oldest release of it that may be there.
+OLDEST_ETCD = {number: row.oldest_etcd for number, row in MINORS.items() if row.oldest_etcd}
+KUBEADM_ETCD = {number: row.etcd for number, row in MINORS.items()}
 
 
 class NodeVersions(NamedTuple):

@@ -37,6 +37,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.k
     check_kubelet_certificates,
     check_kubelet_config,
     check_marks,
+    check_removed_flags,
 )
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.pod_network_checks import (
     check_calico,
@@ -101,6 +102,7 @@ CHECKS: tuple[tuple[Aspect, Callable[[Situation], Iterator[Problem]]], ...] = (
     ("building", check_kubeconfig),
     ("building", check_component_configs),
     ("building", check_feature_gates),
+    ("building", check_removed_flags),
     ("building", check_static_pods),
     ("building", check_leases),
     ("building", check_validity),
@@ -147,6 +149,7 @@ CHECKS: tuple[tuple[Aspect, Callable[[Situation], Iterator[Problem]]], ...] = (
     ("upgrading", upgrade_checks.check_upgrade_etcd),
     ("upgrading", upgrade_checks.check_upgrade_settings),
     ("upgrading", upgrade_checks.check_upgrade_gates),
+    ("upgrading", check_removed_flags),
     ("upgrading", upgrade_checks.check_upgrade_apis),
     ("upgrading", upgrade_checks.check_upgrade_calico),
     ("upgrading", upgrade_checks.check_upgrade_room),

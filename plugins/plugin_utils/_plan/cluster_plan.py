@@ -47,10 +47,10 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render import api_
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.firewall_rules import Place, plan_firewall, plan_places
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.kubeadm_documents import Document
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.kubelet_certificates import kubelet_certificates
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.minors import MINORS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import cluster_bundle
 
-# PauseVersion in cmd/kubeadm/app/constants/constants.go of k8s.io/kubernetes v1.35.4, v1.36.3 and v1.37.2, by minor.
-PAUSE_TAGS = {35: "3.10.1", 36: "3.10.2", 37: "3.10.2"}
+PAUSE_TAGS = {number: row.pause for number, row in MINORS.items()}
 
 
 class Refused(ValueError):

@@ -21,20 +21,11 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation im
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.procedures import DESPITE_BUDGETS, RECONFIGURE, SITE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.removal import remove_command
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas import feature_gates
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.minors import MINORS
 
-# The first release of Calico that is tested with a minor of Kubernetes (docs.tigera.io, system requirements of each release).
-OLDEST_CALICO = {35: (3, 30), 36: (3, 32), 37: (3, 33)}
-# What kubeadm-config may hold of earlier versions: the first minor that refuses it, the text, what it is, and what to do (CHANGELOG-1.36 and 1.37).
-REMOVED_SETTINGS = (
-    (36, "ControlPlaneKubeletLocalMode", "the feature gate ControlPlaneKubeletLocalMode", "take it out by `kubectl -n kube-system edit cm kubeadm-config`"),
-    (37, "kubeadm.k8s.io/v1beta3", "the API version v1beta3", "write it anew in v1beta4 by `kubeadm config migrate` of Kubernetes 1.36"),
-    (
-        37,
-        "name: experimental-",
-        "a flag of etcd that begins with experimental-",
-        "delete it from cluster_kubeadm_config, and run `ansible-playbook quorum.kubeadm.reconfigure`",
-    ),
-)
+OLDEST_CALICO = {minor: row.oldest_calico for minor, row in MINORS.items()}
+# What kubeadm-config may hold of earlier versions: the first minor that refuses it, the text, what it is, and what to do.
+REMOVED_SETTINGS = tuple((minor, *setting) for minor, row in MINORS.items() for setting in row.removed_settings)
 
 
 def _raises_minor(following: upgrade.Upgrade | None) -> bool:

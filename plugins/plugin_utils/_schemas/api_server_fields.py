@@ -3,9 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The fields of the documents that API servers read from files: who may ask them, what they admit, and what they audit.
 
-The names and types are those of pkg/apis/apiserver/v1/types.go and pkg/apis/audit/v1/types.go of k8s.io/apiserver v0.37.2, and of admission/api/v1/types.go of
-k8s.io/pod-security-admission v0.37.2. What is refused besides is what keeps an API server from starting (pkg/apis/apiserver/validation/validation.go), or the
-cluster from working. Expressions in CEL are left to the API server.
+The tables of each minor add the fields that are not written here. What is refused besides is what keeps an API server from starting
+(pkg/apis/apiserver/validation/validation.go of k8s.io/apiserver), or the cluster from working. Expressions in CEL are left to the API server.
 """
 
 from __future__ import annotations
@@ -15,6 +14,7 @@ from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import API_SERVER_FILES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_kinds import Fault
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.go_types import document
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.kubeadm_fields import (
     DURATION,
     PATH,
@@ -53,7 +53,7 @@ def _object(version: str, kind: str) -> dict[str, Shape]:
 
 EXTRA_KEY = Pattern("[a-z0-9.-]+/[^A-Z]+", "write a domain of yours before it, and all in lower case, such as example.org/department")
 CLAIM: dict[str, Shape] = {"claim": "str", "prefix": "str", "expression": "str"}
-AUTHENTICATION_CONFIGURATION: dict[str, Shape] = {
+_AUTHENTICATION_CONFIGURATION: dict[str, Shape] = {
     **_object(API, "AuthenticationConfiguration"),
     "jwt": ListOf(
         {
@@ -77,8 +77,9 @@ AUTHENTICATION_CONFIGURATION: dict[str, Shape] = {
     ),
     "anonymous": {"enabled": "bool", "conditions": ListOf({"path": PATH})},
 }
+AUTHENTICATION_CONFIGURATION = document("AuthenticationConfiguration", _AUTHENTICATION_CONFIGURATION)
 
-AUTHORIZATION_CONFIGURATION: dict[str, Shape] = {
+_AUTHORIZATION_CONFIGURATION: dict[str, Shape] = {
     **_object(API, "AuthorizationConfiguration"),
     "authorizers": ListOf(
         {
@@ -99,22 +100,25 @@ AUTHORIZATION_CONFIGURATION: dict[str, Shape] = {
         }
     ),
 }
+AUTHORIZATION_CONFIGURATION = document("AuthorizationConfiguration", _AUTHORIZATION_CONFIGURATION)
 WEBHOOK_NEEDS = ("timeout", "authorizedTTL", "unauthorizedTTL", "subjectAccessReviewVersion", "failurePolicy", "connectionInfo")
 
-ADMISSION_CONFIGURATION: dict[str, Shape] = {
+_ADMISSION_CONFIGURATION: dict[str, Shape] = {
     **_object(API, "AdmissionConfiguration"),
     "plugins": ListOf({"name": "str", "path": PATH, "configuration": "dict[str, Any]"}),
 }
+ADMISSION_CONFIGURATION = document("AdmissionConfiguration", _ADMISSION_CONFIGURATION)
 LEVEL = OneOf(("privileged", "baseline", "restricted"))
 LEVEL_OF = Pattern(r"latest|v1\.[0-9]+", "write latest, or a version such as v1.37")
-POD_SECURITY_CONFIGURATION: dict[str, Shape] = {
+_POD_SECURITY_CONFIGURATION: dict[str, Shape] = {
     **_object("pod-security.admission.config.k8s.io/v1", "PodSecurityConfiguration"),
     "defaults": {f"{mode}{part}": shape for mode in ("enforce", "audit", "warn") for part, shape in (("", LEVEL), ("-version", LEVEL_OF))},
     "exemptions": {"usernames": "list[str]", "runtimeClasses": "list[str]", "namespaces": "list[str]"},
 }
+POD_SECURITY_CONFIGURATION = document("PodSecurityConfiguration", _POD_SECURITY_CONFIGURATION)
 
 STAGES = ("RequestReceived", "ResponseStarted", "ResponseComplete", "Panic")
-AUDIT_POLICY: dict[str, Shape] = {
+_AUDIT_POLICY: dict[str, Shape] = {
     **_object("audit.k8s.io/v1", "Policy"),
     "metadata": "dict[str, Any]",
     "rules": ListOf(
@@ -128,6 +132,7 @@ AUDIT_POLICY: dict[str, Shape] = {
     "omitStages": "list[str]",
     "omitManagedFields": "bool",
 }
+AUDIT_POLICY = document("Policy", _AUDIT_POLICY)
 
 
 @of_document(AUTHENTICATION_CONFIGURATION, "the AuthenticationConfiguration")

@@ -3,8 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The fields of the KubeletConfiguration and the KubeProxyConfiguration.
 
-The names and types are those of config/v1beta1/types.go of k8s.io/kubelet v0.37.2 and config/v1alpha1/types.go of k8s.io/kube-proxy v0.37.2, the limits those
-of ValidateKubeletConfiguration (pkg/kubelet/apis/config/validation/validation.go of k8s.io/kubernetes v1.37.2). Both programs read a document with an unknown
+The names and types are in the tables of each minor. Written here are the fields that take less than their type: the limits are those of
+ValidateKubeletConfiguration (pkg/kubelet/apis/config/validation/validation.go of k8s.io/kubernetes v1.37.2). Both programs read a document with an unknown
 field as if the field were not there, and do not start with a value that they do not take.
 """
 
@@ -16,8 +16,10 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas import tables
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.component_flags import CIPHER_SUITES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_kinds import PORT_TEXT, Fault
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.go_types import document
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.kubeadm_fields import (
     DURATION,
     PATH,
@@ -31,6 +33,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.kubeadm_fi
     of_document,
     unknown_name,
 )
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.minors import OLDEST
 
 
 def _each(shape: Shape, names: str) -> dict[str, Shape]:
@@ -63,39 +66,20 @@ LOGGING: dict[str, Shape] = {
     "options": {"text": OUTPUT, "json": OUTPUT},
 }
 
-KUBELET_CONFIGURATION: dict[str, Shape] = {
+_KUBELET: dict[str, Shape] = {
     # What kubeadm says anyway may be said, and nothing else.
     "apiVersion": OneOf(("kubelet.config.k8s.io/v1beta1",)),
     "kind": OneOf(("KubeletConfiguration",)),
     "staticPodPath": OneOf(("/etc/kubernetes/manifests",)),
-    **_each(
-        "bool",
-        "enableServer rotateCertificates serverTLSBootstrap enableDebuggingHandlers enableContentionProfiling cgroupsPerQOS singleProcessOOMKill runOnce "
-        "cpuCFSQuota serializeImagePulls mergeDefaultEvictionSettings enableControllerAttachDetach protectKernelDefaults makeIPTablesUtilChains failSwapOn "
-        "kernelMemcgNotification enableSystemLogHandler enableSystemLogQuery enableProfilingHandler enableDebugFlagsHandler seccompDefault registerNode "
-        "localStorageCapacityIsolation failCgroupV1",
-    ),
-    **_each(
-        "str",
-        "staticPodURL address healthzBindAddress clusterDomain kubeletCgroups systemCgroups cgroupRoot podCIDR contentType showHiddenMetricsForVersion "
-        "systemReservedCgroup kubeReservedCgroup providerID",
-    ),
     **_each(PATH_OR_NOTHING, "podLogsDir tlsCertFile tlsPrivateKeyFile resolvConf volumePluginDir"),
     "reservedSystemCPUs": Pattern("([0-9]+(-[0-9]+)?(,(?!$)|$))*", 'write numbers and ranges of processors in quotes, such as "0,2-3"'),
     **_each(OneOf(("unix:///run/containerd/containerd.sock", "unix:///var/run/containerd/containerd.sock")), "containerRuntimeEndpoint imageServiceEndpoint"),
-    **_each(
-        DURATION,
-        "syncFrequency fileCheckFrequency httpCheckFrequency streamingConnectionIdleTimeout nodeStatusUpdateFrequency nodeStatusReportFrequency "
-        "imageMinimumGCAge imageMaximumGCAge volumeStatsAggPeriod cpuManagerReconcilePeriod runtimeRequestTimeout "
-        "evictionPressureTransitionPeriod containerLogMonitorInterval shutdownGracePeriod shutdownGracePeriodCriticalPods",
-    ),
     "cpuCFSQuotaPeriod": CFS_PERIOD,
     **_each(
         COUNT,
         "registryPullQPS registryBurst eventRecordQPS eventBurst maxPods kubeAPIQPS kubeAPIBurst maxOpenFiles "
         "evictionMaxPodGracePeriod podsPerCore",
     ),
-    **_each("int", "podPidsLimit nodeStatusMaxImages"),
     **_each(Number(1), "maxParallelImagePulls containerLogMaxWorkers nodeLeaseDurationSeconds"),
     "tlsMinVersion": OneOf(("", "VersionTLS10", "VersionTLS11", "VersionTLS12", "VersionTLS13")),
     "containerLogMaxSize": QUANTITY,
@@ -104,14 +88,9 @@ KUBELET_CONFIGURATION: dict[str, Shape] = {
     **_each(PERCENT, "imageGCHighThresholdPercent imageGCLowThresholdPercent"),
     **_each(BIT, "iptablesMasqueradeBit iptablesDropBit"),
     "oomScoreAdj": OOM_SCORE,
-    **_each("dict[str, str]", "cpuManagerPolicyOptions topologyManagerPolicyOptions qosReserved defaultPodSysctls"),
     **_each({**_each(THRESHOLD, SIGNALS), **_each(NUMBER_FREE, SIGNALS_OF_NUMBERS)}, "evictionHard evictionSoft evictionMinimumReclaim"),
     "evictionSoftGracePeriod": _each(DURATION, f"{SIGNALS} {SIGNALS_OF_NUMBERS}"),
     **_each({**_each(QUANTITY, "cpu"), **_each(BYTES, "memory ephemeral-storage"), "pid": QUANTITY}, "systemReserved kubeReserved"),
-    **_each("list[str]", "tlsCipherSuites preloadedImagesVerificationAllowlist clusterDNS enforceNodeAllocatable allowedUnsafeSysctls"),
-    "tlsCurvePreferences": "list[int]",
-    "staticPodURLHeader": "dict[str, Any]",
-    "featureGates": "dict[str, bool]",
     "cgroupDriver": OneOf(("systemd", "cgroupfs")),
     "cpuManagerPolicy": OneOf(("none", "static")),
     "memoryManagerPolicy": OneOf(("None", "Static")),
@@ -122,59 +101,35 @@ KUBELET_CONFIGURATION: dict[str, Shape] = {
     "imagePullCredentialsVerificationPolicy": OneOf(("NeverVerify", "NeverVerifyPreloadedImages", "NeverVerifyAllowlistedImages", "AlwaysVerify")),
     "memoryReservationPolicy": OneOf(("None", "TieredReservation")),
     "memorySwap": {"swapBehavior": OneOf(("", "NoSwap", "LimitedSwap"))},
-    "memoryThrottlingFactor": "float",
-    "authentication": {
-        "x509": {"clientCAFile": PATH_OR_NOTHING},
-        "webhook": {"enabled": "bool", "cacheTTL": DURATION},
-        "anonymous": {"enabled": "bool"},
-    },
-    "authorization": {
-        "mode": OneOf(("Webhook", "AlwaysAllow")),
-        "webhook": {"cacheAuthorizedTTL": DURATION, "cacheUnauthorizedTTL": DURATION},
-    },
+    "authentication": {"x509": {"clientCAFile": PATH_OR_NOTHING}},
+    "authorization": {"mode": OneOf(("Webhook", "AlwaysAllow"))},
     "logging": LOGGING,
-    "shutdownGracePeriodByPodPriority": ListOf({"priority": "int", "shutdownGracePeriodSeconds": "int"}),
-    "crashLoopBackOff": {"maxContainerRestartPeriod": DURATION},
-    "reservedMemory": ListOf({"numaNode": "int", "limits": "dict[str, Any]"}),
     "registerWithTaints": TAINTS,
-    "tracing": {"endpoint": "str", "samplingRatePerMillion": COUNT},
-    "userNamespaces": {"idsPerPod": "int"},
+    "tracing": {"samplingRatePerMillion": COUNT},
 }
+KUBELET_CONFIGURATION = document("KubeletConfiguration", _KUBELET)
 
-KUBE_PROXY_CONFIGURATION: dict[str, Shape] = {
+_KUBE_PROXY: dict[str, Shape] = {
     "apiVersion": OneOf(("kubeproxy.config.k8s.io/v1alpha1",)),
     "kind": OneOf(("KubeProxyConfiguration",)),
-    **_each("bool", "bindAddressHardFail enableProfiling windowsRunAsService"),
-    **_each("str", "hostnameOverride showHiddenMetricsForVersion clusterCIDR portRange"),
     **_each(LISTENER, "healthzBindAddress metricsBindAddress"),
     "bindAddress": ADDRESS,
-    "featureGates": "dict[str, bool]",
-    "clientConnection": {"kubeconfig": "str", "acceptContentTypes": "str", "contentType": "str", "qps": "float", "burst": COUNT},
+    "clientConnection": {"burst": COUNT},
     "logging": LOGGING,
     "mode": OneOf(("", "iptables", "ipvs", "nftables")),
-    "iptables": {"masqueradeBit": BIT, "syncPeriod": DURATION, "minSyncPeriod": DURATION, **_each("bool", "masqueradeAll localhostNodePorts")},
-    "ipvs": {
-        **_each(DURATION, "syncPeriod minSyncPeriod tcpTimeout tcpFinTimeout udpTimeout"),
-        "scheduler": OneOf(("", "rr", "wrr", "lc", "wlc", "fo", "ovf", "lblc", "lblcr", "sh", "dh", "sed", "nq", "mh", "twos")),
-        "excludeCIDRs": "list[str]",
-        "strictARP": "bool",
-    },
-    "nftables": {"masqueradeBit": BIT, "syncPeriod": DURATION, "minSyncPeriod": DURATION, "masqueradeAll": "bool"},
-    "winkernel": {**_each("str", "networkName sourceVip rootHnsEndpointName"), **_each("bool", "enableDSR forwardHealthCheckVip")},
+    "iptables": {"masqueradeBit": BIT},
+    "ipvs": {"scheduler": OneOf(("", "rr", "wrr", "lc", "wlc", "fo", "ovf", "lblc", "lblcr", "sh", "dh", "sed", "nq", "mh", "twos"))},
+    "nftables": {"masqueradeBit": BIT},
     "detectLocalMode": OneOf(("", "ClusterCIDR", "NodeCIDR", "BridgeInterface", "InterfaceNamePrefix")),
-    "detectLocal": {"bridgeInterface": "str", "interfaceNamePrefix": "str"},
-    "nodePortAddresses": "list[str]",
     "oomScoreAdj": OOM_SCORE,
-    "conntrack": {
-        **_each(COUNT, "maxPerCore min"),
-        **_each(DURATION, "tcpEstablishedTimeout tcpCloseWaitTimeout udpTimeout udpStreamTimeout"),
-        "tcpBeLiberal": "bool",
-    },
-    "configSyncPeriod": DURATION,
+    "conntrack": _each(COUNT, "maxPerCore min"),
 }
+KUBE_PROXY_CONFIGURATION = document("KubeProxyConfiguration", _KUBE_PROXY)
 
 # The first minor version of Kubernetes whose kubelet has a field; the others are older than the oldest that is supported.
-SINCE = {"tlsCurvePreferences": 36, "memoryReservationPolicy": 36, "defaultPodSysctls": 37}
+SINCE = tables.LazyDict(
+    lambda: {name: minor for name, minor in tables.first_minors(lambda release: release["fields"]["KubeletConfiguration"]).items() if minor > OLDEST}
+)
 
 
 def _is_address(text: str) -> bool:

@@ -3,7 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The fields of kubeadm's documents that a user may set, and what to write instead of those that follow from something else.
 
-The names and types are those of API v1beta4: cmd/kubeadm/app/apis/kubeadm/v1beta4/types.go of k8s.io/kubernetes v1.37.2.
+The names and types are those of API v1beta4. Each field needs a decision whether the collection manages it, so all are listed here; a test compares them
+with the tables of each minor.
 """
 
 from __future__ import annotations
@@ -14,7 +15,7 @@ import re
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import Any, NamedTuple, Union
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas import component_flags
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas import component_flags, tables
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.component_flags import FLAGS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_kinds import KINDS, PORT_TEXT, Fault, field_advice, shown
 
@@ -78,15 +79,8 @@ PREFLIGHT_CHECKS = (
     "all CRI ContainerRuntimeVersion Firewalld IsPrivilegedUser Hostname HTTPProxy HTTPProxyCIDR SystemVerification KubernetesVersion KubeletVersion Swap "
     "ExternalEtcdVersion ImagePull NumCPU Mem Service-Kubelet CreateJob ControlPlaneNodesReady StaticPodManifest"
 ).split()
-# The phases of `kubeadm init` and `kubeadm join` (cmd/kubeadm/app/cmd/phases).
-PHASES = (
-    "preflight certs certs/all certs/sa kubeconfig kubeconfig/all etcd etcd/local control-plane control-plane/all control-plane/apiserver "
-    "control-plane/controller-manager control-plane/scheduler kubelet-start wait-control-plane upload-config upload-config/all upload-config/kubeadm "
-    "upload-config/kubelet upload-certs mark-control-plane bootstrap-token kubelet-finalize addon addon/all addon/coredns addon/kube-proxy show-join-command "
-    "control-plane-prepare control-plane-prepare/all control-plane-prepare/download-certs control-plane-prepare/certs control-plane-prepare/kubeconfig "
-    "control-plane-prepare/control-plane etcd-join kubelet-wait-bootstrap control-plane-join control-plane-join/all "
-    "control-plane-join/mark-control-plane"
-).split()
+# The phases of `kubeadm init` and `kubeadm join`.
+PHASES = tables.in_any_minor(lambda release: release["phases"])
 LABEL_NAME = "[A-Za-z0-9]([A-Za-z0-9_.-]{0,61}[A-Za-z0-9])?"
 _LABEL_KEY = rf"([a-z0-9]([a-z0-9.-]*[a-z0-9])?/)?{LABEL_NAME}"
 TAINT_EFFECTS = ("NoSchedule", "PreferNoSchedule", "NoExecute")
@@ -385,7 +379,7 @@ _OWN_FLAGS = {
     "etcd.local.extraArgs": component_flags.OF_ETCD,
     "nodeRegistration.kubeletExtraArgs": component_flags.OF_KUBELET,
 }
-_OF_ONE_VALUE = (*component_flags.SWITCHES, *component_flags.NUMBERS, *component_flags.DURATIONS)
+_OF_ONE_VALUE = tables.LazyList(lambda: (*component_flags.SWITCHES, *component_flags.NUMBERS, *component_flags.DURATIONS))
 
 # Flags that take one of a few texts.
 CHOICES = {
@@ -406,7 +400,7 @@ VALUES = (
     *(((name,), Pattern(choices.replace(" ", "|"), f"write one of {choices.replace(' ', ', ')}")) for name, choices in CHOICES.items()),
     # What strconv.ParseBool reads.
     (component_flags.SWITCHES, Pattern("1|t|T|TRUE|true|True|0|f|F|FALSE|false|False", 'write "true" or "false"')),
-    ((*component_flags.NUMBERS, "v"), Pattern("[-+]?[0-9]+", 'write a whole number in quotes, such as "100"')),
+    (tables.LazyList(lambda: (*component_flags.NUMBERS, "v")), Pattern("[-+]?[0-9]+", 'write a whole number in quotes, such as "100"')),
     (component_flags.DURATIONS, DURATION),
     (("service-node-port-range",), Pattern(f"{PORT_TEXT}-{PORT_TEXT}", "write the first and the last port, such as 30000-32767")),
     # Those that were built in are gone since 1.31 (KEP-2395).
@@ -431,7 +425,7 @@ VALUES_OF_ETCD = (
 )
 # Flags whose values are names, separated by commas: what they name, and all that there are.
 LISTS: dict[str, tuple[str, Sequence[str]]] = {
-    **dict.fromkeys(("enable-admission-plugins", "disable-admission-plugins"), ("admission plugin", component_flags.ADMISSION_PLUGINS)),
+    **dict.fromkeys(component_flags.ADMISSION_FLAGS, ("admission plugin", component_flags.ADMISSION_PLUGINS)),
     "tls-cipher-suites": ("cipher suite", component_flags.CIPHER_SUITES),
     "kubelet-preferred-address-types": ("type of address", ("Hostname", "InternalDNS", "InternalIP", "ExternalDNS", "ExternalIP")),
 }

@@ -1,7 +1,7 @@
 # Copyright: Quorum contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Checks of the settings of kubelets and kube-proxy, and of feature gates."""
+"""Checks of the settings of kubelets and kube-proxy, of feature gates, and of flags that a minor has removed."""
 
 from __future__ import annotations
 
@@ -15,13 +15,13 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.a
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import node_marks
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import grouped
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas import component_fields, feature_gates
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas import component_fields, component_flags, feature_gates
 
 
 def check_component_configs(situation: Situation) -> Iterator[Problem]:
     """What depends on other inputs in the documents of kubelets and kube-proxy."""
     inputs = situation.inputs
-    for name, since in component_fields.SINCE.items():
+    for name, since in component_fields.SINCE.items() if any(host.inputs.kubelet_config for host in situation.nodes) else ():
         hosts = [host.host for host in situation.nodes if name in host.inputs.kubelet_config]
         if hosts and situation.kubernetes_minor < since:
             wrong = f"has {name}, which the kubelet has since Kubernetes 1.{since}, and {situation.version} is wanted"
@@ -65,6 +65,18 @@ def check_feature_gates(situation: Situation) -> Iterator[Problem]:
     if unknown and minor >= feature_gates.NEWEST:
         wrong = f"has featureGates with {listed(unknown)}, which kubeadm {situation.version} does not have"
         yield Problem("cluster_kubeadm_config", wrong, "leave it out; those of components are flags, such as apiServer.extraArgs: [{name: feature-gates, ...}]")
+
+
+def check_removed_flags(situation: Situation) -> Iterator[Problem]:
+    """The inputs accept the flags of every supported minor, but no component starts with one that its own has removed."""
+    minor, config = situation.kubernetes_minor, situation.inputs.kubeadm_config
+    for field, program in (("apiServer", "kube-apiserver"), ("controllerManager", "kube-controller-manager"), ("scheduler", "kube-scheduler")):
+        yield from (Problem("cluster_kubeadm_config", *fault) for fault in component_flags.removed(program, config.get(field, {}).get("extraArgs", []), minor))
+    of_kubelets: dict[tuple[str, str], list[str]] = {}
+    for host in situation.nodes:
+        for fault in component_flags.removed("kubelet", host.inputs.kubeadm_node_config.get("nodeRegistration", {}).get("kubeletExtraArgs", []), minor):
+            of_kubelets.setdefault(fault, []).append(host.host)
+    yield from (Problem(f"cluster_kubeadm_node_config of {listed(hosts)}", *fault) for fault, hosts in of_kubelets.items())
 
 
 def check_kernel_defaults(situation: Situation) -> Iterator[Problem]:

@@ -12,9 +12,10 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems impo
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import release
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.minors import MINORS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import cluster_bundle
 
-OLDEST_CONTAINERD = {36: (2, 0, 0), 37: (2, 0, 0)}
+OLDEST_CONTAINERD = {minor: row.oldest_containerd for minor, row in MINORS.items() if row.oldest_containerd}
 
 
 def check_containerd(situation: Situation) -> Iterator[Problem]:

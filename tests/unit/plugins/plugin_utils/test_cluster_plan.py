@@ -1844,6 +1844,13 @@ def test_etcd_of_the_version_comes_where_the_user_has_no_tag() -> None:
     assert own is not None and own["own_etcd"] and tagged is not None and not tagged["own_etcd"]
 
 
+def test_a_flag_that_the_next_minor_has_removed_stops_the_upgrade() -> None:
+    config = {"controllerManager": {"extraArgs": [{"name": "concurrent-service-syncs", "value": "2"}]}}
+    assert refusals(at("1.36.5"), inputs={"cluster_kubeadm_config": config}) == [
+        "cluster_kubeadm_config: has the flag concurrent-service-syncs, which kube-controller-manager 1.37 no longer has; leave it out"
+    ]
+
+
 def test_what_stands_in_the_way_of_an_upgrade_is_told_all_at_once() -> None:
     cluster = at("1.36.5")
     found, living_cluster = cluster["found"], cluster["cluster"]

@@ -16,56 +16,9 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.kubeadm_fi
     NODE_CONFIGURATION,
     Elsewhere,
     Flags,
-    ListOf,
     Shape,
     faults,
 )
-
-# cmd/kubeadm/app/apis/kubeadm/v1beta4/types.go of k8s.io/kubernetes v1.37.2: every struct's fields by their names in JSON, embedded structs as "+Struct".
-TYPES = Path(__file__).parents[2] / "fixtures" / "kubeadm" / "v1beta4-fields.txt"
-
-
-def upstream() -> dict[str, list[str]]:
-    structs: dict[str, list[str]] = {}
-    for line in TYPES.read_text(encoding="utf-8").splitlines():
-        name, *names = line.split()
-        structs[name] = names
-    for name, names in structs.items():
-        structs[name] = [field for one in names for field in (structs[one[1:]] if one.startswith("+") else [one])]
-    return structs
-
-
-def names(shape: Shape, *path: str) -> set[str]:
-    for name in path:
-        assert isinstance(shape, dict)
-        shape = shape[name]
-    return set(shape.fields if isinstance(shape, ListOf) else shape) if isinstance(shape, (dict, ListOf)) else set()
-
-
-@pytest.mark.parametrize(
-    ("struct", "shape"),
-    [
-        ("ClusterConfiguration", names(CLUSTER_CONFIGURATION)),
-        ("Etcd", names(CLUSTER_CONFIGURATION, "etcd")),
-        ("LocalEtcd", names(CLUSTER_CONFIGURATION, "etcd", "local")),
-        ("Networking", names(CLUSTER_CONFIGURATION, "networking")),
-        ("APIServer", names(CLUSTER_CONFIGURATION, "apiServer")),
-        ("ControlPlaneComponent", names(CLUSTER_CONFIGURATION, "controllerManager")),
-        ("ControlPlaneComponent", names(CLUSTER_CONFIGURATION, "scheduler")),
-        ("HostPathMount", names(CLUSTER_CONFIGURATION, "scheduler", "extraVolumes")),
-        ("DNS", names(CLUSTER_CONFIGURATION, "dns")),
-        ("Proxy", names(CLUSTER_CONFIGURATION, "proxy")),
-        ("NodeRegistrationOptions", names(NODE_CONFIGURATION, "nodeRegistration")),
-        ("Timeouts", names(NODE_CONFIGURATION, "timeouts")),
-    ],
-)
-def test_every_field_of_upstream_is_known(struct: str, shape: set[str]) -> None:
-    assert shape - {"apiVersion", "kind"} == set(upstream()[struct])
-
-
-def test_every_field_of_a_node_is_known() -> None:
-    known = upstream()
-    assert names(NODE_CONFIGURATION) - {"apiVersion", "kind"} == {*known["InitConfiguration"], *known["JoinConfiguration"]}
 
 
 def every_advice(shape: Shape) -> list[str]:

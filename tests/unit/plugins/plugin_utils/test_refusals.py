@@ -232,6 +232,8 @@ WRITTEN = [
     ("cluster_kubelet_config: {cpuManagerPolicy: static}", "which needs a part of the processors for the system; write such as systemReserved"),
     ("{cluster_swap: keep, cluster_kubelet_config: {failSwapOn: true}}", "has failSwapOn true, and cluster_swap is keep; leave failSwapOn out"),
     ("{cluster_kubernetes_version: 1.36.5, cluster_kubelet_config: {defaultPodSysctls: {}}}", "which the kubelet has since Kubernetes 1.37"),
+    ("cluster_kubeadm_node_config: {nodeRegistration: {kubeletExtraArgs: [{name: containerd, value: /a}]}}", "which kubelet 1.37 no longer has; leave it out"),
+    ("cluster_kubeadm_config: {apiServer: {extraArgs: [{name: enable-admission-plugins, value: JobValidation}]}}", "which Kubernetes 1.37 no longer has"),
     ("cluster_kube_proxy_config: {mode: iptable}", "write one of an empty text, iptables, ipvs, nftables"),
     ("cluster_kube_proxy_config: {mod: ipvs}", "which the KubeProxyConfiguration does not have; did you mean mode?"),
     ("cluster_kube_proxy_config: {bindAddress: eth0}", "write an IP address, such as 0.0.0.0"),

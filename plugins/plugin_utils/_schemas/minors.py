@@ -1,0 +1,70 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The supported minor versions of Kubernetes, one row each. docs/development/new-minor.md describes how to add one."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import NamedTuple
+
+
+class RemovedSetting(NamedTuple):
+    """A setting in the ConfigMap kubeadm-config that a minor's kubeadm no longer accepts."""
+
+    text: str
+    """What to search for."""
+    subject: str
+    advice: str
+
+
+class Minor(NamedTuple):
+    """What every plan needs to know about a minor, and what only its release notes say. The rest is in releases/."""
+
+    pause: str
+    """The tag of kubeadm's pause image."""
+    etcd: str
+    """The tag of kubeadm's etcd image."""
+    oldest_calico: tuple[int, int]
+    """The first release of Calico that is tested with it (docs.tigera.io, system requirements of each release)."""
+    oldest_containerd: tuple[int, int, int] | None = None
+    oldest_etcd: Mapping[tuple[int, ...], tuple[int, ...]] = {}
+    """For an upgrade to it: a minor of etcd, and the oldest release that members of that minor must have first."""
+    removed_settings: tuple[RemovedSetting, ...] = ()
+
+
+MINORS: Mapping[int, Minor] = {
+    35: Minor(pause="3.10.1", etcd="3.6.6-0", oldest_calico=(3, 30)),
+    36: Minor(
+        pause="3.10.2",
+        etcd="3.6.8-0",
+        oldest_calico=(3, 32),
+        oldest_containerd=(2, 0, 0),
+        # etcd 3.6 makes zombie members of those before 3.5.26 (etcd#20967); kubeadm does not check (kubeadm#3247).
+        oldest_etcd={(3, 5): (3, 5, 26)},
+        removed_settings=(
+            RemovedSetting(
+                "ControlPlaneKubeletLocalMode",
+                "the feature gate ControlPlaneKubeletLocalMode",
+                "take it out by `kubectl -n kube-system edit cm kubeadm-config`",
+            ),
+        ),
+    ),
+    37: Minor(
+        pause="3.10.2",
+        etcd="3.7.0-0",
+        oldest_calico=(3, 33),
+        oldest_containerd=(2, 0, 0),
+        # etcd 3.7 wants every member to be at least 3.6.11 (etcd's upgrade_3_7 guide); kubeadm does not check.
+        oldest_etcd={(3, 5): (3, 6, 11), (3, 6): (3, 6, 11)},
+        removed_settings=(
+            RemovedSetting("kubeadm.k8s.io/v1beta3", "the API version v1beta3", "write it anew in v1beta4 by `kubeadm config migrate` of Kubernetes 1.36"),
+            RemovedSetting(
+                "name: experimental-",
+                "a flag of etcd that begins with experimental-",
+                "delete it from cluster_kubeadm_config, and run `ansible-playbook quorum.kubeadm.reconfigure`",
+            ),
+        ),
+    ),
+}
+OLDEST, NEWEST = min(MINORS), max(MINORS)
