@@ -15,6 +15,7 @@ from ansible.utils.display import Display
 from ansible.utils.vars import load_extra_vars
 from ansible.vars.hostvars import HostVarsVars
 
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._compat import plan_keys
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import inventory_groups, vault
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.ansible_values import plain, resolved
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import Groups
@@ -56,6 +57,7 @@ class ActionModule(ControllerAction):
         "control_planes": HOSTS,
         "workers": HOSTS,
         "proxies": HOSTS,
+        "run_hosts": HOSTS,
         "facts_variable": {"type": "str", "default": "found"},
         "found_elsewhere": {"type": "list", "elements": "dict", "default": []},
         "cluster": {"type": "dict"},
@@ -71,9 +73,10 @@ class ActionModule(ControllerAction):
         looked |= {str(item["item"]): plain(item) for item in arguments["found_elsewhere"]}
         own, living, on_command_line = this_run(), plain(arguments["cluster"]), frozenset(load_extra_vars(self._loader))
         others = {name: meant for host in hosts for name, meant in unread(task_vars["hostvars"].raw_get(host), on_command_line, procedure.words).items()}
+        run = task_vars.get("ansible_play_hosts_all", hosts) if procedure.needs_hosts else ()
         request = Request(
             groups=groups,
-            run=frozenset(task_vars.get("ansible_play_hosts_all", hosts) if procedure.needs_hosts else ()),
+            run=frozenset(run if arguments["run_hosts"] is None else arguments["run_hosts"]),
             variables=self._variables(hosts, task_vars, others),
             unread=others,
             found={host: result["node"] for host, result in looked.items() if result.get("node")},
@@ -99,12 +102,13 @@ class ActionModule(ControllerAction):
             # Printed, since Ansible shows the message of a failure twice, the second time as one line of JSON.
             Display().display(str(refused), color=constants.COLOR_ERROR)
             count = len(refused.problems)
-            return {"failed": True, "msg": f"{count} problem{'s' if count > 1 else ''}; the lines above say what to write or do"}
+            failure = {"failed": True, "msg": f"{count} problem{'s' if count > 1 else ''}; the lines above say what to write or do"}
+            return plan_keys.failed(self._task.args, failure, refused.problems)
         if procedure.gives_steps:
             plan["summary"] += inventory_groups.outside(task_vars["groups"], set(hosts))
         for line in plan["summary"]:
             Display().display(line)
-        return hidden({"changed": False, "plan": dict(plan), "warnings": plan["warnings"]})
+        return hidden({"changed": False, "plan": plan_keys.planned(self._task.args, plan, request.found), "warnings": plan["warnings"]})
 
     def _snapshot(self, request: Request) -> tuple[Snapshot | None, Problem | None]:
         """What the user wants to restore from, and what is wrong with it."""

@@ -11,6 +11,7 @@ from typing import Any
 
 from ansible import constants
 from ansible.utils.display import Display
+from ansible_collections.quorum.kubeadm.plugins.module_utils._compat.drill_names import FAULT_ALIASES, current_fault, with_aliases, without_aliases
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_analysis import analyse
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_faults import FAULTS
@@ -23,7 +24,7 @@ class ActionModule(ControllerAction):
     _supports_check_mode = False
     OPTIONS = {
         "path": {"type": "path", "required": True},
-        "fault": {"type": "str", "required": True, "choices": list(FAULTS)},
+        "fault": {"type": "str", "required": True, "choices": [*FAULTS, *FAULT_ALIASES]},
         "repeat": {"type": "int", "default": 1},
         "scene": {"type": "dict", "required": True},
         "events": {"type": "list", "elements": "list", "default": []},
@@ -33,13 +34,13 @@ class ActionModule(ControllerAction):
     }
 
     def work(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
-        fault, repeat, scene = FAULTS[arguments["fault"]], arguments["repeat"], arguments["scene"]
+        fault, repeat, scene = FAULTS[current_fault(arguments["fault"])], arguments["repeat"], without_aliases(arguments["scene"])
         records = {one["item"]: [json.loads(line) for line in one["records"].splitlines()] for one in arguments["measured"] if one.get("records")}
         events = [(str(one[0]), float(one[1])) for one in arguments["events"]]
-        figures = {host: analyse(lines, events) for host, lines in records.items()}
+        figures = {host: with_aliases(analyse(lines, events)) for host, lines in records.items()}
         loaded = connections(arguments["load"]) if fault.load else None
         kept = {
-            "fault": fault.name,
+            "fault": arguments["fault"],
             "repeat": repeat,
             "active_router": scene.get("active_router", ""),
             "target": scene.get("target", ""),
@@ -49,7 +50,7 @@ class ActionModule(ControllerAction):
             "records": records,
             **({"connections": loaded, "load": arguments["load"]} if loaded else {}),
         }
-        Path(arguments["path"]).write_text(json.dumps(kept, separators=(",", ":")) + "\n", encoding="utf-8")
+        Path(arguments["path"]).write_text(json.dumps(with_aliases(kept), separators=(",", ":")) + "\n", encoding="utf-8")
         for host, one in figures.items():
             bad = arguments["problem"] or one["problems"] or one["lost_writes"]
             Display().display(

@@ -12,6 +12,7 @@ from typing import Any
 
 from ansible import constants
 from ansible.utils.display import Display
+from ansible_collections.quorum.kubeadm.plugins.module_utils._compat.drill_names import current_fault, current_round, with_aliases, without_aliases
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_analysis import Row, doubt, row, table
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_faults import FAULTS
@@ -35,8 +36,9 @@ class ActionModule(ControllerAction):
 
     def work(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         directory = Path(arguments["directory"])
-        rounds = [json.loads(path.read_text(encoding="utf-8")) for path in sorted((directory / "rounds").glob("*.json"))]
-        timings = Timings.of({**together(one["timings"] for one in arguments["configured"]), **arguments["timings"]})
+        stored = [json.loads(path.read_text(encoding="utf-8")) for path in sorted((directory / "rounds").glob("*.json"))]
+        rounds = [current_round(one) for one in stored]
+        timings = Timings.of({**together(without_aliases(one["timings"]) for one in arguments["configured"]), **without_aliases(arguments["timings"])})
         computed = {case.fault: case for case in worst_cases(timings)}
         rows: list[Row] = []
         for fault in FAULTS.values():
@@ -58,7 +60,10 @@ class ActionModule(ControllerAction):
                     )
                 )
         doubted = doubt([list(one["figures"].values()) for one in rounds if "load" not in one])
-        summary = {"cluster": arguments["cluster"], "timings": timings.__dict__, "faults": rows, "doubt": doubted}
+        # Programs find a fault under the name by which they asked for it.
+        asked = {current_fault(one["fault"]): one["fault"] for one in stored}
+        faults = [with_aliases({**one, "fault": asked[one["fault"]]}) for one in rows]
+        summary = {"cluster": arguments["cluster"], "timings": with_aliases(timings.__dict__), "faults": faults, "doubt": doubted}
         (directory / "drill.json").write_text(json.dumps(summary, indent=2) + "\n", encoding="utf-8")
         computed_from = {name: case.computed_from for name, case in computed.items()}
         (directory / "drill.html").write_text(page(arguments["cluster"], rows, rounds, computed_from, doubted), encoding="utf-8")
@@ -75,6 +80,6 @@ class ActionModule(ControllerAction):
             "changed": True,
             "failed": bool(over) or not rows,
             "msg": said or ("every fault held its budget" if rows else "no round was measured"),
-            "faults": rows,
+            "faults": faults,
             "report": str(directory / "drill.html"),
         }

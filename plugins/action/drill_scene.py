@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from typing import Any
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._compat.drill_names import FAULT_ALIASES, current_fault, with_aliases
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_faults import FAULTS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_scene import set_scene
@@ -16,7 +17,7 @@ class ActionModule(ControllerAction):
     """Changes nothing, so check mode is no different."""
 
     OPTIONS = {
-        "fault": {"type": "str", "required": True, "choices": list(FAULTS)},
+        "fault": {"type": "str", "required": True, "choices": [*FAULTS, *FAULT_ALIASES]},
         "repeat": {"type": "int", "default": 1},
         "looked": {"type": "list", "elements": "dict", "required": True},
         "etcd_leader": {"type": "str", "default": ""},
@@ -29,7 +30,7 @@ class ActionModule(ControllerAction):
 
     def work(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         scene = set_scene(
-            fault=arguments["fault"],
+            fault=current_fault(arguments["fault"]),
             repeat=arguments["repeat"],
             found={one["item"]: one["proxy"] for one in arguments["looked"] if "proxy" in one},
             etcd_leader=arguments["etcd_leader"],
@@ -39,4 +40,4 @@ class ActionModule(ControllerAction):
             probe_count=arguments["probe_count"],
             commands=arguments["commands"],
         )
-        return {"changed": False, "failed": bool(scene["problems"]), "msg": "; ".join(scene["problems"]) or "all is well", "scene": scene}
+        return {"changed": False, "failed": bool(scene["problems"]), "msg": "; ".join(scene["problems"]) or "all is well", "scene": with_aliases(scene)}

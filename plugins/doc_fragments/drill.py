@@ -5,12 +5,13 @@
 
 from __future__ import annotations
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._compat.drill_names import FAULT_ALIASES
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_faults import FAULTS
 
 OPTIONS = """
 options:
   fault:
-    description: What is broken; C(docs/operations/drill.md) describes each.
+    description: What is broken; C(docs/operations/drill.md) describes each. The names V(holder_...) are aliases of V(active_router_...).
     type: str
     choices: [%s]
 """
@@ -60,5 +61,5 @@ options:
 """
 
 
-ModuleDocFragment.DOCUMENTATION = OPTIONS % ", ".join(FAULTS)
+ModuleDocFragment.DOCUMENTATION = OPTIONS % ", ".join([*FAULTS, *FAULT_ALIASES])
 ModuleDocFragment.ROUND = ModuleDocFragment.DOCUMENTATION + REPEATED

@@ -10,6 +10,7 @@ from typing import Any
 
 from ansible.errors import AnsibleFilterError
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._compat.drill_names import current_fault
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_scene import UnknownFault, rounds_of
 
 DOCUMENTATION = r"""
@@ -48,8 +49,9 @@ _value:
 
 def drill_rounds(faults: Sequence[str], repeats: int = 1) -> list[tuple[int, str]]:
     """The rounds, each with its number and its fault."""
+    asked = {current_fault(fault): fault for fault in faults}
     try:
-        return rounds_of(faults, int(repeats))
+        return [(repeat, asked.get(fault, fault)) for repeat, fault in rounds_of([current_fault(fault) for fault in faults], int(repeats))]
     except UnknownFault as error:
         raise AnsibleFilterError(str(error)) from error
 

@@ -74,6 +74,12 @@ options:
     type: list
     elements: str
     default: []
+  units:
+    description:
+      - Units that are only inspected. The task reports a change when one of them runs with older files, so that it can notify a handler of your own.
+    type: list
+    elements: str
+    default: []
   boot_units:
     description:
       - Units that have to start at boot, and are enabled when they do not.
@@ -163,6 +169,7 @@ def main() -> None:
     staging = module.params["_staging"]
     try:
         units = look_at_units(run, module.params["run_units"], [*(file.dest for file in files), *(text.path for text in texts)])
+        inspected = look_at_units(run, module.params["units"], [file.dest for file in files])
         disabled = look_at_units(run, module.params["boot_units"], []).disabled
         pending = unwritten(texts)
         # Where the action has files to bring, it asks again, and nothing is written before they are there.
@@ -190,11 +197,11 @@ def main() -> None:
     except (ValueError, OSError) as error:
         module.fail_json(msg=f"Bundle {module.params['path']}: {error}")
     module.exit_json(
-        changed=changed or bool(disabled),
+        changed=changed or bool(disabled or inspected.stale),
         installed=installed,
         texts=[text.path for text, _found in pending],
         backups=backups,
-        stale_units=units.stale,
+        stale_units=units.stale + inspected.stale,
         idle_units=idle,
         enabled_units=disabled,
         diff=[

@@ -58,6 +58,12 @@ options:
     description: The hosts that serve a virtual IP. When not given, the group of that name; when empty, the control planes do.
     type: list
     elements: str
+  run_hosts:
+    description:
+      - The hosts that this run is for. Each must have been found, and only they get a step to take.
+      - When not given, O(procedure) decides; for V(site) they are all hosts of the play.
+    type: list
+    elements: str
   facts_variable:
     description: The variable in which each host has the registered result of M(quorum.kubeadm.cluster_host_info).
     type: str
@@ -339,4 +345,24 @@ plan:
       description: The lines that M(quorum.kubeadm.cluster_summary) prints when all is done; empty where it finds its own.
       type: list
       elements: str
+    failover_budget:
+      description: The same as in RV(plan.inputs). Only when the task does not set O(procedure).
+      type: float
+    proxy_maxconn:
+      description: The same as in RV(plan.inputs). Only when the task does not set O(procedure).
+      type: int
+    statistics:
+      description: C(port) and C(user) of HAProxy's statistics page. Only when the task does not set O(procedure).
+      type: dict
+    kubernetes:
+      description: The version and the source of Kubernetes, as in release 0.1.0. Only when the task does not set O(procedure).
+      type: dict
+    pod_network:
+      description: The inputs of the pod network, as in release 0.1.0. Only when the task does not set O(procedure).
+      type: dict
+problems:
+  description: Everything that is wrong, each with C(subject), C(wrong) and C(write).
+  returned: when the plan is refused and the task does not set O(procedure)
+  type: list
+  elements: dict
 """

@@ -65,6 +65,12 @@ options:
     type: list
     elements: str
     default: []
+  units:
+    description:
+      - Units that are only inspected. The task reports a change when one of them runs with older files, so that it can notify a handler of your own.
+    type: list
+    elements: str
+    default: []
   boot_units:
     description:
       - Units that have to start at boot, and are enabled when they do not.
@@ -179,6 +185,7 @@ def main() -> None:
             "directories": {"type": "list", "elements": "path", "default": []},
             "reload_units": {"type": "list", "elements": "str", "default": []},
             "restart_units": {"type": "list", "elements": "str", "default": []},
+            "units": {"type": "list", "elements": "str", "default": []},
             "boot_units": {"type": "list", "elements": "str", "default": []},
         },
         supports_check_mode=True,
@@ -187,6 +194,7 @@ def main() -> None:
     reload, restart = module.params["reload_units"], module.params["restart_units"]
     try:
         units = look_at_units(run, [*reload, *restart], list(files))
+        inspected = look_at_units(run, module.params["units"], list(files))
         disabled = look_at_units(run, module.params["boot_units"], []).disabled
         directories = [path for path in module.params["directories"] if not os.path.isdir(path)]
         pending = unwritten(TextFile(path, content_of(file), mode_of(file)) for path, file in files.items())
@@ -208,12 +216,12 @@ def main() -> None:
     except OSError as error:
         module.fail_json(msg=f"{error.filename}: {error.strerror}")
     module.exit_json(
-        changed=bool(pending or directories or units.stale or disabled),
+        changed=bool(pending or directories or units.stale or inspected.stale or disabled),
         files=[text.path for text, _found in pending],
         backups=backups,
-        stale_units=units.stale,
-        missing_units=units.missing,
-        idle_units=units.idle,
+        stale_units=units.stale + inspected.stale,
+        missing_units=units.missing + inspected.missing,
+        idle_units=units.idle + inspected.idle,
         enabled_units=disabled,
         diff=[difference(text, found, files[text.path]["hidden"]) for text, found in pending],
     )

@@ -73,6 +73,9 @@ scene:
     active_router:
       description: Who has the address.
       type: str
+    holder:
+      description: An alias of RV(scene.active_router).
+      type: str
     target:
       description: Whom the fault falls on.
       type: str

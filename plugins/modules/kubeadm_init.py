@@ -19,7 +19,7 @@ description:
     ended well although its run was killed is left alone.
   - Returns no secret. kubeadm is told to print neither the bootstrap token nor the certificate key; both expire, and
     M(quorum.kubeadm.join_credentials) mints fresh ones when a node is to join.
-extends_documentation_fragment: quorum.kubeadm.attributes.changes
+extends_documentation_fragment: [quorum.kubeadm.simple_options, quorum.kubeadm.simple_options.init, quorum.kubeadm.attributes.changes]
 attributes:
   diff_mode:
     description: Shows how kubeadm is run, with its documents; what would let somebody into the cluster is left out of them.
@@ -36,10 +36,10 @@ options:
   cluster_configuration:
     description:
       - Fields of kubeadm's ClusterConfiguration.
-      - C(kubernetesVersion) has to be among them, since kubeadm would otherwise ask the internet for the newest, and C(controlPlaneEndpoint),
-        without which no other control plane can join.
+      - C(kubernetesVersion) and C(controlPlaneEndpoint) are required, here or as O(kubernetes_version) and O(endpoint). Without the first, kubeadm would
+        look up the newest version on the internet; without the second, no other control plane could join.
     type: dict
-    required: true
+    default: {}
   init_configuration:
     description:
       - Fields of kubeadm's InitConfiguration, such as C(localAPIEndpoint), C(nodeRegistration) and C(timeouts).
@@ -74,6 +74,13 @@ options:
 """
 
 EXAMPLES = r"""
+- name: Initialise the control plane with simple options
+  quorum.kubeadm.kubeadm_init:
+    kubernetes_version: 1.37.2
+    endpoint: api.example.com:16443
+    advertise_address: 192.0.2.11
+    pod_subnets: [10.244.0.0/16]
+
 - name: Make the cluster's CA
   quorum.kubeadm.kubeadm_init:
     phase: certificate_authority
@@ -129,9 +136,17 @@ state:
   type: str
   sample: clean
 stdout:
-  description: kubeadm's own words, without secrets. C(stderr) has its warnings and errors, and C(rc) its exit status when it failed.
+  description: The standard output of kubeadm, without secrets.
   returned: always
   type: str
+stderr:
+  description: The warnings and errors of kubeadm, without secrets.
+  returned: always
+  type: str
+rc:
+  description: The exit status of kubeadm.
+  returned: when kubeadm failed
+  type: int
 """
 
 import contextlib
@@ -139,6 +154,8 @@ import time
 from pathlib import Path
 from typing import Any, Mapping, TypedDict
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._compat import kubeadm_options
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_config as config
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import why_not_ready
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import CertificateError
@@ -164,10 +181,6 @@ ROOT = Path("/")
 AUTHORITY = ["init", "phase", "certs", "ca"]
 
 
-class Refused(Exception):
-    """The node is in a state in which the initialisation must not run."""
-
-
 class Outcome(TypedDict):
     """What the module returns."""
 
@@ -184,9 +197,13 @@ class Outcome(TypedDict):
 
 def documents(params: Mapping[str, Any]) -> list[config.Document]:
     """Complete kubeadm's documents, or raise Refused when they lack what kubeadm would make up."""
+    params = kubeadm_options.init_params(params)
     missing = [field for field in ("kubernetesVersion", "controlPlaneEndpoint") if not params["cluster_configuration"].get(field)]
     if missing:
-        raise Refused(f"cluster_configuration lacks {' and '.join(missing)}: write the exact version, and the name and port that all nodes reach")
+        raise Refused(
+            f"cluster_configuration lacks {' and '.join(missing)}: write the exact version, and the name and port that all nodes reach, "
+            "there or as kubernetes_version and endpoint"
+        )
     return [
         config.init_configuration(params["init_configuration"], params["certificate_key"]),
         config.cluster_configuration(params["cluster_configuration"]),
@@ -308,7 +325,7 @@ def main() -> None:
     module = SilentModule(
         argument_spec={
             "phase": {"type": "str", "choices": ["full", "certificate_authority"], "default": "full"},
-            "cluster_configuration": {"type": "dict", "required": True},
+            "cluster_configuration": {"type": "dict", "default": {}},
             "init_configuration": {"type": "dict", "default": {}},
             "kubelet_configuration": {"type": "dict", "default": {}},
             "kube_proxy_configuration": {"type": "dict", "default": {}},
@@ -316,6 +333,7 @@ def main() -> None:
             "upload_certificates": {"type": "bool", "default": True},
             "reset": {"type": "bool", "default": False},
             "kubeconfig": {"type": "path"},
+            **kubeadm_options.argument_spec(kubeadm_options.INIT),
         },
         supports_check_mode=True,
     )

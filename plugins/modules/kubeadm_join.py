@@ -18,7 +18,7 @@ description:
   - A join that was killed or failed half-way is recognised, taken back by C(kubeadm reset), and done again. One that ended well although
     its run was killed is left alone - the node is in the cluster, and its API server, if it has one, is ready.
   - Nodes may join side by side. etcd takes one new member at a time; kubeadm waits for its turn.
-extends_documentation_fragment: quorum.kubeadm.attributes.changes
+extends_documentation_fragment: [quorum.kubeadm.simple_options, quorum.kubeadm.attributes.changes]
 attributes:
   diff_mode:
     description: Shows how kubeadm is run, with its documents; what would let somebody into the cluster is left out of them.
@@ -97,8 +97,8 @@ EXAMPLES = r"""
 - name: Join a worker
   quorum.kubeadm.kubeadm_join:
     credentials: "{{ join_credentials.credentials }}"
-    configuration:
-      nodeRegistration: {name: worker1}
+    node_name: worker1
+    node_addresses: [192.0.2.21]
 """
 
 RETURN = r"""
@@ -121,15 +121,25 @@ state:
   type: str
   sample: clean
 stdout:
-  description: kubeadm's own words, without secrets. C(stderr) has its warnings and errors, and C(rc) its exit status when it failed.
+  description: The standard output of kubeadm, without secrets.
   returned: always
   type: str
+stderr:
+  description: The warnings and errors of kubeadm, without secrets.
+  returned: always
+  type: str
+rc:
+  description: The exit status of kubeadm.
+  returned: when kubeadm failed
+  type: int
 """
 
 from pathlib import Path
 from typing import Any, Mapping, TypedDict
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
+from ansible_collections.quorum.kubeadm.plugins.module_utils._compat import kubeadm_options
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_config as config
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import wait_ready
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import CertificateError
@@ -153,10 +163,6 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state i
 ROOT = Path("/")
 # ErrTooManyLearners in api/v3rpc/rpctypes/error.go of etcd.
 TOO_MANY_LEARNERS = "too many learner members in cluster"
-
-
-class Refused(Exception):
-    """The node cannot join as it was asked to."""
 
 
 class Outcome(TypedDict):
@@ -208,6 +214,7 @@ def check_configuration(params: Mapping[str, Any]) -> None:
 
 def join(params: Mapping[str, Any], check_mode: bool, runner: Runner, kubectl: Kubectl, root: Path = ROOT) -> Outcome:
     """Join the node, or say why that must not be."""
+    params = kubeadm_options.join_params(params)
     membership = actual_membership(root, PATIENCE)
     state = membership["state"]
     needed = not belongs(state, membership["ca_hash"], params)
@@ -278,6 +285,7 @@ def main() -> None:
             "cleanup_timeout": {"type": "int", "default": 60},
             "reset": {"type": "bool", "default": False},
             "kubeconfig": {"type": "path"},
+            **kubeadm_options.argument_spec(kubeadm_options.JOIN),
         },
         supports_check_mode=True,
     )

@@ -18,6 +18,11 @@ description:
   - Needs C(become), since keys and the sockets of other processes are root's.
 extends_documentation_fragment: quorum.kubeadm.attributes.reads
 options:
+  ports:
+    description: Has no effect, because the process of every listening port is returned. Accepted for playbooks written for release 0.1.0.
+    type: list
+    elements: int
+    default: []
   containerd_candidate:
     description: Whether to ask the package manager which version of containerd the distribution offers.
     type: bool
@@ -648,6 +653,7 @@ def main() -> None:
     """Entry point."""
     module = AnsibleModule(
         argument_spec={
+            "ports": {"type": "list", "elements": "int", "default": []},
             "containerd_candidate": {"type": "bool", "default": False},
             "resolve": {"type": "str"},
             "ask_dns": {"type": "bool", "default": True},
@@ -666,7 +672,7 @@ def main() -> None:
     if os.geteuid() != 0:
         module.fail_json(msg="node_info reads keys and the sockets of other processes, which are root's: write `become: true` on the play")
     try:
-        read_node = node(**module.params)
+        read_node = node(**{name: value for name, value in module.params.items() if name != "ports"})
         module.exit_json(changed=False, node=read_node)
     except (CertificateError, NotEnough, ValueError) as error:
         module.fail_json(msg=str(error))

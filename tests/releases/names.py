@@ -24,6 +24,7 @@ from pathlib import Path
 from typing import Any
 
 import yaml
+from ansible.errors import AnsibleError
 from ansible.plugins.loader import init_plugin_loader
 
 HERE = Path(__file__).resolve().parent
@@ -42,7 +43,7 @@ def load(text: str) -> Any:
 
 
 def pages(statements: Iterable[ast.stmt]) -> dict[str, str]:
-    """Return the string constants among the statements of a file or a class."""
+    """Return the string constants among the statements of a file."""
     return {
         node.targets[0].id: node.value.value
         for node in statements
@@ -81,12 +82,12 @@ def keys(entries: Mapping[str, Any], prefix: str = "") -> Iterator[str]:
 
 
 def fragments_of(root: Path) -> dict[str, Any]:
-    fragments = {}
-    for path in root.glob("plugins/doc_fragments/*.py"):
-        for node in statements_of(path):
-            for name, text in pages(node.body if isinstance(node, ast.ClassDef) else []).items():
-                fragments[path.stem if name == "DOCUMENTATION" else f"{path.stem}.{name.lower()}"] = load(text)
-    return fragments
+    return {
+        path.stem if name == "DOCUMENTATION" else f"{path.stem}.{name.lower()}": load(text)
+        for path in root.glob("plugins/doc_fragments/[!_]*.py")
+        for name, text in vars(importlib.import_module(f"{PACKAGE}.doc_fragments.{path.stem}").ModuleDocFragment).items()
+        if name.isupper()
+    }
 
 
 def plugin_names(root: Path) -> Iterator[Name]:
@@ -149,12 +150,22 @@ def importable(path: str, name: str) -> bool:
         return False
 
 
+def is_fault(name: str) -> bool:
+    """Try a name as the role drill does with its variable drill_faults."""
+    try:
+        return bool(importlib.import_module(f"{PACKAGE}.filter.drill_rounds").drill_rounds([name]))
+    except AnsibleError:
+        return False
+
+
 def missing(listed: set[Name], present: set[Name]) -> Iterator[Name]:
     """List what does not work. An option that has no choices any more takes every value."""
     unrestricted = present - {(subject, name.partition("=")[0]) for subject, name in present if "=" in name}
     for subject, name in listed:
         if subject.startswith("python "):
             works = importable(subject.split()[1], name)
+        elif subject == "faults drill":
+            works = is_fault(name)
         else:
             works = (subject, name) in present or (subject, name.partition("=")[0]) in unrestricted
         if not works:

@@ -29,6 +29,7 @@ OPTIONS: Mapping[str, Any] = {
     "texts": {"type": "list", "elements": "dict", "default": [], "options": config_files.OPTIONS, **config_files.RULES},
     "mode": {"type": "str", "default": "0755"},
     "run_units": {"type": "list", "elements": "str", "default": []},
+    "units": {"type": "list", "elements": "str", "default": []},
     "boot_units": {"type": "list", "elements": "str", "default": []},
 }
 _CHUNK = 1 << 20

@@ -3,6 +3,14 @@
   quorum.kubeadm.kubeadm_join:
     control_plane: true
     credentials: "{{ control_plane_join_credentials }}"
+    advertise_address: "{{ control_plane_join_advertise_address }}"
+    bind_port: "{{ control_plane_join_bind_port | default(omit) }}"
+    node_name: "{{ control_plane_join_node_name }}"
+    node_addresses: "{{ control_plane_join_node_addresses }}"
+    kubelet_extra_args: "{{ control_plane_join_kubelet_extra_args }}"
+    ignore_preflight_errors: "{{ control_plane_join_ignore_preflight_errors }}"
+    cri_socket: "{{ control_plane_join_cri_socket | default(omit) }}"
+    timeouts: "{{ control_plane_join_timeouts }}"
     configuration: "{{ control_plane_join_configuration }}"
     ready_timeout: "{{ control_plane_join_ready_timeout }}"
     reset: "{{ control_plane_join_reset }}"

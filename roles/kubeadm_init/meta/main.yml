@@ -3,7 +3,7 @@ galaxy_info:
   role_name: kubeadm_init
   namespace: quorum
   author: Quorum contributors
-  description: The first control plane of a Kubernetes cluster, by kubeadm init.
+  description: Initialise the first control plane of a Kubernetes cluster with kubeadm init.
   license: GPL-3.0-or-later
   min_ansible_version: "2.19"
   platforms:

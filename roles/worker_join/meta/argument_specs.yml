@@ -3,28 +3,58 @@ argument_specs:
   main:
     short_description: Join a worker to a cluster
     description:
-      - Runs kubeadm join on the node, unless it is a worker of the cluster already. A join that was cut short is taken back and done again.
+      - Runs kubeadm join on the node, unless it is a worker of the cluster already. After an interrupted join, resets the node and joins it again.
     options:
       worker_join_credentials:
-        description: What the module join_credentials returned; its secrets go to kubeadm on standard input alone.
+        description: The credentials that the module join_credentials returned; its secrets are passed to kubeadm on standard input only.
         type: dict
         required: true
         options:
           endpoint: {type: str, required: true, description: "The cluster's endpoint, host and port."}
           token: {type: str, no_log: true, description: A bootstrap token; a node that is in the cluster already needs none.}
-          ca_cert_hashes: {type: list, elements: str, required: true, description: The pins of the public key of the cluster's CA.}
+          ca_cert_hashes: {type: list, elements: str, required: true, description: The hashes of the cluster CA's public key.}
           certificate_key: {type: str, no_log: true, description: The key of the certificates that are stored in the cluster for control planes.}
-          control_plane: {type: bool, description: Whether the credentials are good for control planes.}
+          control_plane: {type: bool, description: Whether the credentials are valid for control planes.}
+      worker_join_node_name:
+        description: The name of the Node object. If empty, kubeadm uses the host name. Sets C(nodeRegistration.name).
+        type: str
+        default: ""
+      worker_join_node_addresses:
+        description: The addresses that the kubelet reports, at most one per IP family. If empty, the kubelet chooses. Sets the flag C(node-ip).
+        type: list
+        elements: str
+        default: []
+      worker_join_kubelet_extra_args:
+        description: Additional flags of this node's kubelet. Sets C(nodeRegistration.kubeletExtraArgs).
+        type: list
+        elements: dict
+        default: []
+        options:
+          name: {type: str, required: true, description: The flag without its leading dashes.}
+          value: {type: str, required: true, description: Its value.}
+      worker_join_ignore_preflight_errors:
+        description: Preflight checks whose errors kubeadm reports as warnings, such as V(Swap). Sets C(nodeRegistration.ignorePreflightErrors).
+        type: list
+        elements: str
+        default: []
+      worker_join_cri_socket:
+        description: >-
+          The socket of the container runtime. If not set, V(unix:///run/containerd/containerd.sock); if empty, kubeadm detects it. Sets
+          C(nodeRegistration.criSocket).
+        type: str
+      worker_join_timeouts:
+        description: kubeadm's timeouts, such as C(kubeletHealthCheck). Sets C(timeouts).
+        type: dict
+        default: {}
       worker_join_configuration:
         description:
           - Fields of kubeadm's JoinConfiguration (v1beta4), such as nodeRegistration.
-          - What discovery needs comes from the credentials. Where nothing else is said, nodeRegistration.criSocket is containerd's,
-            nodeRegistration.imagePullPolicy is IfNotPresent.
+          - The discovery section comes from the credentials. By default, nodeRegistration.imagePullPolicy is IfNotPresent.
         type: dict
         default: {}
       worker_join_reset:
         description:
-          - Whether an initialisation that was cut short on this node may be taken back, its CA included, so that it can join.
-          - This node's etcd data is lost thereby, so no other node may belong to that CA. A join that was cut short needs no leave.
+          - Whether to reset the node, including its CA, after an interrupted kubeadm init, so that it can join.
+          - This deletes the node's etcd data, so no other node may belong to that CA. After an interrupted join the node is always reset.
         type: bool
         default: false

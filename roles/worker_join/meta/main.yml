@@ -3,7 +3,7 @@ galaxy_info:
   role_name: worker_join
   namespace: quorum
   author: Quorum contributors
-  description: A worker of a Kubernetes cluster, by kubeadm join.
+  description: Join a worker to a Kubernetes cluster with kubeadm join.
   license: GPL-3.0-or-later
   min_ansible_version: "2.19"
   platforms:

@@ -138,3 +138,10 @@ def test_a_text_alone(run_module: RunModule, arguments: dict[str, Any], tmp_path
 def test_without_the_action(run_module: RunModule) -> None:
     answer = run_module("bundle_files", path="/bundle", files=[{"src": "bin/kubelet", "dest": "/usr/bin/"}])
     assert "works through its action plugin" in answer["msg"]
+
+
+def test_units_are_only_inspected(run_module: RunModule, arguments: dict[str, Any], monkeypatch: pytest.MonkeyPatch) -> None:
+    systemd = Systemd(monkeypatch, stale=["containerd.service"])
+    arguments["_wanted"].pop()
+    answer = run_module("bundle_files", **arguments, units=["containerd.service"])
+    assert (answer["changed"], answer["stale_units"], systemd.asked) == (True, ["containerd.service"], [])

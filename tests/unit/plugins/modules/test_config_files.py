@@ -190,3 +190,16 @@ def test_variables_of_a_manifest_are_not_in_a_diff(run_module: RunModule, tmp_pa
     content = "spec:\n  containers:\n  - env:\n    - name: PASSWORD\n      value: of nobody\n    image: etcd\n"
     after = run_module("config_files", check_mode=True, files=[{"path": str(tmp_path / "etcd.yaml"), "content": content}])["diff"][0]["after"]
     assert after == content.replace("of nobody", "'********'")
+
+
+def test_units_are_only_inspected(run_module: RunModule, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    path = tmp_path / "f"
+    path.write_text("")
+    path.chmod(0o644)
+    asked: list[str] = []
+    shown = Result(0, "Id=a.service\nActiveState=active\n\nId=b.service\nLoadState=not-found\n\nId=c.service\nActiveState=failed\n", "")
+    monkeypatch.setattr(config_files, "run", lambda argv: asked.append(argv[1]) or shown)
+    found = run_module("config_files", files=[{"path": str(path), "content": ""}], units=["a.service", "b.service", "c.service"])
+    assert (found["changed"], found["stale_units"], found["missing_units"], found["idle_units"]) == (True, ["a.service"], ["b.service"], ["c.service"])
+    assert run_module("config_files", files=[{"path": str(path), "content": "new"}], units=["a.service"])["files"]
+    assert asked == ["show", "show"]
