@@ -11,8 +11,8 @@ The report is plain HTTP on ADDRESS:PORT. The reason phrase of the status line s
 
 Other answers: 500, the server reports a fault that overload does not explain; 504, it is late; 410 (for /), its etcd has stopped; 503, anything else.
 
-To wake up costs more processor time than to work, so everything happens in one round each INTERVAL_MS. A request for / waits for the result of the
-next round: a proxy learns of a hang as soon as this program does, and asks half as often as it would otherwise.
+To wake up costs more processor time than to work, so everything happens in one round each INTERVAL_MS, which is less than TIMEOUT_MS: the answer to a
+request is read in the round after it. While all is well, a request for / waits for the next round, so a proxy asks half as often as it would otherwise.
 """
 
 from __future__ import annotations
@@ -41,8 +41,8 @@ ETCD_CLOSED = 5.0
 ETCD_SILENT = 2.0
 # etcd is asked in every so many rounds. An election, which writes wait for anyway, takes longer.
 ETCD_ROUNDS = 3
-# This check is a third of what /readyz costs, and fails only while the API server starts.
-AFTER_START = "?exclude=informer-sync"
+# informer-sync is a third of what /readyz costs, and fails only while the API server starts. etcd-readiness asks the same as etcd.
+AFTER_START = "?exclude=informer-sync&exclude=etcd"
 BACKLOG = 4096
 # Further requests get the last result: select() takes no file descriptor above 1023.
 HELD = 900
@@ -115,7 +115,7 @@ def etcd_has_stopped(api: State, etcd: State, metrics: State, timeout: float) ->
 
 def usable(api: State, etcd_has_leader: bool) -> Report:
     """Return whether clients may stay on the API server. Its own check of etcd also times out when it or the disk is only slow, so etcd is asked."""
-    # Without etcd, /readyz takes four seconds.
+    # Without etcd, /readyz takes up to four seconds.
     if not etcd_has_leader and (api.waiting > SILENT or api.answer.failed & ETCD_CHECKS):
         return Report(500, "etcd has stopped or has no leader")
     return _report(api, SILENT, ETCD_CHECKS | {"shutdown"})
@@ -247,26 +247,25 @@ class Health:
         self._last = OK
 
     def round(self, with_etcd: bool) -> None:
-        """Check, and answer the proxies that have asked since the last round."""
-        self._accept()
-        self._api.ask()
-        # etcd's metrics are large, and matter only while it is in doubt. A port that has never answered is no doubt: it may be on another address.
+        """Read the answers to the last round's requests, answer the proxies that have asked since, and send new requests."""
+        self._wait()
         etcd = self._etcd.state()
         self._knows_etcd = self._knows_etcd or etcd.answer.status != 0
+        self._last = self._report(b"/")
+        while self._held:
+            reply(self._held.pop(), self._last)
+        self._api.ask()
+        # etcd's metrics are large, and matter only while it is in doubt. A port that has never answered is no doubt: it may be on another address.
         if not (etcd.waiting > self._timeout or (self._knows_etcd and self._api.state().answer.failed & ETCD_CHECKS)):
             self._metrics.forget()
         elif with_etcd or self._metrics.state().answer == Answer():
             self._metrics.ask()
         if with_etcd:
             self._etcd.ask()
-        self._wait()
-        self._last = self._report(b"/")
-        while self._held:
-            reply(self._held.pop(), self._last)
 
     def pause(self, seconds: float) -> None:
-        """Wait for the next round. That etcd has stopped is told at once: HAProxy hides the last HTTP status from its watcher during a check."""
-        if self._last != WITHOUT_ETCD:
+        """Wait for the next round. A fault is reported at once: HAProxy also hides the last HTTP status from its watcher while a check is under way."""
+        if self._last == OK:
             time.sleep(seconds)
             return
         end = time.monotonic() + seconds
@@ -275,14 +274,16 @@ class Health:
 
     def _wait(self) -> None:
         """Wait until the API server and etcd have answered or are late. Answers that come later are read in a later round."""
-        while asking := [check for check in (self._api, self._etcd, self._metrics) if check.is_asking]:
-            left = max((self._timeout - check.state().waiting for check in asking if check is not self._metrics), default=0.0)
-            readable = select.select([self._listener.fileno(), *(check.fileno() for check in asking)], [], [], max(0.0, left))[0]
+        left = 0.0
+        while True:
+            asking = [check for check in (self._api, self._etcd, self._metrics) if check.is_asking]
+            readable = select.select([self._listener, *asking], [], [], left)[0]
             for check in asking:
-                if check.fileno() in readable:
+                if check in readable:
                     check.advance()
-            if self._listener.fileno() in readable:
+            if self._listener in readable:
                 self._accept()
+            left = max((self._timeout - check.state().waiting for check in (self._api, self._etcd) if check.is_asking), default=0.0)
             if left <= 0:
                 return
 
@@ -298,10 +299,12 @@ class Health:
             except (OSError, IndexError):
                 client.close()
                 continue
-            if path == b"/" and len(self._held) < HELD and self._last != WITHOUT_ETCD:
+            if path != b"/":
+                reply(client, self._report(path))
+            elif self._last == OK and len(self._held) < HELD:
                 self._held.append(client)
             else:
-                reply(client, self._report(path))
+                reply(client, self._last)
 
     def _report(self, path: bytes) -> Report:
         api = self._api.state()

@@ -69,7 +69,9 @@ ADDRESSES = 0x10 | 0x100
 def ask(port: int) -> bool | None:
     """Return whether HAProxy has a healthy API server, None when it does not answer."""
     try:
-        with socket.create_connection(("127.0.0.1", port), timeout=TIMEOUT) as connection:
+        with socket.socket() as connection:
+            connection.settimeout(TIMEOUT)
+            connection.connect(("127.0.0.1", port))
             connection.sendall(b"GET / HTTP/1.0\r\n\r\n")
             answer = connection.recv(64).split()
     except OSError:
@@ -295,7 +297,7 @@ def worth(healthy: bool | None, known: int | None, settled: bool, active: bool) 
 def read(path: str) -> int | None:
     """Return what keepalived was told last, None when that was nothing."""
     try:
-        with open(path, encoding="ascii") as file:
+        with open(path, "rb", buffering=0) as file:
             return int(file.read())
     except (FileNotFoundError, ValueError):
         return None

@@ -60,8 +60,8 @@ __haproxy_statistics_tls: >-
 __haproxy_health_address: "{{ haproxy_health_address or haproxy_etcd_address }}"
 __haproxy_health_port: "{{ haproxy_health_port | int or (haproxy_etcd_port | int if __haproxy_health_address else 0) }}"
 __haproxy_health_api_port: "{{ (haproxy_backends | selectattr('address', 'eq', __haproxy_health_address) | first | default({})).port | default(6443) }}"
-# Shorter than the interval of the checks, so that each check arrives just after a round and is answered by the next one.
-__haproxy_health_interval: "{{ ([100, haproxy_check_interval | int] | min) - 3 }}"
+# Shorter than the interval of the checks, so that each check arrives just after a round and is answered by the next one; and than their timeout.
+__haproxy_health_interval: "{{ [([100, haproxy_check_interval | int, haproxy_check_timeout | int] | min) - 3, 1] | max }}"
 # How much longer than the API server a reporter may therefore take.
 __haproxy_health_wait: 100
 __haproxy_health_unit: quorum-api-health.service

@@ -117,17 +117,24 @@ Ask = Callable[[bytes], bytes]
 
 
 @pytest.fixture(name="ask")
-def a_reporter(server: Server) -> Iterator[Ask]:
-    """Sends a request to a reporter whose API server and etcd are `server`, lets it work for one round, and returns the status line."""
+def a_reporter(server: Server, monkeypatch: pytest.MonkeyPatch) -> Iterator[Ask]:
+    """Lets a reporter whose API server and etcd are `server` begin a round, sends it a request, and returns the status line that the next round gives."""
     checks = [reporter.Check(("127.0.0.1", server.server_port), path) for path in ("/readyz", "/livez", "/metrics")]
     with reporter.listen("127.0.0.1", 0) as listener:
 
         def ask(request: bytes) -> bytes:
             with socket.create_connection(listener.getsockname(), 30) as client:
+                healthy = server.answers.is_set()
+                health = reporter.Health(listener, *checks, 30 if healthy else 0.05)
+                checks[0].ask()
+                if healthy:
+                    checks[1].ask()
                 client.sendall(request)
                 select.select([listener], [], [], 30)
-                healthy = server.answers.is_set()
-                reporter.Health(listener, *checks, 30 if healthy else 0.05).round(with_etcd=healthy)
+                with monkeypatch.context() as patched:
+                    # The round's own request could be answered before the test lets the server hang.
+                    patched.setattr(checks[0], "ask", lambda: None)
+                    health.round(with_etcd=False)
                 return client.recv(1024).split(b"\r\n")[0]
 
         yield ask
