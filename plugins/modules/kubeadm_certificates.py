@@ -81,6 +81,7 @@ from datetime import datetime, timezone
 from pathlib import Path
 from typing import Any, Mapping, TypedDict
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import yaml_reader
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_config as config
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet
@@ -99,7 +100,14 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certific
     is_due,
     read_certificates,
 )
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import CA_KEY, KUBELET_CERTIFICATE, KUBELET_KUBECONFIG, read_node_name
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import (
+    CA_KEY,
+    CERTIFICATE_DATA,
+    KEY_DATA,
+    KUBELET_CERTIFICATE,
+    KUBELET_KUBECONFIG,
+    read_node_name,
+)
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import NotUp
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import replace
 
@@ -146,8 +154,7 @@ def renew_kubelet_client(given: list[config.Document], runner: Runner, root: Pat
     arguments = ["kubeconfig", "user", f"--client-name=system:node:{name}", "--org=system:nodes"]
     # Not by what hides secrets: the key is what is wanted.
     made = runner(["kubeadm", *arguments, "--config", "/dev/stdin"], config.render(given))
-    parts = {kind: re.search(rf"client-{kind}-data: (\S+)", made.stdout) for kind in ("certificate", "key")}
-    pem = "".join(b64decode(found.group(1)).decode() for found in parts.values() if found)
+    pem = "".join(b64decode(yaml_reader.first(made.stdout, part) or "").decode() for part in (CERTIFICATE_DATA, KEY_DATA))
     if made.rc != 0 or "BEGIN CERTIFICATE" not in pem or not _PEM_KEY.search(pem):
         raise KubeadmError("kubeadm " + " ".join(arguments), Result(made.rc or 1, "", made.stderr))
     current = root / KUBELET_CERTIFICATE

@@ -5,9 +5,9 @@
 
 from __future__ import annotations
 
-import re
 from typing import Any, Iterable, Mapping, TypedDict
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import yaml_reader
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.bootstrap_tokens import CERTIFICATES_SECRET, BootstrapToken, bootstrap_tokens
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import Member
 
@@ -126,9 +126,9 @@ def parse_node(node: Mapping[str, Any]) -> Node:
 
 
 def scalar(document: str, key: str) -> str | None:
-    """Return a scalar of the YAML that kubeadm writes, where a key stands at the top or one level below and is unique."""
-    found = re.search(rf"^(?:  )?{re.escape(key)}:[ \t]*(.*?)[ \t]*$", document, re.MULTILINE)
-    return found.group(1).strip("\"'") or None if found else None
+    """Return the scalar of a key in one of kubeadm's documents; of several, the one nearest to the top level."""
+    found = yaml_reader.search(document, lambda entry: entry.name == key)
+    return min(found, key=lambda entry: len(entry.path)).value if found else None
 
 
 def _list(text: str | None) -> list[str]:

@@ -8,6 +8,7 @@ from __future__ import annotations
 import re
 from typing import Any, Iterable, Mapping
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import yaml_reader
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.proxy_status import REACHABLE
 
 SECTIONS = ("global", "defaults", "frontend", "backend", "listen", "peers", "userlist", "resolvers", "program", "cache")
@@ -108,7 +109,7 @@ def of_keepalived(text: str) -> dict[str, Any]:
 
 def of_etcd(text: str) -> dict[str, Any]:
     """What etcd does, by the flags in the manifest of its static pod; etcd's own where there are none (server/embed/config.go)."""
-    flags = dict(re.findall(r"--(heartbeat-interval|election-timeout)=(\d+)", text))
+    flags = dict(re.findall(r"--(heartbeat-interval|election-timeout)=(\d+)", " ".join(yaml_reader.values(text, yaml_reader.ITEM))))
     return {"etcd_heartbeat": int(flags.get("heartbeat-interval", 100)), "etcd_election": int(flags.get("election-timeout", 1000))}
 
 

@@ -15,9 +15,18 @@ import ssl
 from pathlib import Path
 from typing import Any, Iterable
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import yaml_reader
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import FAILURES, client_context, request, tls_socket, unverified
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ADMIN_KUBECONFIG, CA_CERTIFICATE, KUBELET_CERTIFICATE, PKI, ApiServer
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import (
+    ADMIN_KUBECONFIG,
+    CA_CERTIFICATE,
+    CERTIFICATE_DATA,
+    KEY_DATA,
+    KUBELET_CERTIFICATE,
+    PKI,
+    ApiServer,
+)
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import PORTS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.tls_answer import subject_alt_names
 
@@ -29,7 +38,7 @@ _CONFIGURATION = re.compile(r'^apiserver_[a-z]+_config_controller_last_config_in
 def administrators_context(root: Path) -> ssl.SSLContext:
     """Present the certificate of the administrator's kubeconfig, in which kubeadm embeds it; raise OSError where there is none."""
     context = client_context(root / CA_CERTIFICATE)
-    found = re.findall(r"^\s+client-(?:certificate|key)-data:\s*[\"']?([A-Za-z0-9+/=]+)", (root / ADMIN_KUBECONFIG).read_text(encoding="utf-8"), re.MULTILINE)
+    found = yaml_reader.values((root / ADMIN_KUBECONFIG).read_text(encoding="utf-8"), CERTIFICATE_DATA, KEY_DATA)
     # ssl reads it from a file alone.
     descriptor = os.memfd_create("administrator")
     try:

@@ -9,6 +9,8 @@ import json
 import re
 from typing import Any, Mapping, Sequence
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import yaml_reader
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.yaml_parser import YamlError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_output import JoinFacts
 
 API = "kubeadm.k8s.io/v1beta4"
@@ -22,9 +24,10 @@ SECRETS = ("token", "tlsBootstrapToken", "certificateKey")
 # Environment variables, in its documents and in the manifests that it makes of them: their values can be secrets.
 VARIABLES = ("env", "extraEnvs")
 HIDDEN = "********"
-# The same as YAML: a list of them, and in it a value with the lines on which it goes on.
-_VARIABLES = re.compile(rf"^( *)(?:- )?(?:{'|'.join(VARIABLES)}):\n(?:\1[ -].*\n?|\n)+", re.MULTILINE)
-_VALUE = re.compile(r"^(( *)(?:- )?value:) .*\n?(?:\2 .*\n?|\n)*", re.MULTILINE)
+# Text that cannot be parsed may have such a value if it has both keys, perhaps in escaped quotes. Other text, such as HAProxy's configuration, is shown.
+_KEYS = [re.compile(rf"""(?:{names})[\\"'\s]*:""") for names in ("|".join(VARIABLES), "value")]
+# The comments after a value may have an earlier one.
+_COMMENTS = re.compile(r"(?:\s+#[^\r\n]*)+")
 
 Document = dict[str, Any]
 Fields = Mapping[str, Any]
@@ -99,7 +102,8 @@ def upgrade_configuration(mode: str, version: str, fields: Fields) -> Document:
 
 def without_etcd_tag(document: str) -> str:
     """Return a ClusterConfiguration as kubeadm writes it, YAML, without the tag of etcd's image."""
-    return re.sub(r"^(etcd:\n  local:\n(?:    .*\n)*?)    imageTag:.*\n", r"\1", document, flags=re.MULTILINE)
+    tag = next((entry for entry in yaml_reader.scalars(document, empty=True) if entry.path == ("etcd", "local", "imageTag")), None)
+    return yaml_reader.remove(document, tag) if tag else document
 
 
 def reset_configuration(cri_socket: str, certificates_dir: str, skip_phases: Sequence[str]) -> Document:
@@ -132,5 +136,26 @@ def without_secrets(value: Any, variables: bool = False) -> Any:
         hidden = (*SECRETS, *(["value"] if variables else []))
         return {key: HIDDEN if key in hidden else without_secrets(item, key in VARIABLES) for key, item in value.items()}
     if isinstance(value, str):
-        return _VARIABLES.sub(lambda found: _VALUE.sub(rf"\1 '{HIDDEN}'\n", found.group()), value)
+        return _text_without_secrets(value)
     return [without_secrets(item, variables) for item in value] if isinstance(value, (list, tuple)) else value
+
+
+def _text_without_secrets(text: str) -> str:
+    """Hide the values of environment variables in YAML. Text that may have some and cannot be parsed is hidden completely."""
+    if "value" not in text or not any(name in text for name in VARIABLES):
+        return text
+    suspect = all(key.search(text) for key in _KEYS)
+    try:
+        entries = yaml_reader.entries(text)
+    except YamlError:
+        return HIDDEN if suspect else text
+    changes = []
+    for entry in entries:
+        node = entry.node
+        secret = entry.name == "value" and any(name in VARIABLES for name in entry.path)
+        # A scalar can be a document itself, as in a ConfigMap.
+        nested = suspect if entry.value == text else _text_without_secrets(entry.value) != entry.value
+        if (secret or nested) and node.start < node.end and node.value != HIDDEN:
+            comments = _COMMENTS.match(text, node.end)
+            changes.append((node.start, comments.end() if comments else node.end, f"'{HIDDEN}'"))
+    return yaml_reader.replace(text, changes)

@@ -10,12 +10,13 @@ v1.36.5 and v1.37.2), asks nobody, and takes a tenth of a second. It works on wo
 from __future__ import annotations
 
 import functools
+import json
 import os
-import re
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any, Callable, Mapping, NamedTuple, Sequence, TypedDict
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import yaml_reader
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_config
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result, Runner, run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_config import Document
@@ -29,8 +30,8 @@ MANIFESTS = {f"{component}.yaml": f"{KUBERNETES}/manifests/{component}.yaml" for
 ADDONS = {"kube-proxy": "proxy", "coredns": "dns"}
 DIRECTORY = "KUBEADM_INIT_DRYRUN_DIR"
 # With these flags a member has found its cluster when it was added; kubeadm writes others on the first node than on those that join.
-_BIRTH = re.compile(r"^\s*- --initial-cluster(-state|-token)?=.*\n", re.MULTILINE)
-_FIRST_BIRTH = re.compile(r"^\s*- --initial-cluster=.*\n", re.MULTILINE)
+_FIRST_BIRTH = "--initial-cluster="
+_BIRTH = (_FIRST_BIRTH, "--initial-cluster-state=", "--initial-cluster-token=")
 
 
 class Patch(TypedDict):
@@ -130,8 +131,17 @@ def taint_kind(text: str) -> str:
 
 def keeping_birth(wanted: str, there: str | None) -> str:
     """Return etcd's manifest with the flags of a member's birth as they are on this node."""
-    birth = "".join(found.group() for found in _BIRTH.finditer(there or ""))
-    return _FIRST_BIRTH.sub(lambda _found: birth, wanted) if birth else wanted
+    birth = [_as_written(there or "", entry) for entry in yaml_reader.scalars(there or "") if entry.name == yaml_reader.ITEM and entry.value.startswith(_BIRTH)]
+    places = [entry.node for entry in yaml_reader.scalars(wanted) if birth and entry.name == yaml_reader.ITEM and entry.value.startswith(_FIRST_BIRTH)]
+    # kubeadm writes one flag a line. Each gets the indentation and the dash of the one that it replaces.
+    changes = [(node.start, node.end, ("\n" + wanted[yaml_reader.line_start(wanted, node.start) : node.start]).join(birth)) for node in places]
+    return yaml_reader.replace(wanted, changes)
+
+
+def _as_written(manifest: str, entry: yaml_reader.Entry) -> str:
+    """Return a flag on one line, where possible with its quotes and its comment, so that the manifest does not differ by them."""
+    written = manifest[entry.node.start : yaml_reader.with_comment(manifest, entry.node.end)]
+    return json.dumps(entry.value) if "\n" in written else written
 
 
 def render(described: Described, version: str, work: Path, run_in: RunIn = run_in) -> dict[str, str]:

@@ -10,6 +10,7 @@ import time
 from pathlib import Path
 from typing import Callable
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import yaml_reader
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import FAILURES, request
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
@@ -31,14 +32,16 @@ def restart(runner: Runner) -> None:
 def wait_up(timeout: float, runner: Runner, root: Path, sleep: Callable[[float], None] = time.sleep) -> None:
     """Wait until the kubelet is well; raise NotUp with what it said last."""
     configuration = (root / CONFIGURATION).read_text(encoding="utf-8")
-    port = re.search(r"^healthzPort: (\d+)$", configuration, re.MULTILINE)
-    if port and port.group(1) == "0":
+    given = yaml_reader.setting(configuration, "healthzPort") or ""
+    port = int(given) if given.isdecimal() else 10248
+    if not port:
         return
-    address = re.search(r"^healthzBindAddress: \"?([0-9a-fA-F.:]+)\"?$", configuration, re.MULTILINE)
-    own = {"0.0.0.0": "127.0.0.1", "::": "::1"}.get(address.group(1), address.group(1)) if address else "127.0.0.1"
+    address = yaml_reader.setting(configuration, "healthzBindAddress") or "127.0.0.1"
+    # Go listens in both families for either wildcard, and a host may have IPv6 turned off.
+    own = "127.0.0.1" if address in ("0.0.0.0", "::") else address
     for _attempt in attempts(Deadline(timeout), PAUSE, sleep):
         try:
-            answer = request(own, int(port.group(1)) if port else 10248, "/healthz", None, 2)
+            answer = request(own, port, "/healthz", None, 2)
             reason = "" if answer.status == 200 else f"its /healthz answers {answer.status}"
         except FAILURES as error:
             reason = f"its /healthz does not answer: {error}"

@@ -16,6 +16,7 @@ import time
 from pathlib import Path
 from typing import Callable, Iterator, Optional
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import yaml_reader
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state import kept_files
@@ -38,24 +39,27 @@ NotReady = Callable[[Path, ApiServer], Optional[str]]
 PATIENCE = 10.0
 PAUSE = 0.2
 # The comment has the kubelet's own server, so that a run that was killed meanwhile loses nothing: the next one puts it back.
-_SERVER = re.compile(r"^( +server: )(\S+)(?: # at other times (\S+))?$", re.MULTILINE)
+_COMMENT = re.compile(r"(?: # at other times (\S+))?$", re.MULTILINE)
+
+
+def _servers(kubeconfig: str) -> Iterator[tuple[int, int, str, str | None]]:
+    """Yield start, end, URL and the URL in the comment of each server that can be changed and restored exactly: it has no quotes, and ends its line."""
+    for entry in yaml_reader.scalars(kubeconfig):
+        start, end = entry.node.start, entry.node.end
+        if entry.name == "server" and kubeconfig[start:end] == entry.value and (comment := _COMMENT.match(kubeconfig, end)):
+            yield start, comment.end(), entry.value, comment[1]
 
 
 def pointed(kubeconfig: str, own: str, other: str | None) -> str:
     """Return a kubelet's kubeconfig with another server than its own, or with its own again; one that names neither stays as it is."""
-
-    def line(found: re.Match[str]) -> str:
-        if own not in (found[2], found[3]):
-            return found[0]
-        return f"{found[1]}{other} # at other times {own}" if other else f"{found[1]}{own}"
-
-    return _SERVER.sub(line, kubeconfig)
+    wanted = f"{other} # at other times {own}" if other else own
+    return yaml_reader.replace(kubeconfig, [(start, end, wanted) for start, end, url, usual in _servers(kubeconfig) if own in (url, usual)])
 
 
 def left_elsewhere(root: Path) -> list[str]:
     """Return the API server that a killed run has left the kubelet with, and its own one after it; nothing where it talks to its own."""
     path = root / KUBELET_KUBECONFIG
-    found = _SERVER.search(path.read_text(encoding="utf-8")) if path.exists() else None
+    found = next(_servers(path.read_text(encoding="utf-8")), None) if path.exists() else None
     return [found[2], found[3]] if found and found[3] else []
 
 

@@ -5,11 +5,11 @@
 
 from __future__ import annotations
 
-import re
 import time
 from pathlib import Path
 from typing import Callable, TypedDict
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import yaml_reader
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import API_SERVER_MANIFEST, KUBELET_FILES, flag
@@ -42,7 +42,7 @@ class KubeletServing(TypedDict):
 def requests_certificate(root: Path) -> bool:
     """Tell whether the kubelet is configured to request its certificate from the cluster."""
     configuration = root / KUBELET_FILES["config.yaml"]
-    return configuration.exists() and re.search(r"^serverTLSBootstrap: true$", configuration.read_text(encoding="utf-8"), re.MULTILINE) is not None
+    return configuration.exists() and yaml_reader.is_true(yaml_reader.setting(configuration.read_text(encoding="utf-8"), "serverTLSBootstrap"))
 
 
 def read_serving(runner: Runner, root: Path) -> KubeletServing:

@@ -10,15 +10,16 @@ from __future__ import annotations
 
 import base64
 import binascii
-import re
 from datetime import datetime, timedelta, timezone
 from pathlib import Path
 from typing import Iterator, NamedTuple, Optional, TypedDict
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import yaml_reader
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import CertificateError, alternative_names, validity
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.kubelet_serving import SELF_SIGNED, SIGNED_BY_CLUSTER, requests_certificate
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import (
     ADMIN_KUBECONFIG,
+    CERTIFICATE_DATA,
     KUBELET_CERTIFICATE,
     KUBERNETES,
     PKI,
@@ -66,7 +67,6 @@ DUE = timedelta(days=30)
 URGENT = timedelta(days=7)
 
 TIME_FORMAT = "%Y-%m-%dT%H:%M:%SZ"
-_EMBEDDED = re.compile(r"^\s+client-certificate-data:\s*[\"']?([A-Za-z0-9+/=]+)", re.MULTILINE)
 
 
 class Certificate(TypedDict):
@@ -83,11 +83,11 @@ class Certificate(TypedDict):
 
 def embedded_certificate(kubeconfig: str) -> str | None:
     """Return the client certificate inside a kubeconfig, PEM; None when it has none, or names a file."""
-    found = _EMBEDDED.search(kubeconfig)
+    found = yaml_reader.first(kubeconfig, CERTIFICATE_DATA)
     if found is None:
         return None
     try:
-        return base64.b64decode(found.group(1), validate=True).decode("utf-8", "replace")
+        return base64.b64decode("".join(found.split()), validate=True).decode("utf-8", "replace")
     except (binascii.Error, ValueError):
         return ""
 

@@ -6,19 +6,19 @@
 from __future__ import annotations
 
 import os
-import re
 from pathlib import Path
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ADMIN_KUBECONFIG
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import yaml_reader
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ADMIN_KUBECONFIG, CERTIFICATE_DATA, KEY_DATA
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import replace
 
 # Where kubeadm's own words tell an administrator to put it.
 PLACES = ("root/.kube/config", "home/*/.kube/config")
-_CREDENTIALS = re.compile(r"^(\s+client-(?:certificate|key)-data:).*$", re.MULTILINE)
 
 
 def _without_credentials(kubeconfig: str) -> str:
-    return _CREDENTIALS.sub(r"\1", kubeconfig)
+    found = [entry.node for entry in yaml_reader.scalars(kubeconfig) if entry.name in (CERTIFICATE_DATA, KEY_DATA)]
+    return yaml_reader.replace(kubeconfig, [(node.start, yaml_reader.with_comment(kubeconfig, node.end), "") for node in found])
 
 
 def update_copies(root: Path, check_mode: bool = False, renewed: bool = False) -> list[Path]:

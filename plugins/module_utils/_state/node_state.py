@@ -9,6 +9,7 @@ import re
 from pathlib import Path
 from typing import Literal, NamedTuple, TypedDict
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import yaml_reader
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import CertificateError, common_name, first_certificate, public_key_pin
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import API_SERVER
 
@@ -31,6 +32,8 @@ ETCD_DATA = "var/lib/etcd"
 API_SERVER_FILES = f"{KUBERNETES}/api-server"
 # What kubeadm writes for the kubelet, by the names of the files.
 KUBELET_FILES = {name: f"var/lib/kubelet/{name}" for name in ("config.yaml", "instance-config.yaml", "kubeadm-flags.env")}
+# The keys under which a kubeconfig embeds a client's certificate and its key, in base64.
+CERTIFICATE_DATA, KEY_DATA = "client-certificate-data", "client-key-data"
 KUBELET_CERTIFICATE = "var/lib/kubelet/pki/kubelet-client-current.pem"
 # Written before kubeadm starts and removed when it has ended well: what kubeadm leaves when it is killed
 # looks in many places like a finished node (kubelet.conf is one of the first files that `init` writes).
@@ -119,14 +122,15 @@ def _text(path: Path) -> str:
 
 def flag(manifest: str, name: str) -> str | None:
     """Return the value of a component's flag in its static pod manifest."""
-    found = re.search(rf"^\s*-\s+[\"']?--{re.escape(name)}=([^\"'\s]*)", manifest, re.MULTILINE)
-    return found.group(1) if found else None
+    prefix = f"--{name}="
+    found = yaml_reader.search(manifest, lambda entry: entry.name == yaml_reader.ITEM and entry.value.startswith(prefix))
+    # Its first word: YAML joins a line that is indented too far to the one before it.
+    return re.split(r"[\"'\s]", found[0].value[len(prefix) :], maxsplit=1)[0] if found else None
 
 
 def image(manifest: str) -> str | None:
     """Return the image of the first container in a static pod manifest; kubeadm writes one container alone."""
-    found = re.search(r"^\s+(?:-\s+)?image:\s*[\"']?(\S+?)[\"']?\s*$", manifest, re.MULTILINE)
-    return found.group(1) if found else None
+    return yaml_reader.first(manifest, "image")
 
 
 def read_images(root: Path) -> dict[str, str]:
@@ -137,8 +141,7 @@ def read_images(root: Path) -> dict[str, str]:
 
 def kubeconfig_server(kubeconfig: str) -> str | None:
     """Return the first server of a kubeconfig file; kubeadm and the kubelet write one cluster alone."""
-    found = re.search(r"^\s+server:\s*[\"']?(\S+?)[\"']?\s*$", kubeconfig, re.MULTILINE)
-    return found.group(1) if found else None
+    return next((entry.value for entry in yaml_reader.search(kubeconfig, lambda entry: entry.name == "server" and len(entry.path) > 1)), None)
 
 
 def read_traces(root: Path) -> Traces:
