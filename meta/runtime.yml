@@ -5,7 +5,7 @@ requires_ansible: ">=2.19.0"
 plugin_routing:
   module_utils:
     api_server:
-      redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server
+      redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._compat.release_0_1.api_server
     apt_sources:
       redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._software.apt_sources
     backups:
@@ -13,7 +13,7 @@ plugin_routing:
     balancer:
       redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.balancer
     balancer_listener:
-      redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.balancer_listener
+      redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._compat.release_0_1.balancer_listener
     bootstrap_tokens:
       redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.bootstrap_tokens
     bundle_files:
@@ -27,11 +27,11 @@ plugin_routing:
     cluster_state:
       redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state
     cluster_wait:
-      redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_wait
+      redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._compat.release_0_1.cluster_wait
     command:
       redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._base.command
     config_files:
-      redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._software.config_files
+      redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._compat.release_0_1.config_files
     containerd_facts:
       redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._software.containerd_facts
     control_plane:
@@ -55,11 +55,11 @@ plugin_routing:
     drill_load:
       redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_load
     drill_timings:
-      redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_timings
+      redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._compat.release_0_1.drill_timings
     encryption_at_rest:
       redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest
     etcd:
-      redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd
+      redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._compat.release_0_1.etcd
     etcd_snapshot:
       redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd_snapshot
     etcdutl:
@@ -81,7 +81,7 @@ plugin_routing:
     kept_files:
       redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._state.kept_files
     kubeadm_config:
-      redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_config
+      redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._compat.release_0_1.kubeadm_config
     kubeadm_output:
       redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_output
     kubeadm_render:
@@ -91,7 +91,7 @@ plugin_routing:
     kubeconfig_copies:
       redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._state.kubeconfig_copies
     kubectl:
-      redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl
+      redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._compat.release_0_1.kubectl
     kubelet:
       redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._node.kubelet
     kubelet_server:
@@ -99,7 +99,7 @@ plugin_routing:
     kubelet_serving:
       redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._node.kubelet_serving
     machine:
-      redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._host.machine
+      redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._compat.release_0_1.machine
     machine_condition:
       redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._state.machine_condition
     maintenance_gate:
@@ -107,7 +107,7 @@ plugin_routing:
     manifests:
       redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._kube.manifests
     membership:
-      redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.membership
+      redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._compat.release_0_1.membership
     neighbour:
       redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._host.neighbour
     node_certificates:
@@ -125,7 +125,7 @@ plugin_routing:
     node_settings:
       redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._host.node_settings
     node_state:
-      redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state
+      redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._compat.release_0_1.node_state
     object_rewrite:
       redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._kube.object_rewrite
     old_manifests:
@@ -144,6 +144,8 @@ plugin_routing:
       redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.procedure_lease
     proxied_server:
       redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.proxied_server
+    proxy_state:
+      redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._compat.release_0_1.proxy_state
     proxy_status:
       redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.proxy_status
     reconfiguration:
@@ -167,11 +169,11 @@ plugin_routing:
     static_pods:
       redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods
     text_files:
-      redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files
+      redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._compat.release_0_1.text_files
     tls_answer:
       redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._pki.tls_answer
     unit_files:
-      redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._base.unit_files
+      redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._compat.release_0_1.unit_files
     upgrade_facts:
       redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._state.upgrade_facts
     vrrp:
@@ -181,34 +183,50 @@ plugin_routing:
 
 # The same for code on the controller.
 import_redirection:
+  ansible_collections.quorum.kubeadm.plugins.filter.serving:
+    redirect: ansible_collections.quorum.kubeadm.plugins.filter.hostvars
   ansible_collections.quorum.kubeadm.plugins.module_utils.api_server:
-    redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server
+    redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._compat.release_0_1.api_server
   ansible_collections.quorum.kubeadm.plugins.module_utils.apt_sources:
     redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._software.apt_sources
   ansible_collections.quorum.kubeadm.plugins.module_utils.backups:
     redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._state.backups
   ansible_collections.quorum.kubeadm.plugins.module_utils.balancer:
-    redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.balancer
+    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._compat.release_0_1.balancer
   ansible_collections.quorum.kubeadm.plugins.module_utils.balancer_listener:
-    redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.balancer_listener
+    redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._compat.release_0_1.balancer_listener
   ansible_collections.quorum.kubeadm.plugins.module_utils.bootstrap_tokens:
     redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.bootstrap_tokens
   ansible_collections.quorum.kubeadm.plugins.module_utils.bundle_files:
     redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_files
   ansible_collections.quorum.kubeadm.plugins.module_utils.bundle_images:
     redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_images
+  ansible_collections.quorum.kubeadm.plugins.module_utils.calico_manifest:
+    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils.calico_manifest
   ansible_collections.quorum.kubeadm.plugins.module_utils.certificates:
     redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates
   ansible_collections.quorum.kubeadm.plugins.module_utils.closed_ports:
     redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._host.closed_ports
+  ansible_collections.quorum.kubeadm.plugins.module_utils.cluster_bundle:
+    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils.cluster_bundle
+  ansible_collections.quorum.kubeadm.plugins.module_utils.cluster_checks:
+    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._compat.release_0_1.cluster_checks
+  ansible_collections.quorum.kubeadm.plugins.module_utils.cluster_endpoint:
+    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._compat.release_0_1.cluster_endpoint
+  ansible_collections.quorum.kubeadm.plugins.module_utils.cluster_inputs:
+    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._compat.release_0_1.cluster_inputs
+  ansible_collections.quorum.kubeadm.plugins.module_utils.cluster_model:
+    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._compat.release_0_1.cluster_model
+  ansible_collections.quorum.kubeadm.plugins.module_utils.cluster_plan:
+    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._compat.release_0_1.cluster_plan
   ansible_collections.quorum.kubeadm.plugins.module_utils.cluster_state:
     redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state
   ansible_collections.quorum.kubeadm.plugins.module_utils.cluster_wait:
-    redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_wait
+    redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._compat.release_0_1.cluster_wait
   ansible_collections.quorum.kubeadm.plugins.module_utils.command:
     redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._base.command
   ansible_collections.quorum.kubeadm.plugins.module_utils.config_files:
-    redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._software.config_files
+    redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._compat.release_0_1.config_files
   ansible_collections.quorum.kubeadm.plugins.module_utils.containerd_facts:
     redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._software.containerd_facts
   ansible_collections.quorum.kubeadm.plugins.module_utils.control_plane:
@@ -219,6 +237,8 @@ import_redirection:
     redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.drain_facts
   ansible_collections.quorum.kubeadm.plugins.module_utils.drill_access:
     redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_access
+  ansible_collections.quorum.kubeadm.plugins.module_utils.drill_analysis:
+    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._compat.release_0_1.drill_analysis
   ansible_collections.quorum.kubeadm.plugins.module_utils.drill_background:
     redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_background
   ansible_collections.quorum.kubeadm.plugins.module_utils.drill_client:
@@ -231,16 +251,22 @@ import_redirection:
     redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_health
   ansible_collections.quorum.kubeadm.plugins.module_utils.drill_load:
     redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_load
+  ansible_collections.quorum.kubeadm.plugins.module_utils.drill_page:
+    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._compat.release_0_1.drill_page
+  ansible_collections.quorum.kubeadm.plugins.module_utils.drill_scene:
+    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._compat.release_0_1.drill_scene
   ansible_collections.quorum.kubeadm.plugins.module_utils.drill_timings:
-    redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_timings
+    redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._compat.release_0_1.drill_timings
   ansible_collections.quorum.kubeadm.plugins.module_utils.encryption_at_rest:
     redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest
   ansible_collections.quorum.kubeadm.plugins.module_utils.etcd:
-    redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd
+    redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._compat.release_0_1.etcd
   ansible_collections.quorum.kubeadm.plugins.module_utils.etcd_snapshot:
     redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd_snapshot
   ansible_collections.quorum.kubeadm.plugins.module_utils.etcdutl:
     redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcdutl
+  ansible_collections.quorum.kubeadm.plugins.module_utils.failover:
+    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._compat.release_0_1.failover
   ansible_collections.quorum.kubeadm.plugins.module_utils.file_parts:
     redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._base.file_parts
   ansible_collections.quorum.kubeadm.plugins.module_utils.firewall:
@@ -258,7 +284,7 @@ import_redirection:
   ansible_collections.quorum.kubeadm.plugins.module_utils.kept_files:
     redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._state.kept_files
   ansible_collections.quorum.kubeadm.plugins.module_utils.kubeadm_config:
-    redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_config
+    redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._compat.release_0_1.kubeadm_config
   ansible_collections.quorum.kubeadm.plugins.module_utils.kubeadm_output:
     redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_output
   ansible_collections.quorum.kubeadm.plugins.module_utils.kubeadm_render:
@@ -268,7 +294,7 @@ import_redirection:
   ansible_collections.quorum.kubeadm.plugins.module_utils.kubeconfig_copies:
     redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._state.kubeconfig_copies
   ansible_collections.quorum.kubeadm.plugins.module_utils.kubectl:
-    redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl
+    redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._compat.release_0_1.kubectl
   ansible_collections.quorum.kubeadm.plugins.module_utils.kubelet:
     redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._node.kubelet
   ansible_collections.quorum.kubeadm.plugins.module_utils.kubelet_server:
@@ -276,15 +302,17 @@ import_redirection:
   ansible_collections.quorum.kubeadm.plugins.module_utils.kubelet_serving:
     redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._node.kubelet_serving
   ansible_collections.quorum.kubeadm.plugins.module_utils.machine:
-    redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._host.machine
+    redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._compat.release_0_1.machine
   ansible_collections.quorum.kubeadm.plugins.module_utils.machine_condition:
     redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._state.machine_condition
   ansible_collections.quorum.kubeadm.plugins.module_utils.maintenance_gate:
     redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.maintenance_gate
+  ansible_collections.quorum.kubeadm.plugins.module_utils.manifest_source:
+    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils.manifest_source
   ansible_collections.quorum.kubeadm.plugins.module_utils.manifests:
     redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._kube.manifests
   ansible_collections.quorum.kubeadm.plugins.module_utils.membership:
-    redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.membership
+    redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._compat.release_0_1.membership
   ansible_collections.quorum.kubeadm.plugins.module_utils.neighbour:
     redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._host.neighbour
   ansible_collections.quorum.kubeadm.plugins.module_utils.node_certificates:
@@ -302,7 +330,7 @@ import_redirection:
   ansible_collections.quorum.kubeadm.plugins.module_utils.node_settings:
     redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._host.node_settings
   ansible_collections.quorum.kubeadm.plugins.module_utils.node_state:
-    redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state
+    redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._compat.release_0_1.node_state
   ansible_collections.quorum.kubeadm.plugins.module_utils.object_rewrite:
     redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._kube.object_rewrite
   ansible_collections.quorum.kubeadm.plugins.module_utils.old_manifests:
@@ -321,6 +349,8 @@ import_redirection:
     redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.procedure_lease
   ansible_collections.quorum.kubeadm.plugins.module_utils.proxied_server:
     redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.proxied_server
+  ansible_collections.quorum.kubeadm.plugins.module_utils.proxy_state:
+    redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._compat.release_0_1.proxy_state
   ansible_collections.quorum.kubeadm.plugins.module_utils.proxy_status:
     redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.proxy_status
   ansible_collections.quorum.kubeadm.plugins.module_utils.reconfiguration:
@@ -344,13 +374,15 @@ import_redirection:
   ansible_collections.quorum.kubeadm.plugins.module_utils.static_pods:
     redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods
   ansible_collections.quorum.kubeadm.plugins.module_utils.text_files:
-    redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files
+    redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._compat.release_0_1.text_files
   ansible_collections.quorum.kubeadm.plugins.module_utils.tls_answer:
     redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._pki.tls_answer
   ansible_collections.quorum.kubeadm.plugins.module_utils.unit_files:
-    redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._base.unit_files
+    redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._compat.release_0_1.unit_files
   ansible_collections.quorum.kubeadm.plugins.module_utils.upgrade_facts:
     redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._state.upgrade_facts
+  ansible_collections.quorum.kubeadm.plugins.module_utils.verification:
+    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._compat.release_0_1.verification
   ansible_collections.quorum.kubeadm.plugins.module_utils.vrrp:
     redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.vrrp
   ansible_collections.quorum.kubeadm.plugins.module_utils.vrrp_probe:

@@ -19,13 +19,8 @@ def names(command):
     return result.stdout
 
 
-def pairs(text):
-    return {(line.split(": ")[0], name) for line in text.splitlines() for name in line.split(": ")[1].split()}
-
-
 def test_every_name_of_every_release_works():
-    known = pairs((RELEASES / "missing.txt").read_text(encoding="utf-8"))
-    assert sorted(pairs(names("missing")) - known) == [], "keep the old name as an alias, or redirect it in meta/runtime.yml"
+    assert names("missing") == "", "keep the old name as an alias, or redirect it in meta/runtime.yml"
 
 
 def test_every_name_of_this_checkout_is_listed():

@@ -1,0 +1,13 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""module_utils.config_files, with the names that it had in release 0.1.0."""
+
+# ruff: noqa: F401, F403
+# pylint: disable=unused-import,unused-wildcard-import,wildcard-import
+
+from __future__ import annotations
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import without_hidden
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.unit_files import is_idle, is_stale, unit_properties
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.config_files import *

@@ -1,0 +1,18 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""module_utils.cluster_plan, with the names that it had in release 0.1.0."""
+
+# ruff: noqa: F401, F403
+# pylint: disable=unused-import,unused-wildcard-import,wildcard-import
+
+from __future__ import annotations
+
+from typing import Any
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.state_file import PATH as PROXY_STATE_FILE
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._compat.modules.cluster_plan import *
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._compat.modules.cluster_plan import PlannedBackend as Backend
+
+# Parts of the plan that plan_keys makes.
+Calico = Kubernetes = PodNetwork = Statistics = dict[str, Any]
