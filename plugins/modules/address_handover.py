@@ -8,15 +8,18 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: address_handover
-short_description: Hand the virtual IP of this host over before the host is worked on, and let it take part again afterwards
+short_description: Move the virtual IP off a host before maintenance, and rejoin VRRP afterwards
 version_added: 0.2.0
 author: Quorum contributors (@quorum)
 description:
-  - For hosts with the roles P(quorum.kubeadm.haproxy#role) and P(quorum.kubeadm.keepalived#role). Where this host has the address, it asks the others to take
-    it, by the file that keepalived watches, and waits until one of them has, so that somebody has the address all the time. Then it stops keepalived, so that
-    the address does not come back while the host is worked on. Where no other host takes it within some seconds, it stays here, and the module fails.
-  - Where there is no keepalived, or it does not run, nothing is done.
-extends_documentation_fragment: quorum.kubeadm.attributes.changes
+  - For hosts with the roles P(quorum.kubeadm.haproxy#role) and P(quorum.kubeadm.keepalived#role). If this host has the virtual IP, the module asks the other
+    hosts to take it, through the file that keepalived tracks, and waits until one of them has, so that the address is always assigned.
+  - It then stops keepalived, so that the address does not return during maintenance. If no other host takes the address within a few seconds, it stays on
+    this host and the module fails.
+  - Does nothing if keepalived is not installed or not running.
+extends_documentation_fragment:
+  - quorum.kubeadm.attributes.changes
+  - quorum.kubeadm.internal
 options:
   address:
     description: The virtual IP, without prefix length.

@@ -7,14 +7,14 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: apply_manifests
-short_description: Apply Kubernetes objects server-side, and tell which of them changed
+short_description: Apply Kubernetes objects with server-side apply, and report which changed
 version_added: 0.1.0
 author: Quorum contributors (@quorum)
 description:
-  - Gives the objects to C(kubectl apply --server-side --force-conflicts) on standard input, on a host that has C(kubectl) and a kubeconfig.
-  - Namespaces and custom resource definitions go first, and the definitions are waited for before anything that needs them.
-  - An object counts as changed when the API server itself notes that this field manager changed it; status updates and other writers do not count.
-  - A connection that is refused, lost or timed out is tried again until O(timeout); every other failure shows kubectl's words at once.
+  - Passes the objects to C(kubectl apply --server-side --force-conflicts) on standard input. The host needs C(kubectl) and a kubeconfig.
+  - Applies namespaces and CustomResourceDefinitions first, and waits for the definitions before it applies objects that need them.
+  - An object counts as changed if the API server records a change by this field manager. Status updates and other writers do not count.
+  - Retries a refused, lost or timed-out connection until O(timeout). Any other error fails at once, with kubectl's message.
 extends_documentation_fragment:
   - quorum.kubeadm.attributes.changes
   - quorum.kubeadm.cluster.kubeconfig

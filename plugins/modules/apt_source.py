@@ -8,14 +8,14 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: apt_source
-short_description: Have apt know a repository, beside whatever it knows already
+short_description: Add an APT repository
 version_added: 0.2.0
 author: Quorum contributors (@quorum)
 description:
-  - apt reads nothing any more when two files name the same repository with different keys. Where the host has the repository in another file, of either
-    format, this module writes none, and removes one that it has written before.
-  - Nothing is fetched that is not needed - neither the key nor, by what it returns, the lists of packages, where apt has all O(packages) already,
-    installed or in its cache. The key comes through the HTTP proxy of apt's configuration.
+  - APT stops working if two files list the same repository with different keys. If another file, in either format, already lists the repository, this module
+    writes none and removes the one that it wrote earlier.
+  - If all O(packages) are installed or in APT's cache, the key is not downloaded, and the result says that the package lists need no update. The key is
+    downloaded through the HTTP proxy in APT's configuration.
 extends_documentation_fragment: quorum.kubeadm.attributes.changes
 attributes: {diff_mode: {support: full}}
 options:
@@ -123,8 +123,8 @@ def fetch_key(module: AnsibleModule, url: str, there: bool, runner: Runner = run
         return text
     problem = f"{url} leads to no key: {info['msg'] if not text else 'it begins with ' + repr(text[:40])}"
     if not there:
-        raise Refused(f"{problem}. Write where the repository's key is, or repair the way there")
-    module.warn(f"{problem}. The key that is there is used.")
+        raise Refused(f"{problem}. Correct the URL of the repository's key, or the network access to it")
+    module.warn(f"{problem}. The installed key is used.")
     return None
 
 

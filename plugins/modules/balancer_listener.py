@@ -8,18 +8,18 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: balancer_listener
-short_description: Listen for a moment where an API server will
+short_description: Run a temporary listener on the API server's port
 version_added: 0.1.0
 author: Quorum contributors (@quorum)
 description:
-  - Opens a TLS listener in the background, so that a load balancer can be tested before there is an API server behind it, and closes it again.
-  - It answers C(/readyz), C(/healthz) and C(/livez) with 200 and a random mark of its own, by which M(quorum.kubeadm.balancer_probe) knows it,
-    and takes connections without a word and handshakes without a request for what they are, health checks.
-    One who speaks HTTP without TLS gets what an API server would answer, 400.
-  - Whatever happens to the run, the listener ends by itself after O(lifetime). One that an earlier run left is replaced.
-  - Its certificate is made for it on the controller, and thrown away with it.
+  - Starts or stops a TLS listener in the background, so that a load balancer can be tested before an API server is behind it.
+  - Answers C(/readyz), C(/healthz) and C(/livez) with status 200 and a random identifier, by which M(quorum.kubeadm.balancer_probe) recognises it.
+    Connections without data and handshakes without a request count as health checks. A plain HTTP request gets status 400, as from an API server.
+  - The listener stops by itself after O(lifetime), even if the run is interrupted. A listener from an earlier run is replaced.
+  - Its certificate is generated on the controller and discarded afterwards.
 extends_documentation_fragment:
   - quorum.kubeadm.attributes
+  - quorum.kubeadm.internal
 attributes:
   check_mode:
     support: full

@@ -8,17 +8,21 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: balancer_probe
-short_description: Connect through a load balancer until every backend has answered
+short_description: Test which backends answer through a load balancer
 version_added: 0.1.0
 author: Quorum contributors (@quorum)
 description:
-  - Makes rounds of connections from this host through a layer-4 load balancer, and tells which backends answered.
-    A round has enough connections to see every backend, though the load balancer sends each wherever a hash of its ports says.
-  - Goes on until every backend but this host itself has answered, or for O(wait) seconds, since load balancers take up to minutes to find a backend healthy.
-  - A backend goes on until it knows whether it reaches itself (hairpin), too, for up to 30 seconds.
-  - Without O(ca_certificate) those who answer are M(quorum.kubeadm.balancer_listener)s. With it they are API servers, known by their certificates.
-  - What is not reached is a result and no failure.
-extends_documentation_fragment: quorum.kubeadm.attributes.reads
+  - Opens rounds of connections from this host through a layer-4 load balancer, and returns the backends that answered. A round has enough connections to
+    reach every backend, even if the load balancer chooses by a hash of the ports.
+  - Continues until every backend other than this host has answered, or for O(wait) seconds, because a load balancer can take minutes to find a backend
+    healthy.
+  - On a backend, it continues for up to 30 seconds to determine whether the host reaches itself (hairpin).
+  - Without O(ca_certificate) it expects M(quorum.kubeadm.balancer_listener) on the backends. With it, it expects API servers and identifies them by their
+    certificates.
+  - An unreachable backend is reported in the result and does not fail the task.
+extends_documentation_fragment:
+  - quorum.kubeadm.attributes.reads
+  - quorum.kubeadm.internal
 options:
   name:
     description:
@@ -314,7 +318,7 @@ def main() -> None:
     parameters = module.params
     backends = [Backend(**backend) for backend in parameters["backends"]]
     if not backends or parameters["host"] not in ("", *(backend.name for backend in backends)):
-        module.fail_json(msg="backends must name those that are to answer, and host must be one of them or empty")
+        module.fail_json(msg="backends must list the expected backends, and host must be one of them or empty")
     target = Target(parameters["name"], parameters["port"], backends, parameters["ca_certificate"], parameters["timeout"])
     try:
         target.context(bool(target.authority))

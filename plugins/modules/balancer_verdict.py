@@ -8,16 +8,18 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: balancer_verdict
-short_description: Say which backends a load balancer reaches
+short_description: Report which backends a load balancer reaches
 version_added: 0.1.0
 author: Quorum contributors (@quorum)
 description:
-  - Takes what M(quorum.kubeadm.balancer_probe) and M(quorum.kubeadm.balancer_listener) told on all hosts, and prints one line for each backend.
-  - Fails, or warns, when a backend is reached from nowhere, when something else answers, or when a host that is no backend gets no answer at all.
-    The message lists what to check, the most likely cause first.
-  - That a backend does not reach itself (hairpin) is told, and is no failure.
-  - Works on the controller alone, without a connection to any host, and never changes anything.
-extends_documentation_fragment: quorum.kubeadm.attributes.reads
+  - Combines the results of M(quorum.kubeadm.balancer_probe) and M(quorum.kubeadm.balancer_listener) from all hosts, and prints one line for each backend.
+  - Fails or warns if no host reaches a backend, if another server answers, or if a host that is not a backend gets no answer at all. The message lists what
+    to check, the most likely cause first.
+  - A backend that does not reach itself (hairpin) is reported and does not fail the task.
+  - Runs on the controller, connects to no host, and changes nothing.
+extends_documentation_fragment:
+  - quorum.kubeadm.attributes.reads
+  - quorum.kubeadm.internal
 attributes:
   check_mode:
     details: Without listeners, which check mode does not open, there is nothing to judge, and it says so.

@@ -8,13 +8,13 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: bundle_files
-short_description: Install files of a bundle on a node
+short_description: Install files from a bundle on a node
 version_added: 0.1.0
 author: Quorum contributors (@quorum)
 description:
-  - Installs files of a bundle, a directory on the controller with a list C(SHA256SUMS), on a node.
-  - Only files that are missing on the node, or differ from the bundle's list, travel. So a node that has everything costs one question.
-  - Every file is verified against C(SHA256SUMS) where it arrives, and put in its place whole, owned by root.
+  - Installs files from a bundle, which is a directory on the controller with a C(SHA256SUMS) file.
+  - Transfers only the files that are missing on the node or have another checksum. A node that is up to date needs one round trip.
+  - Verifies each file against C(SHA256SUMS) on the node, and installs it atomically, owned by root.
 extends_documentation_fragment: [quorum.kubeadm.bundle, quorum.kubeadm.attributes.changes]
 attributes:
   diff_mode:

@@ -8,16 +8,15 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: bundle_images
-short_description: Load the images of a bundle into a node's containerd
+short_description: Import the images of a bundle into containerd
 version_added: 0.1.0
 author: Quorum contributors (@quorum)
 description:
-  - Loads the image archives in C(images/) of a bundle, a directory on the controller, into containerd on a node.
-  - Only archives with an image that the node lacks, or has with another digest under the same name, travel.
-    So a node that has everything costs one question.
-  - An archive is an OCI layout whose index names its images in the annotation C(io.containerd.image.name), or what C(docker save) writes.
-    The latter does not tell the digest, so an image that is there under its name counts as loaded.
-  - Waits for containerd's socket, within a bound.
+  - Imports the image archives in C(images/) of a bundle, which is a directory on the controller, into containerd on a node.
+  - Transfers only the archives with an image that the node lacks, or has with another digest. A node that is up to date needs one round trip.
+  - An archive is an OCI layout whose index names its images in the annotation C(io.containerd.image.name), or the output of C(docker save). The latter has no
+    digest, so an image with that name counts as imported.
+  - Waits a limited time for containerd's socket.
 extends_documentation_fragment: [quorum.kubeadm.bundle, quorum.kubeadm.attributes.changes]
 attributes:
   diff_mode:

@@ -8,13 +8,13 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: closed_ports
-short_description: Find ports of other hosts that a firewall closes
+short_description: Find TCP ports of other hosts that a firewall blocks
 version_added: 0.2.0
 author: Quorum contributors (@quorum)
 description:
-  - Connects to TCP ports of other hosts, all side by side, and finds those that a firewall closes. Nobody has to listen there yet, since a host refuses a
-    connection to a free port itself, which a firewall does in another way, or does not do at all.
-  - A firewall that sends resets is taken for a free port. UDP is not tried, since a free port and a closed one look the same.
+  - Connects to TCP ports of other hosts in parallel, and returns those that a firewall blocks. Nothing has to listen on them yet, because a host resets a
+    connection to an unused port, while a firewall drops it or rejects it in another way.
+  - A firewall that sends TCP resets cannot be told from an unused port. UDP is not tested, because unused and blocked ports look the same.
 extends_documentation_fragment: quorum.kubeadm.attributes.reads
 options:
   places:

@@ -8,17 +8,19 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: cluster_host_info
-short_description: Tell what a host of the cluster is, as far as a plan has to know
+short_description: Gather the facts about a host that the plan needs
 version_added: 0.2.0
 author: Quorum contributors (@quorum)
 description:
-  - Runs M(quorum.kubeadm.node_info) on the host, and tells it what to look at by the inputs of the cluster, C(cluster_*) - what the endpoint's
-    name means there, and which containerd the distribution has.
-  - Where an earlier run has left a kubeadm at work, says so and waits for its end, ten minutes at most.
-  - An input that is wrong counts as not set here. M(quorum.kubeadm.cluster_plan) refuses it, together with all others.
-  - A host that cannot be reached or read does not fail the task. M(quorum.kubeadm.cluster_plan) says which hosts did not answer, and why, where the
-    procedure needs them.
-extends_documentation_fragment: quorum.kubeadm.attributes.reads
+  - Runs M(quorum.kubeadm.node_info) on the host with options derived from the C(cluster_*) inputs, for example to resolve the endpoint's name and to find the
+    distribution's version of containerd.
+  - If kubeadm from an earlier run is still running, reports that and waits up to ten minutes for it.
+  - An invalid input counts as unset here. M(quorum.kubeadm.cluster_plan) reports it with all other problems.
+  - A host that is unreachable or cannot be read does not fail the task. If the procedure needs it, M(quorum.kubeadm.cluster_plan) reports the host and the
+    reason.
+extends_documentation_fragment:
+  - quorum.kubeadm.attributes.reads
+  - quorum.kubeadm.internal
 options: {}
 seealso:
   - module: quorum.kubeadm.node_info

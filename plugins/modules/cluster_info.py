@@ -8,14 +8,14 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: cluster_info
-short_description: Tell what a cluster is, asked of one of its control planes
+short_description: Gather facts about a cluster from one of its control planes
 version_added: 0.1.0
 author: Quorum contributors (@quorum)
 description:
-  - Asks the API server of the control plane it runs on, and etcd, for what a single node cannot know - the nodes, etcd's members and
-    learners, the bootstrap tokens, and the settings the cluster was made with.
-  - Never returns a secret. Of a bootstrap token it tells the public half.
-  - Needs C(become), since the administrator's kubeconfig and etcd's keys are root's.
+  - Queries the local API server and etcd for the nodes, etcd's members and learners, the bootstrap tokens, and the settings with which the cluster was
+    created.
+  - Returns no secret. Of a bootstrap token it returns only the ID.
+  - Requires C(become), to read the administrator's kubeconfig and etcd's keys.
 extends_documentation_fragment:
   - quorum.kubeadm.attributes.reads
   - quorum.kubeadm.cluster.timeout

@@ -8,18 +8,20 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: cluster_plan
-short_description: Check the inputs of a cluster and plan what each host has to do
+short_description: Validate the inputs of a cluster and plan the steps for each host
 version_added: 0.1.0
 author: Quorum contributors (@quorum)
 description:
-  - Reads the C(cluster_*) variables of all hosts of the cluster, also of those outside C(--limit), fills in the defaults,
-    and joins them with what the hosts were found to be. The variables are listed in C(docs/reference/inputs.md).
-  - Refuses what is wrong with one message that lists every problem, each with the variable or host, what is wrong and what to write.
-  - The primary is a control plane that serves the cluster already. Only when there is none, the first control plane of the inventory
-    initialises the cluster.
-  - Prints the plan, a few lines that say what hosts are going to do.
-  - Works on the controller alone, without a connection to any host, and never changes anything.
-extends_documentation_fragment: quorum.kubeadm.attributes.reads
+  - Reads the C(cluster_*) variables of all hosts of the cluster, including those outside C(--limit), applies the defaults, and combines them with the facts
+    gathered from the hosts. C(docs/reference/inputs.md) lists the variables.
+  - Fails with one message that lists every problem, each with the variable or host, what is wrong, and how to correct it.
+  - The primary is a control plane that already serves the cluster. Only if there is none does the first control plane of the inventory initialise the
+    cluster.
+  - Prints a short summary of what the hosts will do.
+  - Runs on the controller, connects to no host, and changes nothing.
+extends_documentation_fragment:
+  - quorum.kubeadm.attributes.reads
+  - quorum.kubeadm.internal
 options:
   procedure:
     description:

@@ -6,16 +6,17 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: cluster_preservation
-short_description: Refuse a procedure that would lose settings of the nodes
+short_description: Fail if a procedure would discard settings on the nodes
 version_added: 0.2.0
 author: Quorum contributors (@quorum)
 description:
   - Finds the settings in containerd's configuration, the static pod manifests and the kubelet's files that a procedure would not write again.
-  - Fails if there are any, and prints the lines for the inventory that keep them. With C(discard_settings) among the plan's words it lets them go.
-  - Always fails if containerd's directories or snapshotter would change under running containers.
+  - Fails if there are any, and prints the inventory lines that keep them. If the procedure runs with C(discard_settings), they are discarded.
+  - Always fails if containerd's directories or snapshotter would change while containers are running.
 extends_documentation_fragment:
   - quorum.kubeadm.attributes.reads
   - quorum.kubeadm.compared
+  - quorum.kubeadm.internal
 options:
   before:
     description:

@@ -6,15 +6,16 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: cluster_reconfiguration
-short_description: Determine what a reconfiguration has to do on each node
+short_description: Determine the changes that a reconfiguration makes on each node
 version_added: 0.2.0
 author: Quorum contributors (@quorum)
 description:
-  - Compares a living cluster and its nodes with the plan, prints the differences, and returns for each node what has to be done there.
-  - Fails where a node could not be compared, and while an upgrade is under way.
+  - Compares a running cluster and its nodes with the plan, prints the differences, and returns the steps for each node.
+  - Fails if a node could not be compared, or if an upgrade is in progress.
 extends_documentation_fragment:
   - quorum.kubeadm.attributes.reads
   - quorum.kubeadm.compared
+  - quorum.kubeadm.internal
 """
 
 EXAMPLES = r"""

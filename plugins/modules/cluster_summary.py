@@ -8,17 +8,18 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: cluster_summary
-short_description: Say at the end of a run what was done
+short_description: Print a summary at the end of a run
 version_added: 0.2.0
 author: Quorum contributors (@quorum)
 description:
-  - Prints which hosts initialised the cluster or joined it, where the kubeconfig is, and the command that verifies the cluster. Where no host had to
-    join, and in check mode, that is one line. After a procedure that takes nodes away, it prints what is left to do.
-  - Prints also where a living cluster is not what the inventory describes.
-  - Belongs at the end of a run in which all that was planned has succeeded.
+  - Prints which hosts initialised or joined the cluster, where the kubeconfig is, and the command that verifies the cluster. If no host had to join, and in
+    check mode, it prints one line. After a procedure that removes nodes, it prints what is left to do.
+  - Also prints where a running cluster differs from the inventory.
+  - Use it at the end of a run in which all planned steps succeeded.
 extends_documentation_fragment:
   - quorum.kubeadm.attributes.reads
   - quorum.kubeadm.compared
+  - quorum.kubeadm.internal
 seealso:
   - module: quorum.kubeadm.cluster_reconfiguration
 """

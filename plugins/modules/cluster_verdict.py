@@ -8,15 +8,16 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: cluster_verdict
-short_description: Say of a cluster what is right and what is wrong
+short_description: Report the results of a cluster's verification
 version_added: 0.1.0
 author: Quorum contributors (@quorum)
 description:
-  - Takes the plan and what was found on the hosts, in the cluster and by pods, and prints one line for each thing that has to be true.
-    A line that is not names what is wrong and where to look. Fails when there is such a line.
+  - Takes the plan and the results from the hosts, the cluster and the test pods, and prints one line for each check. A failed check says what is wrong and
+    where to look. The task fails if any check failed.
 extends_documentation_fragment:
   - quorum.kubeadm.attributes.reads
   - quorum.kubeadm.compared
+  - quorum.kubeadm.internal
 attributes:
   check_mode:
     details: What was not gathered in check mode is shown as not checked.

@@ -8,15 +8,17 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: cluster_visits
-short_description: Say which nodes a procedure visits, and in which order
+short_description: Determine which nodes a procedure works on, and in which order
 version_added: 0.2.0
 author: Quorum contributors (@quorum)
 description:
-  - Brings the nodes that have something to be done into the order in which they are worked on, control planes first, etcd's leader second to last
-    of them and the active router last, then workers, as many at the same time as the inputs say. Prints a line for each, with what it costs.
-  - Where no node has anything to be done, that is one line.
-  - Works on the controller alone, without a connection to any host, and never changes anything.
-extends_documentation_fragment: quorum.kubeadm.attributes.reads
+  - Orders the nodes that need work and prints one line for each, with the expected impact. Control planes come first, with etcd's leader second to last and
+    the active router last. Workers follow, in batches of the size that the inputs set.
+  - If no node needs work, it prints one line.
+  - Runs on the controller, connects to no host, and changes nothing.
+extends_documentation_fragment:
+  - quorum.kubeadm.attributes.reads
+  - quorum.kubeadm.internal
 options:
   plan:
     description: The C(plan) that M(quorum.kubeadm.cluster_plan) returned.

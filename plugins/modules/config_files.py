@@ -8,15 +8,15 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: config_files
-short_description: Write the configuration files of a daemon together
+short_description: Write the configuration files of a service, and reload it
 version_added: 0.1.0
 author: Quorum contributors (@quorum)
 description:
-  - Writes a set of files, owned by root, each validated and put in place atomically, in the order given.
-  - Compares the whole set in one call, so a daemon with a main file, a unit drop-in and a certificate costs one task.
-  - Missing parent directories are made, so it works on a host where the daemon is not installed yet, in check mode too.
-  - Reloads or restarts the units that read the files when one was written, and also when a running unit has not been loaded since its files
-    were written, or failed to, so that the next run mends what a killed one left.
+  - Writes a set of files in the given order. Each is validated, installed atomically and owned by root.
+  - Compares all files in one call, so a service with a main file, a unit drop-in and a certificate needs one task.
+  - Creates missing parent directories, so it works before the service is installed, also in check mode.
+  - Reloads or restarts the units that read the files if one was written. It also does so if a running unit has not loaded its files since they were written,
+    or failed to, so that the next run completes an interrupted one.
 extends_documentation_fragment: quorum.kubeadm.attributes.changes
 attributes: {diff_mode: {support: full}}
 options:

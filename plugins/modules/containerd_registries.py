@@ -8,13 +8,13 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: containerd_registries
-short_description: Tell containerd where to pull the images of registries from
+short_description: Configure the registries from which containerd pulls images
 version_added: 0.2.0
 author: Quorum contributors (@quorum)
 description:
-  - Writes C(hosts.toml) for each registry below C(/etc/containerd/certs.d), with the certificates that it names, all with mode 0600. containerd reads them at
-    every pull, without a restart.
-  - Removes what it has written for registries that are no longer listed. Files of others stay.
+  - Writes C(hosts.toml) and the certificates that it names for each registry below C(/etc/containerd/certs.d), all with mode 0600. containerd reads them at
+    every pull and needs no restart.
+  - Removes the files that it wrote for registries that are no longer listed. Other files are kept.
 extends_documentation_fragment: quorum.kubeadm.attributes.changes
 attributes: {diff_mode: {support: full}}
 options:

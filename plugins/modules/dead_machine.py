@@ -8,14 +8,16 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: dead_machine
-short_description: Require that a machine is dead
+short_description: Verify that a machine is down
 version_added: 0.2.0
 author: Quorum contributors (@quorum)
 description:
-  - Connects to ports of a machine that no longer answers the controller, from another node, and fails where it answers. A connection that is refused is an
-    answer too, since somebody has to refuse it. What is taken for dead while it runs would go on working with a cluster that has forgotten it.
-  - Run it on several nodes, since one that is cut off itself hears nothing.
-extends_documentation_fragment: quorum.kubeadm.attributes.reads
+  - Connects from another node to ports of a machine that the controller cannot reach, and fails if the machine answers. A refused connection counts as an
+    answer. A machine that is wrongly treated as down would keep running after the cluster has removed it.
+  - Run it on several nodes, because a node that is itself cut off gets no answer.
+extends_documentation_fragment:
+  - quorum.kubeadm.attributes.reads
+  - quorum.kubeadm.internal
 options:
   name:
     description: The name of the machine, for the message.
@@ -101,8 +103,8 @@ def main() -> None:
     if there:
         address, port = there[0]
         module.fail_json(
-            msg=f"{given['name']} is not dead: its machine answers at {address}, port {port}. It leaves the cluster in order when it is in the inventory and "
-            "answers SSH; else switch it off"
+            msg=f"{given['name']} is not dead: its machine answers at {address}, port {port}. To remove it gracefully, keep it in the inventory and "
+            "reachable by SSH; otherwise power it off"
         )
     module.exit_json(changed=False, tried=tried)
 

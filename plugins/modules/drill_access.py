@@ -8,16 +8,17 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: drill_access
-short_description: Let a drill's probes into the cluster for a short time
+short_description: Create or delete temporary credentials for the clients of a drill
 version_added: 0.1.0
 author: Quorum contributors (@quorum)
 description:
-  - Makes a namespace with a ServiceAccount that may use ConfigMaps in it and nothing else, and returns a token for it that ends by itself;
-    or removes the namespace with all that is in it, which also ends the token.
-  - Runs on a control plane and asks its own API server.
+  - Creates a namespace with a ServiceAccount that may use only the ConfigMaps in it, and returns a short-lived token. Or deletes the namespace with its
+    contents, which also revokes the token.
+  - Runs on a control plane and uses the local API server.
 extends_documentation_fragment:
   - quorum.kubeadm.attributes.anew
   - quorum.kubeadm.cluster.timeout
+  - quorum.kubeadm.internal
 attributes:
   idempotent:
     description: With O(state=present) a new token is made each time.

@@ -8,17 +8,20 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: drill_fault
-short_description: Break something on this host for a while
+short_description: Inject a temporary fault on a host
 version_added: 0.1.0
 author: Quorum contributors (@quorum)
 description:
-  - Breaks one thing, and mends it after O(hold) seconds, whatever becomes of the controller and of the connection to this host in the meantime.
-    What does so runs in a systemd scope C(quorum-drill-fault.scope); C(systemctl stop 'quorum-drill-*') mends at once.
-  - O(state=present) returns when it is mended again, or at once when the host loses its connection by it (O(returns_first)); then
-    O(state=ended) waits until it is mended. O(state=absent) mends it now. A host that was rebooted has nothing to mend.
-  - Until it returns it asks nothing of anybody, so that what is measured meanwhile is not its own work.
-  - With O(break_command) it runs that, and O(mend_command) afterwards, in place of the machine's own means. Then it belongs on the controller.
-extends_documentation_fragment: [quorum.kubeadm.drill, quorum.kubeadm.attributes.anew]
+  - Injects one fault and reverts it after O(hold) seconds, even if the controller or its connection is lost. The process that does so runs in the systemd
+    scope C(quorum-drill-fault.scope). C(systemctl stop 'quorum-drill-*') reverts the fault at once.
+  - O(state=present) returns when the fault is reverted, or at once if the fault cuts the host's connection (O(returns_first)). O(state=ended) then waits
+    until it is reverted. O(state=absent) reverts it now. A host that was rebooted has nothing to revert.
+  - The module sends no requests until it returns, so it does not affect the measurement.
+  - With O(break_command), it runs that command and later O(mend_command) instead of the built-in fault. In that case, run it on the controller.
+extends_documentation_fragment:
+  - quorum.kubeadm.drill
+  - quorum.kubeadm.attributes.anew
+  - quorum.kubeadm.internal
 attributes:
   idempotent:
     description: What already runs is an error, and what does not is not ended again.
@@ -99,10 +102,11 @@ import time
 from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._compat.drill_names import FAULT_ALIASES, current_fault
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill import drill_guard
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import SEARCH_PATH
-from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_background import Background, BackgroundError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_background import Background
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_faults import FAULTS, Means, Recipe, command_recipe, own_means
 
 # What mends may wait for a machine to start.
@@ -157,7 +161,7 @@ def main() -> None:
             guard.end(MENDING)
             records = guard.records()
             guard.forget()
-    except BackgroundError as error:
+    except Refused as error:
         module.fail_json(msg=str(error))
     if not (options["state"] == "present" and options["returns_first"]):
         time.sleep(options["quiet"])

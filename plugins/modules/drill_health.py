@@ -8,16 +8,17 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: drill_health
-short_description: Wait until a cluster is well enough to break something in it
+short_description: Wait until a cluster is healthy enough for a drill
 version_added: 0.1.0
 author: Quorum contributors (@quorum)
 description:
-  - Waits until every node is Ready and every etcd member is a healthy voter, and tells who leads etcd.
-  - Runs on a control plane and asks its own API server and etcd. An etcd that is not on the control planes is not asked.
-  - It reads, and never changes anything.
+  - Waits until every node is Ready and every etcd member is a healthy voter, and returns etcd's leader.
+  - Runs on a control plane and uses the local API server and etcd. An external etcd is not checked.
+  - Changes nothing.
 extends_documentation_fragment:
   - quorum.kubeadm.attributes.reads
   - quorum.kubeadm.cluster.wait
+  - quorum.kubeadm.internal
 options:
   nodes:
     description: The names of the nodes that must be Ready.

@@ -12,14 +12,16 @@ short_description: Put load on the API servers during a drill
 version_added: 0.2.0
 author: Quorum contributors (@quorum)
 description:
-  - Creates ConfigMaps and lists them over and over, and holds watches, both through the endpoint and on each API server directly.
-    Records every list and every watch that ends.
-  - O(state=present) starts it and returns when all watches are open. O(state=absent) ends it and returns the records. It ends by itself after O(seconds).
-  - The ConfigMaps stay for the next round. They are deleted with the namespace, by M(quorum.kubeadm.drill_access).
-  - It runs in a systemd scope C(quorum-drill-load.scope). The token is given to it on standard input, and is on no disk.
+  - Creates ConfigMaps, lists them repeatedly and keeps watches open, both through the endpoint and on each API server directly. Records every list request
+    and every watch that ends.
+  - O(state=present) starts the load and returns when all watches are open. O(state=absent) stops it and returns the records. It stops by itself after
+    O(seconds).
+  - The ConfigMaps are kept for the next round. M(quorum.kubeadm.drill_access) deletes them with the namespace.
+  - Runs in the systemd scope C(quorum-drill-load.scope). The token is passed on standard input and is never written to disk.
 extends_documentation_fragment:
   - quorum.kubeadm.attributes.anew
   - quorum.kubeadm.drill.client
+  - quorum.kubeadm.internal
 attributes:
   idempotent:
     description: It starts anew each time with O(state=present); what does not run is not ended again.
@@ -66,7 +68,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 records:
-  description: What was recorded. The module_utils C(drill_load) says what the records mean.
+  description: The records. C(plugins/module_utils/_drill/drill_load.py) describes them.
   returned: O(state=absent)
   type: list
   elements: list

@@ -8,19 +8,20 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: drill_probe
-short_description: Measure a cluster's endpoint from this host, in the background
+short_description: Measure the availability of a cluster's endpoint in the background
 version_added: 0.1.0
 author: Quorum contributors (@quorum)
 description:
-  - Opens new TLS connections to the endpoint all the time, verified by the cluster's CA, and reads C(/readyz) and an object over each.
-    Writes to ConfigMaps of its own, reads back at the end what was written, and holds a watch on them.
-  - O(state=present) starts it and returns when all of that works. O(state=absent) ends it, reads the objects back, removes them, and returns what
-    was recorded. It ends by itself after O(seconds).
-  - One that an interrupted drill left is ended first, unless O(continued) is set.
-  - It runs in a systemd scope C(quorum-drill-NAME.scope). The token is given to it on standard input, and is on no disk.
+  - Continuously opens new TLS connections to the endpoint, verified by the cluster's CA, and reads C(/readyz) and an object over each. Also writes to its own
+    ConfigMaps, watches them, and reads them back at the end.
+  - O(state=present) starts the probe and returns when all of that works. O(state=absent) stops it, reads the objects back, deletes them, and returns the
+    records. It stops by itself after O(seconds).
+  - A probe from an interrupted drill is stopped first, unless O(continued) is set.
+  - Runs in the systemd scope C(quorum-drill-NAME.scope). The token is passed on standard input and is never written to disk.
 extends_documentation_fragment:
   - quorum.kubeadm.attributes.anew
   - quorum.kubeadm.drill.client
+  - quorum.kubeadm.internal
 attributes:
   idempotent:
     description: It is measured anew each time with O(state=present), unless O(continued) is set; what does not run is not ended again.
@@ -102,7 +103,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 records:
-  description: What was recorded, a JSON list a line. The module_utils C(drill_client) says what they mean.
+  description: The records, one JSON list on each line. C(plugins/module_utils/_drill/drill_client.py) describes them.
   returned: O(state=absent)
   type: str
 ahead:

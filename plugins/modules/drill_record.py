@@ -8,13 +8,16 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: drill_record
-short_description: Keep what a round of a drill recorded, and say what it cost
+short_description: Save the records of one round of a drill, and print its outage
 version_added: 0.1.0
 author: Quorum contributors (@quorum)
 description:
-  - Writes one file, JSON, and prints one line for each probe.
-  - Works on the controller alone, without a connection to any host.
-extends_documentation_fragment: [quorum.kubeadm.drill.round, quorum.kubeadm.attributes.anew]
+  - Writes one JSON file, and prints one line for each probe.
+  - Runs on the controller and connects to no host.
+extends_documentation_fragment:
+  - quorum.kubeadm.drill.round
+  - quorum.kubeadm.attributes.anew
+  - quorum.kubeadm.internal
 options:
   path:
     description: The file.

@@ -8,15 +8,17 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: drill_report
-short_description: Report what a drill measured
+short_description: Report the results of a drill
 version_added: 0.1.0
 author: Quorum contributors (@quorum)
 description:
-  - Reads what M(quorum.kubeadm.drill_record) wrote, prints a table with the computed worst case beside the measured ones, and writes
-    C(drill.json) for programs and C(drill.html) for people, which needs no other file.
-  - Fails when a fault did not hold its budget.
-  - Works on the controller alone, without a connection to any host.
-extends_documentation_fragment: quorum.kubeadm.attributes.anew
+  - Reads the files of M(quorum.kubeadm.drill_record), and prints a table of the computed and the measured worst cases. Writes C(drill.json) and a
+    self-contained C(drill.html).
+  - Fails if a fault exceeded its budget.
+  - Runs on the controller and connects to no host.
+extends_documentation_fragment:
+  - quorum.kubeadm.attributes.anew
+  - quorum.kubeadm.internal
 options:
   directory:
     description: The directory that has C(rounds), and gets the report.
@@ -28,7 +30,7 @@ options:
     elements: dict
     default: []
   timings:
-    description: The timings that are otherwise than configured, by the names of the class C(Timings) in the module_utils C(failover).
+    description: Timings that override the configured ones, named as in the class C(Timings) of C(plugins/plugin_utils/_model/failover.py).
     type: dict
     default: {}
   budget:

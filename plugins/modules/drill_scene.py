@@ -8,14 +8,17 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: drill_scene
-short_description: Set the scene of one round of a drill
+short_description: Choose the target and the observers for one round of a drill
 version_added: 0.1.0
 author: Quorum contributors (@quorum)
 description:
-  - Says whether the proxies of a cluster are well enough to break something, whom the fault falls on, and who measures it from outside.
-    Fails when they are not.
-  - Works on the controller alone, without a connection to any host, and never changes anything.
-extends_documentation_fragment: [quorum.kubeadm.drill.round, quorum.kubeadm.attributes.reads]
+  - Returns the host on which the fault is injected and the hosts that measure it from outside. Fails if the cluster's proxies are not healthy enough for a
+    fault.
+  - Runs on the controller, connects to no host, and changes nothing.
+extends_documentation_fragment:
+  - quorum.kubeadm.drill.round
+  - quorum.kubeadm.attributes.reads
+  - quorum.kubeadm.internal
 options:
   looked:
     description: The results of M(quorum.kubeadm.proxy_info) in a loop over the proxies.

@@ -8,14 +8,16 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: drill_timings
-short_description: Tell how quickly this host's HAProxy, keepalived and etcd are configured to notice things
+short_description: Read the failure detection timings of HAProxy, keepalived and etcd
 version_added: 0.1.0
 author: Quorum contributors (@quorum)
 description:
-  - Reads the timings from which an outage can be computed out of the configuration files that are there, whoever wrote them.
-  - A host has HAProxy and keepalived, or etcd, or all of them.
-  - It reads, and never changes anything.
-extends_documentation_fragment: quorum.kubeadm.attributes.reads
+  - Reads the timings from which an outage is computed from the configuration files on the host, whoever wrote them.
+  - A host can have HAProxy and keepalived, etcd, or all three.
+  - Changes nothing.
+extends_documentation_fragment:
+  - quorum.kubeadm.attributes.reads
+  - quorum.kubeadm.internal
 options:
   haproxy:
     description: HAProxy's configuration.
@@ -40,7 +42,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 timings:
-  description: Milliseconds, counts and yes or no, by the names of the class C(Timings) in the module_utils C(failover); C(priority) is this host's.
+  description: Milliseconds, counts and booleans, named as in C(Timings) of C(plugins/plugin_utils/_model/failover.py), and this host's C(priority).
   returned: success
   type: dict
   sample: {advertisement: 100, priority: 200, check_interval: 100}

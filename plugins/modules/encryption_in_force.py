@@ -8,15 +8,17 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: encryption_in_force
-short_description: Wait until the API server of this host encrypts by the file that it has
+short_description: Wait until the local API server has loaded its encryption configuration
 version_added: 0.2.0
 author: Quorum contributors (@quorum)
 description:
-  - An API server reads the file that its flag C(--encryption-provider-config) names again every minute, if C(--encryption-provider-config-automatic-reload)
-    is set. Its metrics tell the hash of the file that it uses, which is compared with the file on this host.
-  - The API server is asked at its own address, never through the endpoint.
-  - Needs C(become), since the file is root's.
-extends_documentation_fragment: quorum.kubeadm.attributes.reads
+  - With C(--encryption-provider-config-automatic-reload), an API server reads the file of C(--encryption-provider-config) again every minute. This module
+    compares the hash in the API server's metrics with the file on the host.
+  - Connects to the API server at its own address, never through the endpoint.
+  - Requires C(become), to read the file.
+extends_documentation_fragment:
+  - quorum.kubeadm.attributes.reads
+  - quorum.kubeadm.internal
 options:
   layout:
     description:
@@ -109,7 +111,7 @@ def main() -> None:
     timeout = 0 if module.check_mode else module.params["timeout"]
     problem = wait(timeout, module.params["layout"])
     if problem and module.params["required"] and not module.check_mode:
-        module.fail_json(msg=f"{problem}, {timeout} seconds after it was asked. Its last words: {last_words(KUBE_APISERVER, ROOT)}")
+        module.fail_json(msg=f"{problem}, {timeout} seconds after it was asked. Last log lines: {last_words(KUBE_APISERVER, ROOT)}")
     module.exit_json(changed=False, in_force=problem is None, problem=problem)
 
 

@@ -8,16 +8,15 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: etcd_defragment
-short_description: Let the etcd member of this host give back the space that its database does not use
+short_description: Defragment the local etcd member
 version_added: 0.2.0
 author: Quorum contributors (@quorum)
 description:
-  - etcd writes its database anew, without the pages that no data are in. It never does that by itself, so the file on the disk, which counts against the
-    quota, only grows.
-  - The member answers nobody meanwhile, and with it the API server beside it, for seconds. So run this on one control plane after the other, and inside
-    the role P(quorum.kubeadm.node_maintenance#role), which takes traffic and etcd's leadership away before.
-  - A member that had raised the alarm NOSPACE is below its quota afterwards, and its alarm is taken back, with which etcd takes writes again.
-  - Needs C(become), since etcd's keys are root's.
+  - etcd rewrites its database without the unused pages. It never does so by itself, so the file, which counts against the quota, otherwise only grows.
+  - The member, and the API server on the same node, do not answer for some seconds. Run this on one control plane at a time, within the role
+    P(quorum.kubeadm.node_maintenance#role), which first moves traffic and etcd's leadership away.
+  - If the member had raised the alarm NOSPACE and is below its quota afterwards, the alarm is cleared, and etcd accepts writes again.
+  - Requires C(become), to read etcd's keys.
 extends_documentation_fragment: quorum.kubeadm.attributes.changes
 options:
   above:

@@ -8,13 +8,13 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: etcd_leader
-short_description: Let another member lead etcd
+short_description: Move etcd's leadership to another member
 version_added: 0.2.0
 author: Quorum contributors (@quorum)
 description:
-  - Moves the leadership away from a member that is about to stop, to a healthy voter. Writes pause for some milliseconds, where an election would
-    let them wait for a second or two. When another member leads already, nothing is done.
-  - Runs on any control plane with a member of etcd that kubeadm made, and speaks to etcd's JSON gateway.
+  - Moves the leadership from a member that is about to stop to a healthy voter. Writes pause for milliseconds, instead of the second or two of an election.
+    Does nothing if another member is already the leader.
+  - Runs on any control plane with an etcd member that kubeadm created, and uses etcd's JSON gateway.
 extends_documentation_fragment: quorum.kubeadm.attributes.changes
 options:
   away_from:
@@ -100,7 +100,7 @@ def move(
         _members, leads = look()
         if leads is not None and leads["name"] != away_from:
             return True, leads["name"]
-    raise EtcdError(f"{away_from} still leads {PATIENCE:g} seconds after it was told to let {target['name']} do so")
+    raise EtcdError(f"{away_from} still leads {PATIENCE:g} seconds after the transfer to {target['name']} was requested")
 
 
 def main() -> None:
@@ -115,7 +115,7 @@ def main() -> None:
     try:
         changed, leads = move(asker(), endpoints, module.params["away_from"], module.params["rather_not"], module.check_mode)
     except (EtcdError, OSError) as error:
-        module.fail_json(msg=f"the leadership of etcd does not move: {error}")
+        module.fail_json(msg=f"etcd's leadership cannot be moved: {error}")
     module.exit_json(changed=changed, leader=leads)
 
 

@@ -8,15 +8,15 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: etcd_member
-short_description: Take the member of a machine out of etcd
+short_description: Remove a member from etcd
 version_added: 0.1.0
 author: Quorum contributors (@quorum)
 description:
-  - Run on a living control plane, it removes the member that a control plane left in etcd which died and is replaced by a new machine of
-    the same name or the same address. A new member cannot take a dead one's place while that is still counted.
-  - Removes members alone that are not healthy, asked for as long as O(patience) says. A healthy one is an error, but with O(living).
-  - Refuses when the members that stay have no healthy majority, and ends when they no longer know the member.
-  - Needs C(become), since etcd's keys are root's.
+  - Runs on a working control plane. Removes the member of a failed control plane that a new machine with the same name or address replaces. The new member
+    cannot join while the old one is listed.
+  - Removes only a member that stays unhealthy for O(patience) seconds. A healthy member is an error, unless O(living) is set.
+  - Fails if the remaining members have no healthy majority. Returns when they no longer list the member.
+  - Requires C(become), to read etcd's keys.
 extends_documentation_fragment: quorum.kubeadm.attributes.changes
 options:
   living:
@@ -86,7 +86,7 @@ def forget(
     """Remove the member of a machine that is gone, or that leaves; return what was removed, once the others have forgotten it."""
     endpoints = etcd.local_endpoints(root)
     if not endpoints:
-        raise etcd.EtcdError("kubeadm runs no etcd on this host: run this on a control plane that serves")
+        raise etcd.EtcdError("kubeadm runs no etcd on this host: run this on a working control plane")
     ask = asker(root)
     for _attempt in attempts(Deadline(patience), PAUSE, sleep):
         gone = etcd.leaving_members(etcd.with_health(ask, etcd.list_members(ask, endpoints)), name, address, living)
@@ -96,7 +96,7 @@ def forget(
         etcd.remove(ask, endpoints, member)
     left = set() if check_mode else {member["id"] for member in gone}
     if not wait_until(lambda: left.isdisjoint(member["id"] for member in etcd.list_members(ask, endpoints)), Deadline(FORGOTTEN), PAUSE, sleep):
-        raise etcd.EtcdError(f"etcd has accepted that, and still lists it after {FORGOTTEN:g} seconds")
+        raise etcd.EtcdError(f"etcd accepted the removal, but still lists the member after {FORGOTTEN:g} seconds")
     return gone
 
 

@@ -8,14 +8,14 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: etcd_snapshot
-short_description: Take a snapshot of etcd on a control plane, and verify it
+short_description: Take and verify an etcd snapshot on a control plane
 version_added: 0.2.0
 author: Quorum contributors (@quorum)
 description:
-  - Fetches a snapshot of the member on this node through etcd's JSON gateway, and verifies it by the hash that etcd appends. A file that is there
-    is a whole snapshot, which C(etcdutl snapshot restore) takes.
-  - It holds all of the cluster's data, Secrets included, as etcd's own files beside it do. It is written with mode 0600 into a directory that root
-    alone reads.
+  - Fetches a snapshot of the local member through etcd's JSON gateway, and verifies the hash that etcd appends. The file exists only when it is complete, and
+    C(etcdutl snapshot restore) accepts it.
+  - Like etcd's own files, the snapshot contains all of the cluster's data, including Secrets. It is written with mode 0600 to a directory that only root can
+    read.
 extends_documentation_fragment: quorum.kubeadm.attributes.changes
 attributes:
   idempotent:
@@ -160,7 +160,7 @@ def main() -> None:
             for snapshot in old:
                 snapshot.unlink()
     except BusyError as error:
-        module.fail_json(msg=f"an earlier run still takes a snapshot here: {', '.join(error.processes)}. Wait for it or end it, and run again")
+        module.fail_json(msg=f"an earlier run is still taking a snapshot here: {', '.join(error.processes)}. Wait for that or stop it, and run again")
     except (SnapshotError, etcdutl.EtcdutlError, OSError) as error:
         module.fail_json(msg=f"no snapshot of etcd could be taken: {error}")
     module.exit_json(

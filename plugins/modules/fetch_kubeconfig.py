@@ -12,7 +12,7 @@ short_description: Copy the administrator's kubeconfig to the controller
 version_added: 0.2.0
 author: Quorum contributors (@quorum)
 description:
-  - Reads the file on the host and writes it on the controller, mode 0600 from its first byte on. Nothing of its content is returned or shown.
+  - Reads the file on the host and writes it on the controller, where it is created with mode 0600. Its content is never returned or shown.
 extends_documentation_fragment: quorum.kubeadm.attributes.changes
 options:
   src:

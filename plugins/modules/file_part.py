@@ -12,9 +12,11 @@ short_description: Read or write a part of a large file
 version_added: 0.2.0
 author: Quorum contributors (@quorum)
 description:
-  - M(ansible.builtin.slurp) and M(ansible.builtin.fetch) hold a whole file in memory when they run as another user, and leave it as it is on the controller.
-    M(quorum.kubeadm.snapshot_archive) and M(quorum.kubeadm.kubeadm_restore) therefore bring a snapshot of etcd from and to a node part by part.
-extends_documentation_fragment: quorum.kubeadm.attributes.anew
+  - M(ansible.builtin.slurp) and M(ansible.builtin.fetch) hold a whole file in memory when they run as another user, and store it unencrypted on the
+    controller. M(quorum.kubeadm.snapshot_archive) and M(quorum.kubeadm.kubeadm_restore) therefore use this module to transfer an etcd snapshot in parts.
+extends_documentation_fragment:
+  - quorum.kubeadm.attributes.anew
+  - quorum.kubeadm.internal
 options:
   path:
     description: The file. One that is written has mode 0600, in a directory that root alone reads.

@@ -8,16 +8,15 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: host_firewall
-short_description: Open ports of a host in its firewall
+short_description: Open ports in a host's firewall
 version_added: 0.2.0
 author: Quorum contributors (@quorum)
 description:
-  - Lets other hosts reach ports of this one, in firewalld, ufw or nftables, and removes what earlier runs have opened and nobody asks for any more. Rules of
-    others stay as they are.
-  - It neither starts firewalld nor enables ufw, since either may close the port of SSH.
-  - firewalld is reloaded only where it does not know the policies yet. A reload takes away what kube-proxy and CNI plugins have told iptables.
-  - In nftables, what one table accepts another one can still drop. The table of this module therefore closes the given ports to everybody else, and with
-    O(closes) all others but those of SSH.
+  - Opens ports of this host to other hosts in firewalld, ufw or nftables, and removes its own rules that are no longer requested. Other rules are kept.
+  - Neither starts firewalld nor enables ufw, because either could block SSH.
+  - Reloads firewalld only if it does not know the policies yet. A reload removes the iptables rules of kube-proxy and CNI plugins.
+  - In nftables, one table can drop what another accepts. This module's table therefore closes the given ports to all other hosts and, with O(closes), all
+    other ports except those of SSH.
 extends_documentation_fragment: quorum.kubeadm.attributes.changes
 attributes: {diff_mode: {support: full}}
 options:
@@ -179,7 +178,7 @@ def change_policies(runner: Runner, edits: Mapping[str, Rules]) -> None:
         for what, changed in (("add", rules.added), ("remove", rules.removed)):
             done = _policy(runner, name, *(f"--{what}-rich-rule={rule}" for rule in changed)) if changed else None
             if done and done.rc:
-                raise Refused(f"firewalld does not take the rules of {name}: {done.stderr.strip() or done.stdout.strip()}")
+                raise Refused(f"firewalld rejects the rules of {name}: {done.stderr.strip() or done.stdout.strip()}")
 
 
 def _systemctl(runner: Runner, *words: str) -> None:

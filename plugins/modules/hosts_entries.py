@@ -8,16 +8,16 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: hosts_entries
-short_description: Give names their lines in /etc/hosts
+short_description: Manage entries in /etc/hosts
 version_added: 0.1.0
 author: Quorum contributors (@quorum)
 description:
-  - Gives every name the addresses it should have, and no others. A name that somebody else's line gives another address, is taken out of that line.
-  - A name that the machine has for itself keeps its line, such as Debian's C(127.0.1.1 cp1.example.org cp1), whose first name is the machine's full name.
-  - An owner's lines are marked as such, so that those no longer wanted are found and removed.
-  - Pods on the host's network have a copy from the time when they started. Those whose lines of the owner are others get it anew, in place,
-    so that kube-proxy finds the endpoint where it is now without being restarted.
-  - Where cloud-init makes the file anew at every boot (C(manage_etc_hosts)), its template gets the same lines.
+  - Maps each name to exactly the given addresses. If another line maps the name to another address, the name is removed from that line.
+  - Keeps the line with the machine's own name, such as Debian's C(127.0.1.1 cp1.example.org cp1), whose first name is the machine's fully qualified name.
+  - Marks each line with its owner, so that lines that are no longer wanted can be removed.
+  - Pods on the host network have a copy of the file from when they started. A copy in which the owner's lines differ is updated in place, so that kube-proxy
+    finds the endpoint's new address without a restart.
+  - If cloud-init regenerates the file at every boot (C(manage_etc_hosts)), its template gets the same lines.
 extends_documentation_fragment: quorum.kubeadm.attributes.changes
 attributes: {diff_mode: {support: full}}
 options:

@@ -8,14 +8,14 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: interrupted_packages
-short_description: Complete packages whose installation was killed
+short_description: Complete an interrupted package installation
 version_added: 0.2.0
 author: Quorum contributors (@quorum)
 description:
-  - When dpkg is killed, or its machine loses its power, apt installs nothing any more until somebody has run C(dpkg --configure -a). This does so, and keeps
-    configuration files that are there already.
-  - It does the same where a package of this collection's roles is unpacked and not configured, as a killed apt leaves it.
-  - Does nothing where dpkg has come to its end, and on systems without it. A package manager that is at work is waited for.
+  - After dpkg is killed or the machine loses power, APT installs nothing until C(dpkg --configure -a) has run. This module runs it, and keeps existing
+    configuration files.
+  - It does the same if a package of this collection's roles is unpacked but not configured, as after a killed APT.
+  - Does nothing if dpkg has completed, or on systems without dpkg. Waits for a package manager that is running.
 extends_documentation_fragment: quorum.kubeadm.attributes.changes
 options:
   patience:

@@ -8,16 +8,16 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: join_credentials
-short_description: Mint what nodes need to join a cluster, and take it back
+short_description: Create or revoke the credentials with which nodes join a cluster
 version_added: 0.1.0
 author: Quorum contributors (@quorum)
 description:
-  - Runs on a living control plane, with C(/etc/kubernetes/admin.conf).
-  - O(state=present) creates a short-lived bootstrap token, and stores the control planes' certificates in the cluster under a new key when
-    O(control_plane=true). Tokens that a killed run left are deleted at the same time.
-  - O(state=absent) deletes every bootstrap token that was made here or by C(kubeadm init), and the stored certificates.
-  - A run that joins nodes asks for O(state=present) once, and for O(state=absent) in C(always), whatever became of the joins.
-  - No secret is seen in the list of processes or written to a file.
+  - Runs on a working control plane, with C(/etc/kubernetes/admin.conf).
+  - O(state=present) creates a short-lived bootstrap token and, with O(control_plane=true), uploads the control plane certificates under a new key. It also
+    deletes the tokens of an interrupted run.
+  - O(state=absent) deletes every bootstrap token that this module or C(kubeadm init) created, and the uploaded certificates.
+  - Use O(state=present) once before the nodes join, and O(state=absent) in an C(always) block.
+  - No secret appears in the process list or is written to a file.
 extends_documentation_fragment:
   - quorum.kubeadm.attributes.changes
   - quorum.kubeadm.cluster.timeout

@@ -12,16 +12,16 @@ short_description: Renew the certificates of a node
 version_added: 0.2.0
 author: Quorum contributors (@quorum)
 description:
-  - Renews on a control plane, by C(kubeadm certs renew), the certificates that kubeadm makes, those inside its kubeconfig files included. Names and
-    addresses in a certificate stay as they are; C(certificateValidityPeriod) and C(encryptionAlgorithm) of O(cluster_configuration) count.
-  - Writes the administrator's new kubeconfig over older copies of it in C(/root/.kube/config) and C(/home/*/.kube/config).
-  - Renews what kubeadm does not - the client certificate of a control plane's kubelet when it has expired, since a kubelet renews its own only while it is
-    valid, and, on any node, the certificate that a kubelet signs for its own port, which it never makes anew. The kubelet is restarted for these.
-  - Asks no API server, so that it works where all certificates have expired. A worker whose kubelet's client certificate has expired needs
+  - On a control plane, runs C(kubeadm certs renew) for the certificates that kubeadm creates, including those in its kubeconfig files. Names and addresses in
+    a certificate are kept. C(certificateValidityPeriod) and C(encryptionAlgorithm) of O(cluster_configuration) apply.
+  - Updates older copies of the administrator's kubeconfig in C(/root/.kube/config) and C(/home/*/.kube/config).
+  - Also renews two certificates that kubeadm does not, and restarts the kubelet for them. One is the expired client certificate of a control plane's kubelet,
+    which the kubelet rotates only while it is valid. The other, on any node, is the kubelet's self-signed serving certificate, which it never rotates.
+  - Needs no API server, so it works when all certificates have expired. For a worker whose kubelet client certificate has expired, use
     M(quorum.kubeadm.kubelet_bootstrap).
-  - The components of a control plane use their new certificates when M(quorum.kubeadm.static_pods) has started them anew.
-  - CAs are never renewed.
-  - Needs C(become), since keys are root's.
+  - Control plane components use their new certificates after M(quorum.kubeadm.static_pods) has restarted them.
+  - Never renews a CA.
+  - Requires C(become), to read and write the keys.
 extends_documentation_fragment: quorum.kubeadm.attributes.changes
 attributes:
   diff_mode:
@@ -150,7 +150,7 @@ def renew_kubelet_client(given: list[config.Document], runner: Runner, root: Pat
     """
     name = read_node_name(root)
     if name is None:
-        raise Refused(f"{root / KUBELET_CERTIFICATE} names no node: write the node's own again, or reset the node and let it join anew")
+        raise Refused(f"{root / KUBELET_CERTIFICATE} names no node: restore the node's own certificate, or reset the node and join it again")
     arguments = ["kubeconfig", "user", f"--client-name=system:node:{name}", "--org=system:nodes"]
     # Not by what hides secrets: the key is what is wanted.
     made = runner(["kubeadm", *arguments, "--config", "/dev/stdin"], config.render(given))

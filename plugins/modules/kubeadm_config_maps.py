@@ -12,10 +12,12 @@ short_description: Replace the documents in kubeadm's ConfigMaps
 version_added: 0.2.0
 author: Quorum contributors (@quorum)
 description:
-  - Writes documents as they are into the ConfigMaps C(kubeadm-config) and C(kubelet-config), from which C(kubeadm upgrade) writes the files of nodes.
-  - Unlike M(quorum.kubeadm.kubeadm_upload) it does not run kubeadm, so it also works while versions are mixed.
-  - Runs on a control plane, and needs C(become).
-extends_documentation_fragment: quorum.kubeadm.attributes.changes
+  - Writes documents unchanged to the ConfigMaps C(kubeadm-config) and C(kubelet-config), from which C(kubeadm upgrade) generates the files of nodes.
+  - Unlike M(quorum.kubeadm.kubeadm_upload), it does not run kubeadm, so it also works while versions are mixed.
+  - Runs on a control plane, and requires C(become).
+extends_documentation_fragment:
+  - quorum.kubeadm.attributes.changes
+  - quorum.kubeadm.internal
 attributes: {diff_mode: {support: none}}
 options:
   cluster:

@@ -8,22 +8,23 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: kubeadm_files
-short_description: Compare the files of kubeadm on a node with what it would write
+short_description: Compare a node's files with those that kubeadm would write
 version_added: 0.2.0
 author: Quorum contributors (@quorum)
 description:
-  - Lets the kubeadm of a node that belongs to a cluster write its files anew beside the real ones, by C(kubeadm init phase --dry-run), and returns those
-    that are not the same - the static pods of a control plane, and the configuration and flags of the kubelet.
-  - kubeadm itself applies its defaults and the patches, so that whatever it does with the documents is in what is compared. It asks neither the API server
+  - Runs C(kubeadm init phase --dry-run) on a node of a cluster, and returns the files that differ. It covers the static pod manifests of a control plane, and
+    the kubelet's configuration and flags.
+  - kubeadm applies its defaults and the patches, so the comparison includes everything that it derives from the documents. It contacts neither the API server
     nor the container runtime.
-  - The version of Kubernetes is that of the node's kubeadm, whatever the documents say.
-  - The flags by which a member of etcd was born, C(--initial-cluster) and its like, are taken from the node.
-  - Files are compared letter by letter. Whether a difference means something is for who reads YAML, M(quorum.kubeadm.cluster_reconfiguration).
-  - Needs C(become), since the files are root's.
+  - Uses the Kubernetes version of the node's kubeadm, regardless of the documents.
+  - Takes etcd's bootstrap flags, such as C(--initial-cluster), from the node.
+  - Compares the files as text. M(quorum.kubeadm.cluster_reconfiguration) parses them and decides whether a difference matters.
+  - Requires C(become), to read the files.
 extends_documentation_fragment:
   - quorum.kubeadm.attributes.reads
   - quorum.kubeadm.described
   - quorum.kubeadm.described.node
+  - quorum.kubeadm.internal
 options:
   files:
     description: Other files to compare, such as an audit policy that the API server reads.

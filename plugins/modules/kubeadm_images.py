@@ -8,12 +8,12 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: kubeadm_images
-short_description: Pull the images of a version of Kubernetes before they are needed
+short_description: Pull the images of a Kubernetes version in advance
 version_added: 0.2.0
 author: Quorum contributors (@quorum)
 description:
-  - Pulls what C(kubeadm config images list) names into containerd, from where the node's configuration says, as far as it is not there.
-  - Before an upgrade no node then waits for a registry while it is out of service, and a registry that cannot be reached is noticed in time.
+  - Pulls the missing images of C(kubeadm config images list) into containerd, from the registries that the node is configured with.
+  - Run it before an upgrade, so that no node waits for a registry while it is out of service, and an unreachable registry is noticed early.
 extends_documentation_fragment: quorum.kubeadm.attributes.changes
 options:
   version:

@@ -12,13 +12,12 @@ short_description: Initialise the first control plane of a cluster
 version_added: 0.1.0
 author: Quorum contributors (@quorum)
 description:
-  - Runs C(kubeadm init) with configuration documents of API C(kubeadm.k8s.io/v1beta4), which Kubernetes 1.31 and later understand,
-    handed over on standard input.
-  - Does nothing on a control plane that serves. Refuses a node that belongs to a cluster in another way.
-  - An initialisation that was killed is recognised; with O(reset=true) it is taken back and done again, with the same cluster CA. One that
-    ended well although its run was killed is left alone.
-  - Returns no secret. kubeadm is told to print neither the bootstrap token nor the certificate key; both expire, and
-    M(quorum.kubeadm.join_credentials) mints fresh ones when a node is to join.
+  - Runs C(kubeadm init) with configuration documents of the API C(kubeadm.k8s.io/v1beta4) (Kubernetes 1.31 and later), passed on standard input.
+  - Does nothing on a working control plane. Fails on a node that belongs to a cluster in any other way.
+  - Detects an interrupted initialisation. With O(reset=true), it resets the node and starts again with the same cluster CA. An initialisation that completed
+    after its run was interrupted is kept.
+  - Returns no secret. kubeadm prints neither the bootstrap token nor the certificate key. Both expire, and M(quorum.kubeadm.join_credentials) creates new
+    ones for nodes that join.
 extends_documentation_fragment: [quorum.kubeadm.simple_options, quorum.kubeadm.simple_options.init, quorum.kubeadm.attributes.changes]
 attributes:
   diff_mode:
@@ -216,13 +215,13 @@ def permit_reset(params: Mapping[str, Any], state: State, root: Path) -> None:
     """Raise Refused unless the node may be reset."""
     if not params["reset"]:
         raise Refused(
-            f"an earlier kubeadm {'join' if state == 'half_joined' else 'init'} was cut short on this node (see {root / CA_CERTIFICATE} and "
+            f"an earlier kubeadm {'join' if state == 'half_joined' else 'init'} was interrupted on this node (see {root / CA_CERTIFICATE} and "
             "beside it). When no other node belongs to its cluster, set reset: true, or run `kubeadm reset` on it, and run again"
         )
     lives = what_lives_here(root)
     if lives:
         raise Refused(
-            f"an earlier run on this node looks unfinished, but the node serves {', '.join(lives[:5])}: it is not reset. Mend it by hand, "
+            f"an earlier run on this node looks unfinished, but the node serves {', '.join(lives[:5])}: it is not reset. Repair it by hand, "
             f"delete {root / UNFINISHED_MARK} and run again, or, when nobody needs that, run `kubeadm reset` on it"
         )
 

@@ -12,12 +12,12 @@ short_description: Join a control plane or a worker to a cluster
 version_added: 0.1.0
 author: Quorum contributors (@quorum)
 description:
-  - Runs C(kubeadm join) with a JoinConfiguration of API C(kubeadm.k8s.io/v1beta4), which Kubernetes 1.31 and later understand, handed
-    over on standard input, so that no secret is seen in the list of processes or stays in a file.
-  - Does nothing on a node that already belongs to the cluster whose CA the credentials pin. Refuses a node of another cluster.
-  - A join that was killed or failed half-way is recognised, taken back by C(kubeadm reset), and done again. One that ended well although
-    its run was killed is left alone - the node is in the cluster, and its API server, if it has one, is ready.
-  - Nodes may join side by side. etcd takes one new member at a time; kubeadm waits for its turn.
+  - Runs C(kubeadm join) with a JoinConfiguration of the API C(kubeadm.k8s.io/v1beta4) (Kubernetes 1.31 and later). It is passed on standard input, so no
+    secret appears in the process list or stays in a file.
+  - Does nothing on a node that already belongs to the cluster whose CA the credentials pin. Fails on a node of another cluster.
+  - Detects an interrupted or failed join, reverts it with C(kubeadm reset), and joins again. A join that completed after its run was interrupted is kept if
+    the node is in the cluster and its API server, if it has one, is ready.
+  - Nodes may join in parallel. etcd adds one member at a time, and kubeadm waits for its turn.
 extends_documentation_fragment: [quorum.kubeadm.simple_options, quorum.kubeadm.attributes.changes]
 attributes:
   diff_mode:
@@ -296,7 +296,7 @@ def main() -> None:
     except KubeadmError as error:
         module.fail_json(msg=explained(str(error)), **error.returned)
     except (EtcdError, KubectlError) as error:
-        module.fail_json(msg=f"what an earlier join left of this node in etcd cannot be removed: {error}")
+        module.fail_json(msg=f"the etcd member from an earlier join of this node cannot be removed: {error}")
     except (BusyError, CertificateError, OSError, Refused) as error:
         module.fail_json(msg=str(error))
 

@@ -8,25 +8,26 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: kubeadm_reconfigure
-short_description: Bring a node of a living cluster to other settings
+short_description: Apply new settings to a node of a running cluster
 version_added: 0.2.0
 author: Quorum contributors (@quorum)
 description:
-  - Writes the files of kubeadm on a node as kubeadm would write them by the described documents and patches, for the components of O(components), and lets
-    each component run with them - etcd, the API server, the controller manager, the scheduler, the kubelet, one after the other.
-  - A component that began before a file which its flags name was written, such as an audit policy, is started anew as well. An API server that reads such a
-    file while it runs, an AuthenticationConfiguration for one, is given time for that.
-  - Where one of them does not come up, all files are put back as they were, the components run with these again, and the module fails with the last words
-    of that component. A run that was killed is judged by the next one.
-  - The flags by which a member of etcd was born stay as they are.
-  - What the cluster keeps of the documents is not written; M(quorum.kubeadm.kubeadm_upload) does that.
-  - While etcd is away, the kubelet talks to the API server of another control plane where there is one. It is restarted for that, before and after.
-  - Traffic should have been led away from the node before.
-  - Needs C(become), since the files are root's.
+  - Writes the files that kubeadm generates from the given documents and patches, for O(components), and restarts these one at a time. The order is etcd, the
+    API server, the controller manager, the scheduler, the kubelet.
+  - Also restarts a component that started before a change to a file that its flags name, such as an audit policy. An API server gets time to reload a file
+    that it watches, such as an AuthenticationConfiguration.
+  - If a component does not start, all files are restored, the components run with them again, and the module fails with the end of that component's log. The
+    next run checks the result of an interrupted one.
+  - Keeps etcd's bootstrap flags, such as C(--initial-cluster).
+  - Does not update the documents that are stored in the cluster. M(quorum.kubeadm.kubeadm_upload) does that.
+  - While etcd restarts, the kubelet uses the API server of another control plane, if there is one. The kubelet is restarted for that, before and after.
+  - Move traffic away from the node first.
+  - Requires C(become), to write the files.
 extends_documentation_fragment:
   - quorum.kubeadm.attributes.changes
   - quorum.kubeadm.described
   - quorum.kubeadm.described.node
+  - quorum.kubeadm.internal
 attributes: {diff_mode: {support: full}}
 options:
   state:

@@ -8,15 +8,17 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: kubeadm_restore
-short_description: Make the first control plane of a cluster that is restored
+short_description: Restore the first control plane of a cluster from a snapshot
 version_added: 0.2.0
 author: Quorum contributors (@quorum)
 description:
-  - Restores a snapshot of etcd on a node, with the cluster's own CAs and keys, and lets C(kubeadm init) make a control plane around it. Certificates are
-    made anew for the node, so its name and its address may be others than before.
-  - It runs in two steps, so that what can go wrong goes wrong before the old control planes are stopped.
-  - Afterwards the cluster has one control plane. What the snapshot knows of others is deleted, so that they can join anew.
-extends_documentation_fragment: quorum.kubeadm.attributes.changes
+  - Restores an etcd snapshot on a node, with the cluster's CAs and keys, and runs C(kubeadm init) on that data. The node gets new certificates, so its name
+    and address may differ from before.
+  - Runs in two steps, so that errors appear before the old control planes are stopped.
+  - Afterwards the cluster has one control plane. The snapshot's records of the others are deleted, so that they can join again.
+extends_documentation_fragment:
+  - quorum.kubeadm.attributes.changes
+  - quorum.kubeadm.internal
 options:
   phase:
     description:

@@ -8,17 +8,16 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: kubeadm_upgrade
-short_description: Upgrade what kubeadm manages on a node
+short_description: Upgrade a node with kubeadm
 version_added: 0.2.0
 author: Quorum contributors (@quorum)
 description:
-  - Runs C(kubeadm upgrade apply) or C(kubeadm upgrade node) with an UpgradeConfiguration of API C(kubeadm.k8s.io/v1beta4) on standard input.
-  - The new kubeadm has to be installed, and the kubelet still to be the old one. It is upgraded afterwards, so a node whose static pods and kubelet
-    have the version is done, and nothing is changed on it. A run that was killed anywhere before is done again, which kubeadm allows.
-  - When the new static pods of a control plane do not come up, the old manifests are put back, and the API server of the old version is waited for.
-    etcd's manifest is put back only where its member does not answer; a member that serves stays as it is, since etcd has no way back once all
-    members are of the new minor.
-  - While etcd is away, the kubelet talks to the API server of another control plane where there is one. It is restarted for that, before and after.
+  - Runs C(kubeadm upgrade apply) or C(kubeadm upgrade node) with an UpgradeConfiguration of the API C(kubeadm.k8s.io/v1beta4) on standard input.
+  - Install the new kubeadm first, and the new kubelet afterwards. A node whose static pods and kubelet already have the version is not changed. An upgrade
+    that was interrupted before that point is repeated, which kubeadm allows.
+  - If the new static pods of a control plane do not start, the module restores the old manifests and waits for the old API server. It restores etcd's
+    manifest only if the member does not answer, because etcd cannot be downgraded once all members run the new minor version.
+  - While etcd restarts, the kubelet uses the API server of another control plane, if there is one. The kubelet is restarted for that, before and after.
 extends_documentation_fragment: quorum.kubeadm.attributes.changes
 attributes:
   diff_mode:

@@ -8,20 +8,21 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: kubeadm_upload
-short_description: Write what a living cluster keeps of kubeadm's documents
+short_description: Update kubeadm's ConfigMaps and addons in a running cluster
 version_added: 0.2.0
 author: Quorum contributors (@quorum)
 description:
-  - Lets kubeadm write the ConfigMaps kubeadm-config, kubelet-config and kube-proxy, and its addons, by C(kubeadm init phase upload-config) and
-    C(kubeadm init phase addon), on a control plane that serves with these documents already. Nodes that join, and upgrades, follow them.
-  - Restarts kube-proxy on one node after the other where its pods are older than its configuration, and waits for it. Each new pod has to run for five
-    seconds before the next one is replaced. When O(timeout) passes without a further pod, kube-proxy gets its old settings back, and nothing else is written.
-  - The version of Kubernetes is that of the node's kubeadm, whatever the documents say.
-  - Needs C(become), since the administrator's kubeconfig is root's.
+  - Runs C(kubeadm init phase upload-config) and C(kubeadm init phase addon) on a control plane that already runs with these documents. They write the
+    ConfigMaps kubeadm-config, kubelet-config and kube-proxy, and the addons. Later joins and upgrades use them.
+  - If kube-proxy's pods are older than its configuration, restarts them one node at a time. Each new pod must run for five seconds before the next is
+    replaced. If no further pod is ready within O(timeout), kube-proxy's old settings are restored and nothing else is written.
+  - Uses the Kubernetes version of the node's kubeadm, regardless of the documents.
+  - Requires C(become), to read the administrator's kubeconfig.
 extends_documentation_fragment:
   - quorum.kubeadm.attributes.changes
   - quorum.kubeadm.described
   - quorum.kubeadm.cluster.wait
+  - quorum.kubeadm.internal
 attributes:
   diff_mode:
     description: Shows the ConfigMaps as they were and as they are; in check mode only their names.

@@ -8,16 +8,15 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: kubelet_bootstrap
-short_description: Let a kubelet whose client certificate has expired request a new one
+short_description: Replace a kubelet's expired client certificate
 version_added: 0.2.0
 author: Quorum contributors (@quorum)
 description:
-  - A kubelet renews its client certificate only while that is valid. With a bootstrap token it requests one as it did when its node joined; the node, its
-    name and its pods stay what they are.
-  - Does nothing where the certificate is valid.
-  - The token is on the node in C(/etc/kubernetes/bootstrap-kubelet.conf), where C(kubeadm join) puts it, until the kubelet has its certificate or the time
-    is over.
-  - Needs C(become), since the kubelet's files are root's.
+  - A kubelet rotates its client certificate only while it is valid. With a bootstrap token it requests a new one, as it did when the node joined. The node,
+    its name and its pods are kept.
+  - Does nothing if the certificate is valid.
+  - The token is stored in C(/etc/kubernetes/bootstrap-kubelet.conf), as by C(kubeadm join), until the kubelet has its certificate or the wait times out.
+  - Requires C(become), to write the kubelet's files.
 extends_documentation_fragment: quorum.kubeadm.attributes.changes
 options:
   endpoint:
@@ -73,7 +72,7 @@ def client_certificate(root: Path) -> Certificate:
     """Return the kubelet's client certificate."""
     found = [one for one in read_certificates(root) if one["name"] == KUBELET_CLIENT]
     if not found or not (root / KUBELET_KUBECONFIG).exists():
-        raise Refused("this host is no node of a cluster: it has no kubelet with a client certificate")
+        raise Refused("this host is not a node of a cluster: it has no kubelet with a client certificate")
     return found[0]
 
 

@@ -8,18 +8,18 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: lost_node
-short_description: Take the Node of a dead machine out of the cluster
+short_description: Delete the Node object of a failed machine
 version_added: 0.1.0
 author: Quorum contributors (@quorum)
 description:
-  - Run on a living control plane, it deletes the Node of a machine that died and is replaced by a new one of the same name, or that of a join
-    which was cut short. C(kubeadm join) refuses a name that is still Ready, which a dead machine is for the better part of a minute.
-  - A Node at the new machine's address is the dead one's. One at another address, or where nobody takes its place, is waited for, since it may be a living
-    machine,
-    and is an error when it stays Ready.
+  - Runs on a working control plane. Deletes the Node of a failed machine that a new one with the same name replaces, or the Node of an interrupted join.
+    C(kubeadm join) rejects the name of a Node that is Ready, which a failed machine remains for up to a minute.
+  - A Node with the new machine's address is deleted at once. A Node with another address, or without a replacement, may belong to a running machine, so the
+    module waits, and fails if the Node stays Ready.
 extends_documentation_fragment:
   - quorum.kubeadm.attributes.changes
   - quorum.kubeadm.cluster.kubeconfig
+  - quorum.kubeadm.internal
 options:
   name:
     description: The name of the Node.
@@ -78,7 +78,7 @@ def forget(name: str, address: str, timeout: float, check_mode: bool, kubectl: K
         where = f"a Node {name} is Ready at {', '.join(node['addresses'])}"
         if not address:
             raise KubectlError(f"{where}, so its machine is not dead: switch it off, or repair the connection to it")
-        raise KubectlError(f"{where}, so another machine has this name: name the new one otherwise in the inventory, or switch the other one off")
+        raise KubectlError(f"{where}, so another machine has this name: rename the new one in the inventory, or switch the other one off")
     if not check_mode:
         kubectl("delete", "node", name, "--ignore-not-found", "--wait=true")
     return True

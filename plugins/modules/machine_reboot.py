@@ -8,12 +8,12 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: machine_reboot
-short_description: Reboot a machine, by itself or by a command on the controller
+short_description: Reboot a machine, optionally with a command on the controller
 version_added: 0.2.0
 author: Quorum contributors (@quorum)
 description:
-  - C(ansible.builtin.reboot) with one more option. A hypervisor, a cloud or a controller of machines can do the reboot; whether the machine has
-    booted anew is found out in the same way.
+  - Extends C(ansible.builtin.reboot) with one option, so that a hypervisor, a cloud or a management controller can do the reboot. The new boot is detected in
+    the same way.
 extends_documentation_fragment: quorum.kubeadm.attributes
 attributes:
   check_mode:

@@ -8,19 +8,20 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: maintenance_gate
-short_description: Require that a cluster goes on without one of its nodes
+short_description: Verify that a cluster stays available without one of its nodes
 version_added: 0.2.0
 author: Quorum contributors (@quorum)
 description:
-  - Before a node is worked on, requires that the API server of every other control plane is ready, and that every other member of etcd is a healthy
-    voter and has no alarm, so that etcd keeps its quorum without this one, which is computed and returned.
-  - Waits until a controller manager and a scheduler lead, without which no pod that is moved away gets a successor.
-  - Runs on a control plane that serves. Waits for a moment, since API servers say no while etcd elects a leader, and fails with all that is wrong.
-  - A cluster whose etcd has one or two members does not answer while a control plane is worked on. That is returned, and is no failure.
+  - Before maintenance of a node, verifies that the API server of every other control plane is ready, and that every other etcd member is a healthy voter
+    without alarms. Returns whether etcd keeps its quorum without this node.
+  - Waits until a controller manager and a scheduler hold their leases, because evicted pods are not replaced without them.
+  - Runs on a working control plane. Retries for a short time, because API servers are not ready during an etcd election, and then fails with all problems.
+  - A cluster with one or two etcd members is unavailable during maintenance of a control plane. That is reported in the result and does not fail the task.
 extends_documentation_fragment:
   - quorum.kubeadm.attributes.reads
   - quorum.kubeadm.cluster.node
   - quorum.kubeadm.cluster.timeout
+  - quorum.kubeadm.internal
 options:
   absent:
     description: Nodes that are known to be down. They need not be ready, but etcd must keep its quorum without them and O(node).
@@ -132,7 +133,7 @@ def main() -> None:
             verdict = Verdict([str(error)], "")
         if not verdict.problems:
             module.exit_json(changed=False, quorum=verdict.quorum)
-    module.fail_json(msg=f"{node} is not worked on, since the others cannot do without it: {'; '.join(verdict.problems)}")
+    module.fail_json(msg=f"{node} cannot be taken out of service, because the cluster depends on it: {'; '.join(verdict.problems)}")
 
 
 if __name__ == "__main__":

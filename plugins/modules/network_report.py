@@ -8,14 +8,16 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: network_report
-short_description: Report what hosts cannot reach, once for all of them
+short_description: Report the failed network tests of all hosts
 version_added: 0.2.0
 author: Quorum contributors (@quorum)
 description:
-  - Reads what the hosts of the play have registered of M(quorum.kubeadm.closed_ports), M(quorum.kubeadm.vrrp_probe) and
-    M(quorum.kubeadm.repository_probe), and gives one line for each port, protocol or repository that is blocked.
+  - Reads the registered results of M(quorum.kubeadm.closed_ports), M(quorum.kubeadm.vrrp_probe) and M(quorum.kubeadm.repository_probe) from the hosts of the
+    play, and reports one line for each blocked port, protocol or repository.
   - Runs on the controller. Use it with C(run_once).
-extends_documentation_fragment: quorum.kubeadm.attributes.reads
+extends_documentation_fragment:
+  - quorum.kubeadm.attributes.reads
+  - quorum.kubeadm.internal
 options:
   variables:
     description: The names under which the results are registered.

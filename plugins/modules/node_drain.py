@@ -8,18 +8,19 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: node_drain
-short_description: Move the pods of a node away before it is worked on, and let pods back afterwards
+short_description: Cordon and drain a node, or uncordon it
 version_added: 0.2.0
 author: Quorum contributors (@quorum)
 description:
-  - Marks a node as being worked on, cordons it, and evicts its pods by the eviction API, which honours PodDisruptionBudgets. Pods of DaemonSets and the
-    kubelet's static pods stay, and so does what comes back in spite of the cordon. When something does not go within O(timeout), the
-    module fails and names it, with the budget that keeps it. A pod without a controller is refused before anything is done, unless O(evict_unmanaged) is set.
-  - An annotation remembers that it was this collection which cordoned the node, so that the next run takes back the cordon of one that was killed. A
-    cordon without it is an administrator's, and stays.
-  - Afterwards it waits until what was evicted runs again, there or elsewhere, with as many ready pods as before.
-  - A node that is not Ready confirms no pod that has ended. There it does not wait for those that were told to end.
-  - Runs on a control plane that serves, and asks its own API server.
+  - Marks a node as under maintenance, cordons it, and evicts its pods through the eviction API, which honours PodDisruptionBudgets. DaemonSet pods, static
+    pods, and pods that return despite the cordon stay.
+  - If a pod is not gone within O(timeout), the module fails and names the pod and the budget that blocks it. If a pod has no controller, it fails before any
+    change, unless O(evict_unmanaged) is set.
+  - An annotation records that this collection cordoned the node, so that the next run can uncordon it after an interrupted one. A cordon without the
+    annotation is an administrator's, and is kept.
+  - Afterwards it waits until the evicted workloads have as many ready pods as before, on any node.
+  - On a node that is not Ready, it does not wait for terminating pods, because the kubelet cannot confirm that they have stopped.
+  - Runs on a working control plane and uses the local API server.
 extends_documentation_fragment:
   - quorum.kubeadm.attributes.changes
   - quorum.kubeadm.cluster.node
@@ -186,7 +187,7 @@ class Drain:
             if not left:
                 return [str(pod) for pod in evicted]
             if self.annotations(node).get(MAINTENANCE) != self.run:
-                raise Refused(f"{self.node}: another run works on it now, so this one evicts nothing more")
+                raise Refused(f"{self.node}: another run has taken it over, so this one evicts nothing more")
             if not self._kubectl.deadline.left:
                 break
             waiting = [identity(pod) for pod in left if not pod["metadata"].get("deletionTimestamp")]
@@ -198,8 +199,8 @@ class Drain:
         budgets = json.loads(late.stdout)["items"] if late.rc == 0 else []
         kept = "; ".join(why_kept(left, budgets, refused))
         raise Refused(
-            f"{self.node} is not drained after {self._kubectl.deadline.seconds:g} s. {kept}. Nothing is forced: let the budget go by, with more replicas or by "
-            "changing it, allow more time, work on fewer nodes at the same time, or end these pods yourself"
+            f"{self.node} is not drained after {self._kubectl.deadline.seconds:g} s. {kept}. Nothing is forced: satisfy the budget, with more replicas or by "
+            "changing it, allow more time, work on fewer nodes at the same time, or delete these pods yourself"
         )
 
     def enter(self, drain: bool, check_mode: bool, evict_unmanaged: bool = False) -> dict[str, Any]:
@@ -211,8 +212,8 @@ class Drain:
         bare = lost_for_ever(pods)
         if bare and not evict_unmanaged:
             raise Refused(
-                f"{self.node}: nobody would create {', '.join(bare)} anew, so nothing is evicted. Delete what is not needed, or let a Deployment or another "
-                "workload have it"
+                f"{self.node}: no controller would recreate {', '.join(bare)}, so nothing is evicted. Delete what is not needed, or let a Deployment or "
+                "another workload have it"
             )
         if not check_mode:
             if drain:
@@ -248,7 +249,7 @@ class Drain:
         missing = [] if check_mode else self.missing_at_last(self.annotations(node))
         if missing:
             raise Refused(
-                f"after {self._kubectl.deadline.seconds:g} s not all that was evicted from {self.node} runs elsewhere: {'; '.join(missing)}. See "
+                f"after {self._kubectl.deadline.seconds:g} s not all pods evicted from {self.node} are running elsewhere: {'; '.join(missing)}. See "
                 "`kubectl get events`; the other nodes may have no room for it"
             )
         return {"changed": False, "evicted": [], "cordoned_by_others": bool(node["spec"].get("unschedulable")) and CORDONED_BY not in self.annotations(node)}
@@ -266,7 +267,7 @@ class Drain:
             missing = self.missing_at_last(annotations)
             if missing:
                 raise Refused(
-                    f"{self.node} takes pods again, but after {self._kubectl.deadline.seconds:g} s not all that was evicted runs again: "
+                    f"{self.node} is uncordoned, but after {self._kubectl.deadline.seconds:g} s not all evicted pods are running again: "
                     f"{'; '.join(missing)}. See "
                     "`kubectl get events`"
                 )

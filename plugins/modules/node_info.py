@@ -8,14 +8,14 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: node_info
-short_description: Tell what a node is by itself
+short_description: Gather facts about a node
 version_added: 0.1.0
 author: Quorum contributors (@quorum)
 description:
-  - Reads in one go what installing, initialising and joining must know of a host - its system, its addresses, who listens on which port,
-    which versions are installed, and what it is to Kubernetes already, told by the CA of its cluster.
-  - When a controller dies, or its connection breaks, a kubeadm that it has started goes on alone. What the node is, is told when that has ended.
-  - Needs C(become), since keys and the sockets of other processes are root's.
+  - Reads in one call what installing, initialising and joining need to know about a host. That is its operating system, addresses, listening ports, installed
+    versions, and its role in a cluster, which is identified by its CA.
+  - kubeadm keeps running when the controller or its connection is lost. The node's state is determined after it has exited.
+  - Requires C(become), to read keys and the sockets of other processes.
 extends_documentation_fragment: quorum.kubeadm.attributes.reads
 options:
   ports:
@@ -365,6 +365,7 @@ from typing import Any, Iterable
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import firewall, hosts_file, machine, node_settings, registries
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software import package_proxy
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state import encryption_at_rest
@@ -411,9 +412,7 @@ ENDPOINT = "endpoint"
 # Within that, a neighbour on the same segment has answered. Seconds.
 NEIGHBOUR_ANSWER = 0.05
 
-
-class NotEnough(Exception):
-    """The host cannot be read."""
+NotEnough = Refused  # its name in earlier releases
 
 
 def read(path: Path) -> str:
@@ -586,7 +585,7 @@ def node(
         serves = server is not None and problem is None
         facts = read_upgrade_facts(root, (lambda: metrics(root, server)) if server and serves else None) if upgrade else None
     if addresses.result().rc != 0:
-        raise NotEnough(f"`ip -json address` failed: {addresses.result().stderr.strip()}. Install iproute2 (Debian, Ubuntu) or iproute (EL)")
+        raise Refused(f"`ip -json address` failed: {addresses.result().stderr.strip()}. Install iproute2 (Debian, Ubuntu) or iproute (EL)")
     interfaces = machine.parse_addresses(addresses.result().stdout)
     outward = machine.stable_address(interfaces, machine.outward_address())
     routes = machine.parse_routes(read(root / "proc/net/route"), read(root / "proc/net/ipv6_route"))
@@ -670,11 +669,11 @@ def main() -> None:
         supports_check_mode=True,
     )
     if os.geteuid() != 0:
-        module.fail_json(msg="node_info reads keys and the sockets of other processes, which are root's: write `become: true` on the play")
+        module.fail_json(msg="node_info reads keys and the sockets of other processes, which requires root: set `become: true` on the play")
     try:
         read_node = node(**{name: value for name, value in module.params.items() if name != "ports"})
         module.exit_json(changed=False, node=read_node)
-    except (CertificateError, NotEnough, ValueError) as error:
+    except (CertificateError, Refused, ValueError) as error:
         module.fail_json(msg=str(error))
 
 

@@ -8,12 +8,12 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: node_marks
-short_description: Set labels and taints of a node
+short_description: Set the labels and taints of a node
 version_added: 0.2.0
 author: Quorum contributors (@quorum)
 description:
-  - Sets and removes labels and taints of a node that belongs to a cluster, asked of the control plane it runs on. What is not named stays.
-  - Needs C(become), since the administrator's kubeconfig is root's.
+  - Sets and removes labels and taints of a node, through the control plane on which the module runs. Labels and taints that are not named are kept.
+  - Requires C(become), to read the administrator's kubeconfig.
 extends_documentation_fragment:
   - quorum.kubeadm.attributes.changes
   - quorum.kubeadm.cluster.node

@@ -8,16 +8,18 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: node_registration
-short_description: Let a node register again with a cluster that has lost it
+short_description: Register a node again after its Node object was deleted
 version_added: 0.2.0
 author: Quorum contributors (@quorum)
 description:
-  - Somebody has deleted the Node of a machine that goes on. Its kubelet registers only when it starts, so it is restarted, and the Node is waited for. Pods
-    that the cluster has of it are gone with the Node; their controllers make new ones.
-  - A control plane also gets back what C(kubeadm) marks it with, its labels and its taints. The kubelet itself sets those of its own flags.
-  - A C(kubeadm init) or C(kubeadm join) that was killed when it had done its work still counts as unfinished. This notes that it is complete.
-  - Does nothing on a node that the cluster has, with its mark.
-extends_documentation_fragment: quorum.kubeadm.attributes.changes
+  - A kubelet registers only when it starts. If the Node of a running machine was deleted, this module restarts the kubelet and waits for the Node. The node's
+    pods were deleted with it, and their controllers create new ones.
+  - A control plane also gets back the labels and taints that C(kubeadm) sets. The kubelet sets those of its own flags.
+  - A C(kubeadm init) or C(kubeadm join) that was killed after it had done its work still counts as unfinished. This module records that it is complete.
+  - Does nothing on a node that is registered and marked.
+extends_documentation_fragment:
+  - quorum.kubeadm.attributes.changes
+  - quorum.kubeadm.internal
 attributes: {diff_mode: {support: full}}
 options:
   configuration:
@@ -91,7 +93,7 @@ def register(params: Mapping[str, Any], check_mode: bool, runner: Runner, root: 
     """Bring the node back to where its cluster has it."""
     name = read_node_name(root)
     if name is None:
-        raise Refused(f"this host is no node of a cluster: {root / KUBELET_CERTIFICATE} names none")
+        raise Refused(f"this host is not a node of a cluster: {root / KUBELET_CERTIFICATE} names none")
     node = registered_node(root)
     lost = node is None
     if lost and not check_mode:

@@ -8,17 +8,17 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: node_reset
-short_description: Take Kubernetes off a host
+short_description: Remove Kubernetes from a host
 version_added: 0.2.0
 author: Quorum contributors (@quorum)
 description:
-  - Takes a host back to what it was before this collection made a node of it, so that it can join a cluster again at once, without a reboot. Runs
-    C(kubeadm reset), and removes what that leaves, which are etcd's data, the pod network's interfaces, routes, rules of the packet filter and files, the
-    units and files of this collection, its lines in C(/etc/hosts), and copies of the administrator's kubeconfig. HAProxy and keepalived are
-    stopped where the roles of this collection have configured them.
-  - What the host has of programs stays, with containerd and its images. So do the logs in C(/var/log/pods), snapshots of etcd, and swap as it is.
-  - Does not tell the cluster. M(quorum.kubeadm.etcd_member) and M(quorum.kubeadm.lost_node) do, on a control plane that stays.
-  - A run that was killed is completed by the next one. Until all is gone, M(quorum.kubeadm.node_info) calls the host half joined.
+  - Reverts a host to its state before this collection made it a node, so that it can join a cluster again without a reboot.
+  - Runs C(kubeadm reset) and removes what that leaves behind. That is etcd's data, the pod network's interfaces, routes, packet filter rules and files, this
+    collection's units, files and lines in C(/etc/hosts), and copies of the administrator's kubeconfig. Stops HAProxy and keepalived if this collection's
+    roles configured them.
+  - Keeps installed programs, containerd and its images, the logs in C(/var/log/pods), etcd snapshots, and the swap settings.
+  - Does not remove the node from the cluster. M(quorum.kubeadm.etcd_member) and M(quorum.kubeadm.lost_node) do that on a remaining control plane.
+  - The next run completes an interrupted one. Until then, M(quorum.kubeadm.node_info) reports the host as half joined.
 extends_documentation_fragment: quorum.kubeadm.attributes.changes
 options:
   state:

@@ -8,16 +8,17 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: node_serving
-short_description: Wait until a node serves again after it was worked on
+short_description: Wait until a node is ready after maintenance
 version_added: 0.2.0
 author: Quorum contributors (@quorum)
 description:
-  - Runs on the node. Waits until its kubelet has reported it as Ready since it was started, and in the version wanted. On a control plane, also until
-    all components are healthy, and the member of etcd has caught up.
+  - Runs on the node. Waits until the kubelet has reported it as Ready since the kubelet started, with the expected version. On a control plane, also waits
+    until all components are healthy and the etcd member has caught up.
 extends_documentation_fragment:
   - quorum.kubeadm.attributes.reads
   - quorum.kubeadm.cluster.node
   - quorum.kubeadm.cluster.wait
+  - quorum.kubeadm.internal
 options:
   control_plane:
     description: Whether it is a control plane.
@@ -115,7 +116,7 @@ def main() -> None:
         if not problems:
             module.exit_json(changed=False, seconds=round(deadline.seconds - deadline.left, 1))
     module.fail_json(
-        msg=f"{given['node']} does not serve again after {given['timeout']:g} s: {'; '.join(problems)}. "
+        msg=f"{given['node']} is not back in service after {given['timeout']:g} s: {'; '.join(problems)}. "
         "See `journalctl -u kubelet` and /var/log/pods there"
     )
 

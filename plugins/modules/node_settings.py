@@ -8,13 +8,13 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: node_settings
-short_description: Set names, kernel modules, kernel parameters and swap for a Kubernetes node
+short_description: Configure host names, kernel modules, kernel parameters and swap for a Kubernetes node
 version_added: 0.1.0
 author: Quorum contributors (@quorum)
 description:
-  - Gives the nodes their lines in C(/etc/hosts), loads kernel modules, sets kernel parameters, turns swap off and keeps
-    NetworkManager and systemd-networkd away from the pods' interfaces and routes, now and at every boot.
-  - It is one module because all of it is looked up in an instant, and a task for each would cost a round trip for each.
+  - Adds the nodes to C(/etc/hosts), loads kernel modules, sets kernel parameters, turns swap off, and keeps NetworkManager and systemd-networkd from managing
+    the pods' interfaces and routes. The settings apply at once and at every boot.
+  - These are one module because each check is instant, and separate tasks would each need a round trip.
 extends_documentation_fragment: quorum.kubeadm.attributes.changes
 attributes: {diff_mode: {support: full}}
 options:
@@ -209,7 +209,7 @@ def assign(path: str, value: str) -> None:
         with open(path, "w", encoding="ascii") as file:
             file.write(value)
     except OSError as error:
-        raise Refused(f"{path} does not take {value!r}: {error.strerror}.") from error
+        raise Refused(f"{path} does not accept {value!r}: {error.strerror}.") from error
 
 
 def main() -> None:

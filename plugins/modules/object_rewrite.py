@@ -8,16 +8,19 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: object_rewrite
-short_description: Write all objects of some resources anew, so that they are encrypted by the present key
+short_description: Rewrite all objects of some resources, to encrypt them with the current key
 version_added: 0.2.0
 author: Quorum contributors (@quorum)
 description:
-  - Reads all objects of each resource, a page at a time, and writes each as it is. The API server stores it as its present configuration says.
-  - Objects that somebody else changes meanwhile are read and written again. Repeating all of it costs etcd nothing, because the API server does not write
-    what is stored as it should be.
-  - Run it on one control plane, when all API servers write by the new key. M(quorum.kubeadm.encryption_in_force) waits for that.
-  - Needs C(become), since the client certificate is root's.
-extends_documentation_fragment: quorum.kubeadm.attributes.changes
+  - Reads all objects of each resource, page by page, and writes each back unchanged. The API server stores it according to its current encryption
+    configuration.
+  - Objects that are modified in the meantime are read and written again. A second run causes no writes to etcd, because the API server skips objects that are
+    already stored correctly.
+  - Run it on one control plane, after all API servers write with the new key. M(quorum.kubeadm.encryption_in_force) waits for that.
+  - Requires C(become), to read the client certificate.
+extends_documentation_fragment:
+  - quorum.kubeadm.attributes.changes
+  - quorum.kubeadm.internal
 options:
   resources:
     description: Plural names, with the group if there is one, such as V(secrets) and V(widgets.example.org).
@@ -88,7 +91,7 @@ def main() -> None:
         ask = asker(server, ROOT, Deadline(module.params["timeout"]))
         written = rewrite_all(ask, module.params["resources"], module.params["retired"])
     except (RewriteError, NoControlPlane, OSError) as error:
-        module.fail_json(msg=f"not all objects were written anew: {error}")
+        module.fail_json(msg=f"not all objects were rewritten: {error}")
     module.exit_json(changed=True, written=written)
 
 

@@ -8,13 +8,13 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: package_proxy
-short_description: Let the package manager of a host go through an HTTP proxy
+short_description: Configure an HTTP proxy for the package manager
 version_added: 0.2.0
 author: Quorum contributors (@quorum)
 description:
-  - Writes the proxy into the configuration of apt or dnf, which counts more there than C(http_proxy) in the environment. With a password in it, the file
+  - Writes the proxy to the configuration of APT or dnf, where it takes precedence over C(http_proxy) in the environment. If it contains a password, the file
     has mode 0600.
-  - Without a proxy, removes what it has written before.
+  - Without a proxy, removes the configuration that it wrote earlier.
 extends_documentation_fragment: quorum.kubeadm.attributes.changes
 attributes: {diff_mode: {support: full}}
 options:

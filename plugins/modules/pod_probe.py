@@ -8,17 +8,17 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: pod_probe
-short_description: Try a cluster's pod network and DNS with pods of its own
+short_description: Test a cluster's pod network and DNS with temporary pods
 version_added: 0.1.0
 author: Quorum contributors (@quorum)
 description:
-  - Makes a namespace C(quorum-verify-...) with one small pod on each node, by the node's name and whatever its taints,
-    lets the pods connect to each other, look up a Service by the cluster's DNS and connect to it, and removes the namespace again.
-  - In a cluster of up to six nodes every pod tries every other one; in a larger one each tries the next five.
-  - What does not work is a result and no failure, also when no pod can be made. Connections are tried again for O(settle) seconds first.
-  - Namespaces of probes that were killed are removed when they are older than 15 minutes.
-  - Runs on a control plane and asks its own API server, so that what is tried is the pod network and not the endpoint.
-  - Nothing is left behind, so the result is never C(changed).
+  - Creates a namespace C(quorum-verify-...) with one small pod on each node, assigned by node name regardless of taints. The pods connect to each other,
+    resolve a Service through the cluster's DNS and connect to it. The namespace is then deleted.
+  - With up to six nodes, every pod tests every other pod. In a larger cluster, each tests the next five.
+  - Failed connections are retried for O(settle) seconds. Problems are reported in the result and do not fail the task, even if no pod can be created.
+  - Deletes the namespaces of interrupted tests when they are older than 15 minutes.
+  - Runs on a control plane and uses the local API server, so the test does not depend on the endpoint.
+  - Leaves nothing behind, so the result is never C(changed).
 extends_documentation_fragment:
   - quorum.kubeadm.attributes
 attributes:

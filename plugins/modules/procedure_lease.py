@@ -8,15 +8,17 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: procedure_lease
-short_description: Let one procedure at a time work on a cluster
+short_description: Hold the Lease that allows one procedure at a time on a cluster
 version_added: 0.2.0
 author: Quorum contributors (@quorum)
 description:
-  - Holds the Lease C(quorum.kubeadm) of the namespace kube-system, which says which procedure is at work, which run of it, and which steps it has begun.
-    It does not expire. Whether the run that holds it lives is for M(quorum.kubeadm.cluster_plan) to judge; here it is only replaced when it is the one
+  - Holds the Lease C(quorum.kubeadm) in the namespace kube-system, which records the procedure, its run, and the steps that it has started.
+  - The Lease does not expire. M(quorum.kubeadm.cluster_plan) determines whether the run that holds it is still active. This module replaces only the holder
     that O(takes_over) names.
-  - Runs on a control plane that serves.
-extends_documentation_fragment: quorum.kubeadm.attributes.changes
+  - Runs on a working control plane.
+extends_documentation_fragment:
+  - quorum.kubeadm.attributes.changes
+  - quorum.kubeadm.internal
 options:
   state:
     description:

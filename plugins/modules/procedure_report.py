@@ -8,17 +8,18 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: procedure_report
-short_description: Print what a procedure cost those who used the cluster meanwhile
+short_description: Report the effect of a procedure on the cluster's clients
 version_added: 0.2.0
 author: Quorum contributors (@quorum)
 description:
-  - Divides what clients recorded, while nodes were worked on one after the other, among the visits of these nodes. Prints a table with a row for each
-    visit, and the totals in one sentence.
-  - Nodes that were visited at the same time, a batch of workers, have one row.
-  - A visit is told by facts of its host, C(visit_began) and C(visit_ended), in seconds since the epoch by the controller's clock, and C(visit_failed), why
-    it did not end as it should. A host without C(visit_began) was not visited.
-  - Works on the controller alone, without a connection to any host.
-extends_documentation_fragment: quorum.kubeadm.attributes.reads
+  - Attributes what the clients recorded to the maintenance of each node. Prints a table with one row for each node, and the totals.
+  - A batch of workers that were maintained together has one row.
+  - Reads the host facts C(visit_began) and C(visit_ended), in seconds since the epoch on the controller's clock, and C(visit_failed), the reason for a
+    failure. A host without C(visit_began) was not worked on.
+  - Runs on the controller and connects to no host.
+extends_documentation_fragment:
+  - quorum.kubeadm.attributes.reads
+  - quorum.kubeadm.internal
 attributes:
   check_mode:
     description: Can run in check_mode and return changed status prediction without modifying the target.

@@ -8,12 +8,12 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: proxy_info
-short_description: Tell what HAProxy and keepalived on this host do
+short_description: Gather the status of HAProxy and keepalived on a host
 version_added: 0.1.0
 author: Quorum contributors (@quorum)
 description:
-  - Tells whether this host has the virtual IP address, which API servers its HAProxy finds healthy, and what keepalived makes of it.
-  - It reads, and never changes anything. A daemon that is not there is not active, which is no error.
+  - Returns whether this host has the virtual IP, which API servers its HAProxy finds healthy, and keepalived's resulting state.
+  - Changes nothing. A service that is not installed is reported as inactive, which is not an error.
 extends_documentation_fragment: quorum.kubeadm.attributes.reads
 options:
   address:

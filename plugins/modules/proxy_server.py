@@ -8,13 +8,13 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: proxy_server
-short_description: Take a server out of the HAProxy on this host for a while, and put it back
+short_description: Drain or enable an API server in the local HAProxy
 version_added: 0.2.0
 author: Quorum contributors (@quorum)
 description:
-  - Tells HAProxy, by its runtime socket, to give an API server no new connections, in every backend that has it, before that API server is worked on. Existing
-    ones may end by themselves for O(patience) seconds; what is left then is shut, so that its clients connect to another server.
-  - Nothing of HAProxy's configuration changes, and a HAProxy that is reloaded or started again forgets what it was told.
+  - Uses HAProxy's runtime socket to stop new connections to an API server in every backend, before maintenance of that server. Existing connections get
+    O(patience) seconds to end. The rest are then closed, so that their clients connect to another server.
+  - Does not change HAProxy's configuration. A reload or restart of HAProxy discards the state.
 extends_documentation_fragment: quorum.kubeadm.attributes.changes
 options:
   name:

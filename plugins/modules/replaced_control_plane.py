@@ -8,15 +8,17 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: replaced_control_plane
-short_description: Stop a control plane that is replaced, and keep what it had
+short_description: Reset a control plane before a restore, and keep its data
 version_added: 0.2.0
 author: Quorum contributors (@quorum)
 description:
-  - Takes a control plane back by C(kubeadm reset), as all of them have to be before their cluster is restored from a snapshot. What it had in
-    C(/etc/kubernetes) is copied before that, and etcd's data are moved, into a directory of its own below C(/var/lib/quorum.kubeadm/replaced).
-  - Does nothing on a machine that has nothing of a cluster. It asks neither the cluster nor etcd's other members.
-  - The interfaces, routes, rules and files of the pod network go, since a node that joins anew gets other addresses for its pods.
-extends_documentation_fragment: quorum.kubeadm.attributes.changes
+  - Runs C(kubeadm reset) on a control plane, which all of them need before the cluster is restored from a snapshot. It first copies C(/etc/kubernetes) and
+    moves etcd's data to a new directory below C(/var/lib/quorum.kubeadm/replaced).
+  - Does nothing on a machine without cluster data. Contacts neither the cluster nor other etcd members.
+  - Removes the pod network's interfaces, routes, rules and files, because a node that joins again gets other pod addresses.
+extends_documentation_fragment:
+  - quorum.kubeadm.attributes.changes
+  - quorum.kubeadm.internal
 options:
   pod_subnets:
     description: The networks of the pods. Routes into them go, and interfaces that have an address there and are no hardware.

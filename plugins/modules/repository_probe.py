@@ -12,9 +12,12 @@ short_description: Test whether a host reaches its package repositories
 version_added: 0.2.0
 author: Quorum contributors (@quorum)
 description:
-  - Sends a request to each repository, through the HTTP proxy that is given, or else the one that apt or the environment has.
-  - Any answer of the server counts. A repository is not tested if apt has the package in its cache, or if the package manager's proxy cannot be determined.
-extends_documentation_fragment: quorum.kubeadm.attributes.reads
+  - Sends a request to each repository, through the given HTTP proxy, or else the one that APT or the environment sets.
+  - Any response from the server counts as success. A repository is skipped if APT has the package in its cache, or if the package manager's proxy cannot be
+    determined.
+extends_documentation_fragment:
+  - quorum.kubeadm.attributes.reads
+  - quorum.kubeadm.internal
 options:
   repositories:
     description: The repositories, each with the package that is to be installed from it.

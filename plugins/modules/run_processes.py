@@ -8,14 +8,16 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: run_processes
-short_description: Wait until nothing of a run that died is at work on this host any more
+short_description: Wait for the processes of an interrupted run to exit
 version_added: 0.2.0
 author: Quorum contributors (@quorum)
 description:
-  - When a controller dies, or its connection breaks, what it has started on a host goes on to its end. Plays of a procedure give everything that
-    they start the variable C(QUORUM_KUBEADM_RUN) in its environment, the name of their run. This waits until no process has it any more.
-  - It ends nothing. What does not end in time is named, with its number.
-extends_documentation_fragment: quorum.kubeadm.attributes.reads
+  - Processes on a host keep running when the controller or its connection is lost. The plays of a procedure set the environment variable
+    C(QUORUM_KUBEADM_RUN) to the name of their run. This module waits until no process has that value.
+  - It kills nothing. Processes that do not exit in time are reported with their IDs.
+extends_documentation_fragment:
+  - quorum.kubeadm.attributes.reads
+  - quorum.kubeadm.internal
 options:
   run:
     description: The name of the run.
@@ -67,8 +69,8 @@ def main() -> None:
             module.exit_json(changed=False, waited_for=list(waited_for))
         waited_for.update(dict.fromkeys(found))
     module.fail_json(
-        msg=f"after {given['timeout']:g} s something of the run that died is still at work here: {', '.join(found)}. "
-        "Wait for it or end it, and run again"
+        msg=f"after {given['timeout']:g} s processes of the interrupted run are still running here: {', '.join(found)}. "
+        "Wait for that or stop it, and run again"
     )
 
 

@@ -12,10 +12,12 @@ short_description: Read the keys that all control planes of a cluster share
 version_added: 0.2.0
 author: Quorum contributors (@quorum)
 description:
-  - Returns the cluster's CAs with their keys, the keys of service accounts, and the file that the API server's flag C(--encryption-provider-config) names.
-    Without them a snapshot of etcd is of no use.
-  - What it returns are secrets. M(quorum.kubeadm.snapshot_archive) runs it, and lets nobody see them.
-extends_documentation_fragment: quorum.kubeadm.attributes.reads
+  - Returns the cluster's CAs with their keys, the service account keys, and the file of the API server's flag C(--encryption-provider-config). An etcd
+    snapshot is useless without them.
+  - The result is secret. M(quorum.kubeadm.snapshot_archive) runs this module and hides its output.
+extends_documentation_fragment:
+  - quorum.kubeadm.attributes.reads
+  - quorum.kubeadm.internal
 """
 
 EXAMPLES = r"""

@@ -8,15 +8,17 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: snapshot_archive
-short_description: Write an archive on the controller that a cluster can be restored from
+short_description: Write a backup archive of a cluster on the controller
 version_added: 0.2.0
 author: Quorum contributors (@quorum)
 description:
-  - Brings a snapshot of etcd from a control plane to the controller, with the cluster's CAs, the keys of service accounts and of encryption at rest, and
-    kubeadm's documents, and writes all of it into one tar file, mode 0600.
-  - The vault password of the run encrypts keys and documents, with a random key in them that encrypts the database part by part. So a database of any size
-    takes no more memory than a small one, and is never on the controller as it is.
-extends_documentation_fragment: quorum.kubeadm.attributes.changes
+  - Fetches an etcd snapshot from a control plane, with the cluster's CAs, the service account keys, the keys for encryption at rest, and kubeadm's documents.
+    Writes them to one tar file with mode 0600.
+  - The run's vault password encrypts the keys, the documents, and a random key that encrypts the database in parts. Memory use therefore does not depend on
+    the database's size, and the database is never stored unencrypted on the controller.
+extends_documentation_fragment:
+  - quorum.kubeadm.attributes.changes
+  - quorum.kubeadm.internal
 attributes:
   idempotent:
     description: Writes another archive whenever there is another snapshot, and keeps the newest.

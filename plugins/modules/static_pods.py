@@ -8,17 +8,17 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: static_pods
-short_description: Let the components of a control plane run with the files that they read
+short_description: Restart control plane components whose files have changed
 version_added: 0.2.0
 author: Quorum contributors (@quorum)
 description:
-  - Starts etcd, the API server, the controller manager and the scheduler anew, in this order and as far as they run on this host, where a file that
-    their flags name was written after they had begun - a certificate that was renewed, or a policy.
-  - Each is told to end, and started by the kubelet; the next one is touched when it is well again, and shows the certificate that its file holds. Manifests
-    stay as they are.
-  - While etcd is away, the kubelet talks to the API server of another control plane where there is one. It is restarted for that, before and after.
-  - Connections to them end; lead the traffic away before.
-  - Needs C(become), since the processes are root's.
+  - Restarts etcd, the API server, the controller manager and the scheduler on this host, in that order, if a file that their flags name changed after they
+    started. Examples are a renewed certificate and a policy.
+  - Each is terminated and then started by the kubelet. The next follows when it is healthy and serves the certificate from its file. Manifests are not
+    changed.
+  - While etcd restarts, the kubelet uses the API server of another control plane, if there is one. The kubelet is restarted for that, before and after.
+  - Connections to the components are closed, so move traffic away first.
+  - Requires C(become), to signal the processes.
 extends_documentation_fragment: quorum.kubeadm.attributes.changes
 attributes: {diff_mode: {support: full}}
 options:

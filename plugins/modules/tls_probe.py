@@ -8,13 +8,13 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: tls_probe
-short_description: Ask a TLS server for a page, and who it is
+short_description: Request a page from a TLS server and verify its certificate
 version_added: 0.1.0
 author: Quorum contributors (@quorum)
 description:
-  - Connects from this host, verifies the server's certificate against one CA and a name, and gets a page.
-  - A server that cannot be reached, or is not who it should be, is a result and no failure.
-  - C(ansible.builtin.uri) tells neither the names in the certificate nor what of all this went wrong.
+  - Connects from this host, verifies the server's certificate against one CA and a name, and requests a page.
+  - An unreachable server or a wrong certificate is reported in the result and does not fail the task.
+  - Unlike C(ansible.builtin.uri), it returns the names in the certificate and the step that failed.
 extends_documentation_fragment: quorum.kubeadm.attributes.reads
 options:
   host:

@@ -14,9 +14,11 @@ author: Quorum contributors (@quorum)
 description:
   - Sends packets of IP protocol 112 to other hosts, and waits for their echo. Run it with O(state=echo) on all of them first.
   - The packets have the router ID 0, so a running keepalived discards them.
-  - A stateful firewall can take the packets of a peer for replies to those of its own host, and then lets them in without a rule.
-  - Needs C(become), for a raw socket.
-extends_documentation_fragment: quorum.kubeadm.attributes.reads
+  - A stateful firewall can treat a peer's packets as replies to its own host's, and then accepts them without a rule.
+  - Requires C(become), for a raw socket.
+extends_documentation_fragment:
+  - quorum.kubeadm.attributes.reads
+  - quorum.kubeadm.internal
 options:
   state:
     description:

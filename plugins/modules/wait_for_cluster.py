@@ -7,13 +7,14 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: wait_for_cluster
-short_description: Wait until workloads and nodes are ready, and say why when they are not
+short_description: Wait until workloads and nodes are ready
 version_added: 0.1.0
 author: Quorum contributors (@quorum)
 description:
-  - Waits, on a host that has C(kubectl) and a kubeconfig, until every named workload is rolled out and every named node is Ready.
-  - Follows the API server's events instead of asking again and again.
-  - A node turns Ready as soon as a CNI configuration lies on it, also while the pod network's daemon crashes. Wait for its workloads too.
+  - Waits until every named workload is rolled out and every named node is Ready, and reports the reason for those that are not. The host needs C(kubectl) and
+    a kubeconfig.
+  - Watches the API server instead of polling it.
+  - A node becomes Ready as soon as it has a CNI configuration, even while the pod network's daemon crashes. Wait for that workload too.
 extends_documentation_fragment:
   - quorum.kubeadm.attributes.reads
   - quorum.kubeadm.cluster.kubeconfig

@@ -74,7 +74,7 @@ def look_at_units(run: Runner, units: Sequence[str], paths: Iterable[str]) -> Un
         return Units([], [], [], [])
     shown = run(["systemctl", "show", f"--property={PROPERTIES}", *units])
     if shown.rc:
-        raise ValueError(f"systemctl does not tell the state of {', '.join(units)}: {shown.stderr.strip()}")
+        raise ValueError(f"systemctl does not report the state of {', '.join(units)}: {shown.stderr.strip()}")
     written = max((os.stat(path).st_mtime for path in paths if os.path.exists(path)), default=0.0)
     boot = time.time() - time.clock_gettime(time.CLOCK_MONOTONIC)
     found = unit_properties(shown.stdout)

@@ -51,7 +51,7 @@ def source_of(module: ModuleType) -> str:
     loader: Any = module.__loader__
     source: Optional[str] = loader.get_source(module.__name__)
     if source is None:
-        raise Refused(f"the source of {module.__name__} is not to be had")
+        raise Refused(f"the source of {module.__name__} is not available")
     return source
 
 
@@ -138,7 +138,7 @@ class Background:
             records = self.records()
             if until(records) or not running:
                 return records
-        raise Refused(f"{self.name} is not so far after {seconds:g} s: {records[-1:]} {self.words()}")
+        raise Refused(f"{self.name} is not ready after {seconds:g} s: {records[-1:]} {self.words()}")
 
     def wait_started(self, seconds: float, until: Callable[[list[list[Any]]], bool]) -> list[list[Any]]:
         """As wait, for one that may not be there yet."""

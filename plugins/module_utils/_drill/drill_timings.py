@@ -28,7 +28,7 @@ def milliseconds(text: str) -> int:
     """A time as HAProxy writes it; a bare number is milliseconds."""
     found = re.fullmatch(r"(\d+)(us|ms|s|m|h|d)?", text)
     if not found:
-        raise ValueError(f"{text} is no time")
+        raise ValueError(f"{text} is not a duration")
     return round(int(found.group(1)) * UNITS[found.group(2) or "ms"])
 
 

@@ -48,7 +48,7 @@ def look(ask: Ask, name: str) -> list[Server]:
     try:
         return servers(ask("show stat -1 4 -1"), name)
     except (OSError, KeyError, ValueError) as error:
-        raise Refused(f"HAProxy does not say what it has of {name}: {error}") from None
+        raise Refused(f"HAProxy does not report the state of {name}: {error}") from None
 
 
 def tell(ask: Ask, command: str) -> None:
@@ -81,4 +81,4 @@ def put_back(ask: Ask, name: str, patience: float, sleep: Callable[[float], None
         if not down:
             return
     said = ", ".join(f"{server.status} in {server.backend}" for server in down)
-    raise Refused(f"after {patience:g} s HAProxy does not find {name} well: {said}. See `journalctl -u haproxy`, and /readyz of that API server")
+    raise Refused(f"after {patience:g} s HAProxy does not find {name} healthy: {said}. See `journalctl -u haproxy`, and /readyz of that API server")

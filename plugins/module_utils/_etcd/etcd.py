@@ -73,7 +73,7 @@ def asker(root: Path = Path("/"), timeout: float = 3.0) -> Ask:
         try:
             parts = urlsplit(url)
             if parts.scheme not in SCHEME_PORTS or not parts.hostname:
-                raise ValueError("it is no HTTP or HTTPS URL")
+                raise ValueError("it is not an HTTP or HTTPS URL")
             port, path = parts.port or SCHEME_PORTS[parts.scheme], parts._replace(scheme="", netloc="").geturl()
             data = None if body is None else json.dumps(body)
             status, text = request(parts.hostname, port, path, context if parts.scheme == "https" else None, timeout, data)
@@ -208,7 +208,7 @@ def remove_member(ask: Ask, endpoints: Sequence[str], peer_url: str) -> str | No
     if gone is None:
         return None
     if len(members) == 1:
-        raise EtcdError(f"{peer_url} is the only member of etcd: removing it would end the cluster")
+        raise EtcdError(f"{peer_url} is the only member of etcd: removing it would destroy the cluster")
     remove(ask, endpoints, gone)
     return gone["id"]
 
@@ -229,8 +229,8 @@ def leaving_members(members: Iterable[Member], name: str | None, address: str | 
     for member in gone:
         if member["healthy"] and not living:
             raise EtcdError(
-                f"member {member['name']} ({', '.join(member['peer_urls'])}) is healthy: it is no dead machine's. "
-                "Remove that node from the cluster in order, or give the new machine another name and address"
+                f"member {member['name']} ({', '.join(member['peer_urls'])}) is healthy: its machine is still running. "
+                "Remove that node from the cluster first, or give the new machine another name and address"
             )
     voters = [member for member in known if not member["learner"] and member not in gone]
     healthy = [member for member in voters if member["healthy"]]
@@ -269,7 +269,7 @@ def forget_own_member(root: Path, advertise_address: str | None, kubectl: Kubect
         for member in with_health(ask, (one for one in list_members(ask, others) if peer_url in one["peer_urls"])):
             if member["healthy"]:
                 raise EtcdError(
-                    f"the member at {peer_url}, {member['name']}, is healthy, and no etcd runs on this node: it is another machine's. "
+                    f"the member at {peer_url}, {member['name']}, is healthy, and no etcd runs on this node: it belongs to another machine. "
                     "Correct advertise_address"
                 )
     return remove_member(ask, others, peer_url)

@@ -61,7 +61,7 @@ def etcdutl(image: str, runner: Runner, root: Path = Path("/"), patience: float 
         try:
             alone.enter_context(exclusively(root, patience, LOCK))
         except BusyError as error:
-            raise EtcdutlError(f"an earlier run still works on a snapshot here after {patience:g} seconds: {', '.join(error.processes)}") from None
+            raise EtcdutlError(f"an earlier run is still processing a snapshot here after {patience:g} seconds: {', '.join(error.processes)}") from None
         with _mounted(image, runner, root) as program:
             yield program
 

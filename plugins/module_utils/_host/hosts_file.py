@@ -69,11 +69,11 @@ def check(entries: Iterable[Entry]) -> None:
         if is_loopback_name(entry.name):
             raise HostsFileError(f"`{entry.name}` is every machine's name for itself: write another one")
         if not _NAME.match(entry.name):
-            raise HostsFileError(f"`{entry.name}` is no host name: letters, digits, dots and hyphens")
+            raise HostsFileError(f"`{entry.name}` is not a host name: use letters, digits, dots and hyphens")
         try:
             ipaddress.ip_address(entry.address)
         except ValueError:
-            raise HostsFileError(f"{entry.name}: `{entry.address}` is no IP address") from None
+            raise HostsFileError(f"{entry.name}: `{entry.address}` is not an IP address") from None
 
 
 def _without(line: str, names: set[str], right: set[tuple[str, str]]) -> str | None:

@@ -39,7 +39,7 @@ def read_control_plane(root: Path = Path("/")) -> ControlPlane:
     kubeconfig = root / ADMIN_KUBECONFIG
     endpoint = kubeconfig_server(kubeconfig.read_text(encoding="utf-8")) if kubeconfig.exists() else None
     if not (server and authority and endpoint):
-        raise NoControlPlane(f"this host is no control plane: it lacks a kube-apiserver, a cluster CA or {kubeconfig}. Run this on one that serves")
+        raise NoControlPlane(f"this host is not a control plane: it lacks a kube-apiserver, a cluster CA or {kubeconfig}. Run this on a working control plane")
     return ControlPlane(server, endpoint.replace("https://", "", 1), authority[1])
 
 

@@ -85,7 +85,7 @@ class Kubectl:
                 return result.stdout
             shown = " ".join(argument for argument in arguments if not argument.startswith(("--output", "--request-timeout")))
             if result.rc == TOO_SLOW:
-                raise KubectlError(f"`kubectl {shown}` had not ended when the {self.deadline.seconds:g} seconds were over that there were for everything here")
+                raise KubectlError(f"`kubectl {shown}` did not finish within the task's timeout of {self.deadline.seconds:g} seconds")
             if not passing.search(result.stderr):
                 break
         raise KubectlError(f"`kubectl {shown}` failed: {(result.stderr or result.stdout).strip()}")

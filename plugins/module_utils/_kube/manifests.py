@@ -44,7 +44,7 @@ def flatten(documents: Iterable[Any], source: str = "the manifest") -> List[Kube
             continue
         where = f"document {number} of {source}"
         if not isinstance(document, dict):
-            raise ManifestError(f"{where} is no Kubernetes object but a {type(document).__name__}")
+            raise ManifestError(f"{where} is not a Kubernetes object but a {type(document).__name__}")
         if str(document.get("kind", "")).endswith("List") and isinstance(document.get("items"), list):
             objects += flatten(document["items"], f"the {document['kind']} in {where}")
             continue

@@ -61,7 +61,7 @@ class BusyError(RuntimeError):
     def __init__(self, processes: Sequence[str], patience: float) -> None:
         """Name what is at work, which has been waited for so many seconds."""
         super().__init__(
-            f"a kubeadm that an earlier run has started is still at work after {patience:g} seconds: {', '.join(processes)}. Wait for it or end it, and run"
+            f"kubeadm from an earlier run is still running after {patience:g} seconds: {', '.join(processes)}. Wait for it or end it, and run"
             " again"
         )
         self.processes = list(processes)

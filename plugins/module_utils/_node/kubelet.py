@@ -49,4 +49,4 @@ def wait_up(timeout: float, runner: Runner, root: Path, sleep: Callable[[float],
             return
     said = runner(["journalctl", "--unit", "kubelet.service", "--lines", "40", "--output", "cat", "--no-pager"]).stdout.splitlines()
     errors = [line for line in said if re.match(r"[EF]\d{4} |Error:", line)] or said
-    raise NotUp(f"the kubelet is not up after {timeout:g} seconds: {reason}. Its last words: {redact(chr(10).join(errors[-4:]))}")
+    raise NotUp(f"the kubelet is not up after {timeout:g} seconds: {reason}. Last log lines: {redact(chr(10).join(errors[-4:]))}")

@@ -72,6 +72,6 @@ def wait_signed(timeout: float, root: Path, sleep: Callable[[float], None] = tim
         if not requests_certificate(root) or not (root / UNTIL_SIGNED).is_symlink() or (root / SIGNED_BY_CLUSTER).exists():
             return
     raise NotUp(
-        f"the kubelet runs, and the cluster has given it no certificate for its port within {timeout:g} seconds: `kubectl get csr` shows its request, "
+        f"the kubelet runs, and the cluster has issued it no serving certificate within {timeout:g} seconds: `kubectl get csr` shows its request, "
         f"and `journalctl -u {APPROVER}` on a control plane why it was not approved"
     )

@@ -234,16 +234,16 @@ def wait_up(component: str, gone: Sequence[int], timeout: float, root: Path = Pa
         (before if any(one.pid in gone for one in running) else starts).update(new)
         # One that waits for another may end once or twice.
         if not running and len(starts) - beginning >= ENDED_TOO_OFTEN:
-            raise NotUp(f"{component} ends again and again. Its last words: {last_words(component, root)}")
+            raise NotUp(f"{component} keeps exiting. Last log lines: {last_words(component, root)}")
         if not running:
             reason: str | None = "it does not run"
         elif any(one.pid in gone for one in running):
-            reason = "the process of before has not ended"
+            reason = "the old process has not exited"
         else:
             reason = why_unhealthy(component, root)
         if reason is None:
             return
-    raise NotUp(f"{component} is not up after {timeout:g} seconds: {reason}. Its last words: {last_words(component, root)}")
+    raise NotUp(f"{component} is not up after {timeout:g} seconds: {reason}. Last log lines: {last_words(component, root)}")
 
 
 def _tell_to_end(component: str, root: Path) -> list[Process]:

@@ -51,7 +51,7 @@ def complete(patience: float, run: Run, root: Path = Path("/")) -> bool:
     """Bring dpkg to its end, and return whether there was need: one that is at work is waited for, and has left nothing then."""
     with (root / LOCK).open("a", encoding="ascii") as lock:
         if not take_lock(fcntl.lockf, lock.fileno(), patience):
-            raise Refused(f"another package manager is still at work after {patience:g} seconds: see `ps -ef | grep -E 'apt|dpkg'`")
+            raise Refused(f"another package manager is still running after {patience:g} seconds: see `ps -ef | grep -E 'apt|dpkg'`")
         if not is_interrupted(root):
             return False
         # It may fail for a package that another one needs, which apt then brings.

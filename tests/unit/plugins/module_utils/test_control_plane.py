@@ -32,7 +32,7 @@ def test_control_plane(tmp_path: Path) -> None:
 
 @pytest.mark.parametrize("without", FILES)
 def test_others_are_refused(without: str, tmp_path: Path) -> None:
-    with pytest.raises(control_plane.NoControlPlane, match="Run this on one that serves"):
+    with pytest.raises(control_plane.NoControlPlane, match="Run this on a working control plane"):
         control_plane.read_control_plane(node(tmp_path, without))
 
 

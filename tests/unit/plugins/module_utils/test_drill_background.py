@@ -103,7 +103,7 @@ def test_two_at_a_time_are_refused(guard: Background, tmp_path: Path) -> None:
 
 def test_what_does_not_come_so_far_is_an_error(guard: Background, tmp_path: Path) -> None:
     guard.start(drill_guard, job(tmp_path), 60)
-    with pytest.raises(BackgroundError, match="is not so far after"):
+    with pytest.raises(BackgroundError, match="is not ready after"):
         guard.wait_started(0.2, lambda found: "mended" in names(found))
 
 

@@ -96,7 +96,7 @@ def test_milliseconds(text: str, expected: int) -> None:
 
 
 def test_what_is_no_time() -> None:
-    with pytest.raises(ValueError, match="soon is no time"):
+    with pytest.raises(ValueError, match="soon is not a duration"):
         milliseconds("soon")
 
 

@@ -70,7 +70,7 @@ def test_what_a_run_that_was_cut_off_still_reads_stays_mounted(tmp_path: Path) -
     """Of a large database, longer than the next run takes to come here."""
     node = Node(tmp_path)
     with etcdutl.etcdutl(IMAGE, node, tmp_path):
-        with pytest.raises(etcdutl.EtcdutlError, match="still works on a snapshot here after 0 seconds"), etcdutl.etcdutl(IMAGE, node, tmp_path, patience=0):
+        with pytest.raises(etcdutl.EtcdutlError, match="still processing a snapshot here after 0 seconds"), etcdutl.etcdutl(IMAGE, node, tmp_path, patience=0):
             pass
         assert [call.split()[0] for call in node.calls] == ["mount"]
     with etcdutl.etcdutl(IMAGE, node, tmp_path, patience=0):

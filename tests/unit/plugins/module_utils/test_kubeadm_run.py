@@ -173,7 +173,7 @@ def test_reset_of_a_machine_that_has_nothing(tmp_path: Path) -> None:
 
 def test_lock_is_held_and_given_back(tmp_path: Path) -> None:
     with kubeadm_run.exclusively(tmp_path):
-        with pytest.raises(BusyError, match="still at work after 0 seconds"), kubeadm_run.exclusively(tmp_path, patience=0):
+        with pytest.raises(BusyError, match="still running after 0 seconds"), kubeadm_run.exclusively(tmp_path, patience=0):
             pass
     with kubeadm_run.exclusively(tmp_path, patience=0):
         pass

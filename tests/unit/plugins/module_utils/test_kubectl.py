@@ -136,4 +136,4 @@ def test_a_deadline_is_told_whole() -> None:
     kube = Kube(Result(1, "", REFUSED), Result(124, "", "kubectl did not end within 9.7 seconds"))
     with pytest.raises(KubectlError) as error:
         kube.kubectl("apply", "-f", "-")
-    assert str(error.value) == "`kubectl apply -f -` had not ended when the 10 seconds were over that there were for everything here"
+    assert str(error.value) == "`kubectl apply -f -` did not finish within the task's timeout of 10 seconds"

@@ -52,7 +52,7 @@ def test_waiting_for_the_kubelet(tmp_path: Path, healthz: int) -> None:
 
     kubelet.wait_up(0, runner, tmp_path)
     (tmp_path / CONFIGURATION).write_text("healthzPort: 1\n")
-    with pytest.raises(NotUp, match=r'the kubelet is not up after 0 seconds: its /healthz does not answer: .* Its last words: E1128 .*"command failed"'):
+    with pytest.raises(NotUp, match=r'the kubelet is not up after 0 seconds: its /healthz does not answer: .* Last log lines: E1128 .*"command failed"'):
         kubelet.wait_up(0, runner, tmp_path)
     (tmp_path / CONFIGURATION).write_text("healthzPort: 0\n")
     kubelet.wait_up(0, runner, tmp_path)

@@ -54,7 +54,7 @@ def test_it_serves_with_its_own_until_the_cluster_has_signed_one(tmp_path: Path)
 def test_a_request_that_nobody_approves(tmp_path: Path) -> None:
     root = kubelet(tmp_path, kubelet_crt=CERTIFICATE, kubelet_key="key")
     kubelet_serving.keep_serving(root)
-    with pytest.raises(NotUp, match="given it no certificate for its port within 0 seconds: .*journalctl -u quorum-kubelet-certificates"):
+    with pytest.raises(NotUp, match="issued it no serving certificate within 0 seconds: .*journalctl -u quorum-kubelet-certificates"):
         kubelet_serving.wait_signed(0, root)
 
 

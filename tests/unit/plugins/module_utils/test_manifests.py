@@ -69,8 +69,8 @@ def test_flatten(documents: list[Any], names: list[str]) -> None:
 @pytest.mark.parametrize(
     ("document", "message"),
     [
-        ("text", "document 1 of m.yaml is no Kubernetes object but a str"),
-        (["list"], "document 1 of m.yaml is no Kubernetes object but a list"),
+        ("text", "document 1 of m.yaml is not a Kubernetes object but a str"),
+        (["list"], "document 1 of m.yaml is not a Kubernetes object but a list"),
         ({}, "document 1 of m.yaml (of no kind) lacks apiVersion and kind and metadata.name"),
         ({"apiVersion": "v1", "kind": "Namespace", "metadata": {}}, "document 1 of m.yaml (Namespace) lacks metadata.name"),
         ({"apiVersion": "v1", "kind": "Pod", "metadata": {"generateName": "x-"}}, "document 1 of m.yaml (Pod) lacks metadata.name"),

@@ -89,7 +89,7 @@ def test_a_server_is_back_when_haproxy_finds_it_well() -> None:
 
 def test_one_that_stays_down_is_told() -> None:
     haproxy = HAProxy(down_for=99)
-    with pytest.raises(ProxyError, match="after 5 s HAProxy does not find cp2 well: DOWN in api_servers, DOWN in usable_api_servers"):
+    with pytest.raises(ProxyError, match="after 5 s HAProxy does not find cp2 healthy: DOWN in api_servers, DOWN in usable_api_servers"):
         put_back(haproxy, "cp2", 5, haproxy.sleep, haproxy.clock)
 
 
@@ -100,7 +100,7 @@ def test_a_haproxy_that_does_not_obey_or_answer() -> None:
     def gone(_command: str) -> str:
         raise ConnectionRefusedError("refused")
 
-    with pytest.raises(ProxyError, match="HAProxy does not say what it has of cp2: refused"):
+    with pytest.raises(ProxyError, match="HAProxy does not report the state of cp2: refused"):
         drain(gone, "cp2", 0)
 
 

@@ -55,7 +55,7 @@ class Node:
 
     def judge(self, component: str, path: str) -> None:
         if "bad" in self.text(path) or (self.root / POLICY).exists() and "bad" in self.text(POLICY) and component == "kube-apiserver":
-            raise NotUp(f"{component} is not up after 5 seconds: it does not run. Its last words: Error: unknown flag: --bad")
+            raise NotUp(f"{component} is not up after 5 seconds: it does not run. Last log lines: Error: unknown flag: --bad")
 
     def wait_up(self, component: str, gone: Sequence[int], timeout: float, root: Path) -> None:
         self.done.append(f"{component} {'begins' if gone else 'is well'}")
@@ -128,7 +128,7 @@ def test_an_api_server_that_does_not_come_up_gets_its_old_manifest_back(node: No
     with pytest.raises(Failed) as failed:
         node.change({API_SERVER: "bad", SCHEDULER: "new"})
     assert str(failed.value) == (
-        "kube-apiserver is not up after 5 seconds: it does not run. Its last words: Error: unknown flag: --bad\n"
+        "kube-apiserver is not up after 5 seconds: it does not run. Last log lines: Error: unknown flag: --bad\n"
         "The old settings are back on this node, and it serves with them."
     )
     assert failed.value.restored
@@ -152,7 +152,7 @@ def test_a_kubelet_that_does_not_come_up(node: Node) -> None:
 
 def test_a_kubelet_that_gets_no_certificate_of_the_cluster(node: Node) -> None:
     node.write("var/lib/kubelet/pki/kubelet.crt", "its own")
-    with pytest.raises(Failed, match="the cluster has given it no certificate for its port within 0 seconds(.|\\n)*The old settings are back on this node"):
+    with pytest.raises(Failed, match="the cluster has issued it no serving certificate within 0 seconds(.|\\n)*The old settings are back on this node"):
         node.change({CONFIGURATION: "serverTLSBootstrap: true\n"}, timeout=0)
     # It has served all the time.
     assert node.served == ["its own", ""]

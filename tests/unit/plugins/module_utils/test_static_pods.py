@@ -245,14 +245,14 @@ def test_waiting_for_the_next_process(node: Path, monkeypatch: pytest.MonkeyPatc
 
 @pytest.mark.parametrize(
     ("steps", "reason"),
-    [((), "the process of before has not ended"), (("end",), "it does not run"), (("end", "start"), "etcd failed")],
+    [((), "the old process has not exited"), (("end",), "it does not run"), (("end", "start"), "etcd failed")],
 )
 def test_what_does_not_come_up_says_why(node: Path, monkeypatch: pytest.MonkeyPatch, steps: tuple[str, ...], reason: str) -> None:
     monkeypatch.setattr(static_pods, "why_unhealthy", lambda component, root: "etcd failed")
     write(node, LOG.format(1), 0, "2026-11-28T16:07:50.2Z stderr F Error: unknown flag: --nonsense\n")
     kubelet = Kubelet(node, *steps)
     monkeypatch.setattr(time, "monotonic", lambda: kubelet.clock)
-    with pytest.raises(static_pods.NotUp, match=f"kube-apiserver is not up after 5 seconds: {reason}. Its last words: Error: unknown flag: --nonsense"):
+    with pytest.raises(static_pods.NotUp, match=f"kube-apiserver is not up after 5 seconds: {reason}. Last log lines: Error: unknown flag: --nonsense"):
         static_pods.wait_up("kube-apiserver", [101], 5, node, kubelet)
 
 
@@ -285,7 +285,7 @@ def test_a_component_that_ends_again_and_again_is_not_waited_for(node: Path, mon
         if len(begun) > 2:
             (node / begun[-3]).unlink()
 
-    with pytest.raises(static_pods.NotUp, match="kube-apiserver ends again and again. Its last words: Error: unknown flag: --nonsense"):
+    with pytest.raises(static_pods.NotUp, match="kube-apiserver keeps exiting. Last log lines: Error: unknown flag: --nonsense"):
         static_pods.wait_up("kube-apiserver", [101], 30, node, crash)
     assert len(begun) == static_pods.ENDED_TOO_OFTEN
 

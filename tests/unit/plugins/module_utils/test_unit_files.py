@@ -122,7 +122,7 @@ def test_a_unit_that_does_not_start() -> None:
 
 
 def test_no_answer(file: str) -> None:
-    with pytest.raises(ValueError, match="does not tell the state of containerd.service: no bus"):
+    with pytest.raises(ValueError, match="does not report the state of containerd.service: no bus"):
         look_at_units(Systemctl(Result(1, "", "no bus\n")), ["containerd.service"], [file])
 
 

@@ -187,7 +187,7 @@ def test_a_backend_whose_name_for_it_leads_to_itself_does_not_try(run_module: Ru
     ("arguments", "message"),
     [
         ({"host": "b3"}, "host must be one of them or empty"),
-        ({"backends": []}, "backends must name those that are to answer"),
+        ({"backends": []}, "backends must list the expected backends"),
         ({"ca_certificate": "nonsense"}, "ca_certificate: no PEM certificate"),
         ({"name": "nobody.invalid", "addresses": []}, "nobody.invalid, the load balancer's name, cannot be resolved"),
     ],

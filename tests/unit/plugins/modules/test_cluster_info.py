@@ -110,7 +110,7 @@ def test_main_where_there_is_no_cluster(
     monkeypatch.setattr(control_plane.local_kubectl, "__defaults__", (node("worker"),))
     answer = run_module("cluster_info", must_answer=must_answer)
     if must_answer:
-        assert answer["failed"] and "cannot be read: this host is no control plane" in answer["msg"]
+        assert answer["failed"] and "cannot be read: this host is not a control plane" in answer["msg"]
     else:
         assert (answer["changed"], answer["cluster"]["reachable"], answer["cluster"]["nodes"]) == (False, False, [])
-        assert "no control plane" in answer["cluster"]["reason"]
+        assert "not a control plane" in answer["cluster"]["reason"]

@@ -153,7 +153,7 @@ def test_no_systemd(run_module: RunModule, tmp_path: Path, monkeypatch: pytest.M
     (tmp_path / "f").write_text("")
     monkeypatch.setattr(config_files, "run", lambda _argv: Result(1, "", "Failed to connect to bus"))
     failed = run_module("config_files", files=[{"path": str(tmp_path / "f"), "content": ""}], reload_units=["haproxy.service"])
-    assert failed["msg"] == "systemctl does not tell the state of haproxy.service: Failed to connect to bus"
+    assert failed["msg"] == "systemctl does not report the state of haproxy.service: Failed to connect to bus"
 
 
 def test_a_directory_that_cannot_be(run_module: RunModule, tmp_path: Path) -> None:

@@ -111,7 +111,7 @@ def test_a_file_that_is_not_there(run_module: RunModule, tmp_path: Path) -> None
 def test_a_wrong_entry(run_module: RunModule, hosts: Path) -> None:
     before = hosts.read_text()
     failed = run_module("hosts_entries", path=str(hosts), owner="endpoint", entries=[{**API, "address": "nowhere"}])
-    assert failed["msg"] == "api.example.org: `nowhere` is no IP address"
+    assert failed["msg"] == "api.example.org: `nowhere` is not an IP address"
     assert hosts.read_text() == before
 
 

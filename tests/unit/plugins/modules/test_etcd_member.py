@@ -80,7 +80,7 @@ def test_member_that_stays_listed_is_an_error(node: Node, monkeypatch: pytest.Mo
     etcd = Etcd(1, 2, 3)
     etcd.stays_listed = 99
     monkeypatch.setattr(etcd_member, "FORGOTTEN", 0)
-    with pytest.raises(EtcdError, match="still lists it"):
+    with pytest.raises(EtcdError, match="still lists the member"):
         forget(etcd, node("control_plane"), living=True)
 
 
@@ -106,7 +106,7 @@ def test_nothing_to_remove_needs_no_patience(node: Node) -> None:
 
 
 def test_host_without_etcd_is_refused(node: Node) -> None:
-    with pytest.raises(EtcdError, match="run this on a control plane"):
+    with pytest.raises(EtcdError, match="run this on a working control plane"):
         forget(Etcd(1, 2), node("worker"))
 
 

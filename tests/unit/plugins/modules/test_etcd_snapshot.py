@@ -21,5 +21,5 @@ def test_it_does_not_work_beside_that_of_a_killed_run(run_module: RunModule, tmp
     monkeypatch.setattr(etcd_snapshot, "local_endpoints", lambda _root: ["https://127.0.0.1:1"])
     monkeypatch.setattr(etcd_snapshot, "exclusively", functools.partial(exclusively, patience=0))
     with exclusively(tmp_path, lock=etcd_snapshot.LOCK):
-        assert run_module("etcd_snapshot", directory=str(tmp_path))["msg"].startswith("an earlier run still takes a snapshot here")
+        assert run_module("etcd_snapshot", directory=str(tmp_path))["msg"].startswith("an earlier run is still taking a snapshot here")
     assert run_module("etcd_snapshot", directory=str(tmp_path))["msg"].startswith("no snapshot of etcd could be taken")

@@ -194,7 +194,7 @@ def test_main_on_a_machine_that_is_no_control_plane(
 ) -> None:
     monkeypatch.setattr(control_plane.local_kubectl, "__defaults__", (tmp_path,))
     answer = run_module("join_credentials", state=state)
-    assert answer["failed"] and "this host is no control plane" in answer["msg"]
+    assert answer["failed"] and "this host is not a control plane" in answer["msg"]
 
 
 @pytest.mark.parametrize(

@@ -267,7 +267,7 @@ def test_check_mode_of_a_worker(machine: Machine) -> None:
 
 
 def test_a_machine_that_is_no_node(tmp_path: Path) -> None:
-    with pytest.raises(kubelet_bootstrap.Refused, match="no node of a cluster"):
+    with pytest.raises(kubelet_bootstrap.Refused, match="not a node of a cluster"):
         kubelet_bootstrap.bootstrap(PARAMETERS, False, lambda argv, stdin=None: Result(0, "", ""), tmp_path)
 
 

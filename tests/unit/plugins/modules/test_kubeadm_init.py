@@ -185,7 +185,7 @@ def test_unfinished_join_is_taken_back_with_leave_and_its_ca_kept_when_it_can_si
     root = node("killed join")
     if lacking:
         (root / "etc/kubernetes/pki" / lacking).unlink()
-    with pytest.raises(kubeadm_init.Refused, match=r"earlier kubeadm join was cut short .* set reset: true"):
+    with pytest.raises(kubeadm_init.Refused, match=r"earlier kubeadm join was interrupted .* set reset: true"):
         initialise(kubeadm)
     assert initialise(kubeadm, check_mode=True, reset=True)["reset"]
     assert kubeadm.calls == []

@@ -315,4 +315,4 @@ def test_main_explains_what_etcd_says(
     monkeypatch.setattr(kubeadm_join, "exclusively", lambda: contextlib.nullcontext(kubeadm))
     monkeypatch.setattr(kubeadm_join.join, "__defaults__", (node("killed join"),))
     answer = run_module("kubeadm_join", credentials=CREDENTIALS, control_plane=True)
-    assert answer["msg"] == "what an earlier join left of this node in etcd cannot be removed: no quorum"
+    assert answer["msg"] == "the etcd member from an earlier join of this node cannot be removed: no quorum"

@@ -145,6 +145,6 @@ class TestProbe:
     def test_a_host_that_is_no_control_plane_is_a_result(self, run_module: RunModule, kube: Kube) -> None:
         answer = run_module("pod_probe")
         assert not answer.get("failed")
-        assert "this host is no control plane" in answer["error"]
+        assert "this host is not a control plane" in answer["error"]
         assert (answer["pods"], answer["connections"], answer["dns"]) == ([], [], [])
         assert kube.asked == []

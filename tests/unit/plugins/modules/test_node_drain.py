@@ -138,7 +138,7 @@ def test_a_budget_that_blocks_is_named_and_nothing_is_forced() -> None:
 
 def test_a_bare_pod_is_refused_before_anything_is_done() -> None:
     world = World(pods=lambda name: name == "bare" or name.startswith("web-"))
-    with pytest.raises(DrainError, match="nobody would create shop/bare anew, so nothing is evicted"):
+    with pytest.raises(DrainError, match="no controller would recreate shop/bare, so nothing is evicted"):
         world.drain().enter(True, False)
     assert world.patches == [] and world.evicted == []
 
@@ -207,7 +207,7 @@ def test_a_node_that_leaves_is_gone_when_its_pods_run_elsewhere() -> None:
     assert not world.drain().moved(False)["changed"] and world.now == 2
     assert world.node["spec"]["unschedulable"] and world.ours == before
     world.web("status")["readyReplicas"] = 1
-    with pytest.raises(DrainError, match="after 30 s not all that was evicted from w3 runs elsewhere: Deployment shop/web has 1 ready pods, and had 2"):
+    with pytest.raises(DrainError, match="after 30 s not all pods evicted from w3 are running elsewhere: Deployment shop/web has 1 ready pods, and had 2"):
         world.drain().moved(False)
     assert not world.drain().moved(True)["changed"]
 
@@ -215,7 +215,7 @@ def test_a_node_that_leaves_is_gone_when_its_pods_run_elsewhere() -> None:
 def test_what_does_not_run_again_is_named_and_the_mark_stays_for_the_next_run() -> None:
     world = World(allows=2)
     world.drain().enter(True, False)
-    expected = "w3 takes pods again, but after 30 s not all that was evicted runs again: Deployment shop/web has 0 ready pods, and had 2"
+    expected = "w3 is uncordoned, but after 30 s not all evicted pods are running again: Deployment shop/web has 0 ready pods, and had 2"
     with pytest.raises(DrainError, match=expected):
         world.drain().leave(False)
     assert set(world.ours) == {"maintenance", "evicted"} and world.node["spec"] == {}
@@ -228,7 +228,7 @@ def test_an_older_run_evicts_nothing_more_once_another_one_works_on_the_node() -
         world.annotations["quorum.kubeadm/maintenance"] = "another"
 
     world.on_sleep = [lambda: None, another]
-    with pytest.raises(DrainError, match="another run works on it now"):
+    with pytest.raises(DrainError, match="another run has taken it over"):
         world.drain().enter(True, False)
     assert world.now == 2
 

@@ -120,6 +120,6 @@ def test_a_kubelet_that_does_not_register_is_an_error(node: Node, lost: Cluster,
 
 
 def test_a_machine_that_belongs_to_no_cluster_is_refused(node: Node, lost: Cluster) -> None:
-    with pytest.raises(Refused, match="this host is no node of a cluster"):
+    with pytest.raises(Refused, match="this host is not a node of a cluster"):
         lost.register(node("clean"))
     assert lost.done == []

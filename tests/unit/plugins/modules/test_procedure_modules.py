@@ -228,5 +228,5 @@ def test_nothing_moves_where_another_one_leads_or_none_can() -> None:
 
 def test_a_move_is_waited_for() -> None:
     assert Etcd(2, looks=5).move() == (True, "cp1")
-    with pytest.raises(EtcdError, match="cp2 still leads 10 seconds after it was told to let cp1 do so"):
+    with pytest.raises(EtcdError, match="cp2 still leads 10 seconds after the transfer to cp1 was requested"):
         Etcd(2, looks=1000).move()

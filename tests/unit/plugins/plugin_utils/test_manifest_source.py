@@ -63,5 +63,5 @@ def test_what_is_no_yaml_names_its_source() -> None:
 
 
 def test_a_page_instead_of_a_manifest_is_named() -> None:
-    with pytest.raises(ManifestError, match=re.escape("document 1 of https://example.org/m.yaml is no Kubernetes object but a str")):
+    with pytest.raises(ManifestError, match=re.escape("document 1 of https://example.org/m.yaml is not a Kubernetes object but a str")):
         parse_manifest("404: Not Found\n".replace(":", ""), "https://example.org/m.yaml")

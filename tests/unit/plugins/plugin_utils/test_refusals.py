@@ -1049,7 +1049,7 @@ CALICO = (ROOT / "molecule/calico/files/calico.yaml").read_text(encoding="utf-8"
     [
         ("a: [", "is not YAML"),
         ("---\n", "holds no object"),
-        ("127.0.0.1 localhost", "is no Kubernetes object but a str"),
+        ("127.0.0.1 localhost", "is not a Kubernetes object but a str"),
         ("{kind: DaemonSet, metadata: {name: podnet}}", "lacks apiVersion"),
         (None, "there is no "),
     ],
