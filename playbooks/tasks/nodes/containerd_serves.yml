@@ -11,6 +11,7 @@
   retries: 10
   delay: 2
   changed_when: false
+  # The next task fails instead, with a message that says what to do.
   failed_when: false
   when: not ansible_check_mode
 
@@ -20,4 +21,5 @@
     fail_msg: >-
       The CRI plugin of containerd does not run on {{ inventory_hostname }}, so containerd is restarted on no further node. `journalctl -u containerd` there
       says why. Correct containerd's settings in the inventory, or the node, and run the same command again.
+      The output of ctr: {{ cri_plugin.stderr | default('') or cri_plugin.stdout | default('') or cri_plugin.msg | default('') }}
     quiet: true
