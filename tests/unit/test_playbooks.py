@@ -19,6 +19,7 @@ from ansible.template import Templar, trust_as_template
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import SECRETS, ClusterInputs, HostInputs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import PREFIX
 
+from .ansible_programs import run_in
 from .task_files import FILES, ROOT, included, read, tasks
 
 INPUTS = {PREFIX + definition.name for kind in (ClusterInputs, HostInputs) for definition in fields(kind)}
@@ -52,14 +53,14 @@ def test_what_an_assertion_would_say_can_be_said_while_it_holds() -> None:
     files = [yaml.safe_load(path.read_text(encoding="utf-8")) or [] for path in WIRING if path.suffix == ".yml"]
     entries = [task for file in files if isinstance(file, list) for entry in file for task in entry.get("tasks", [entry])]
     messages = [str(task["ansible.builtin.assert"]["fail_msg"]) for task in tasks(entries) if "ansible.builtin.assert" in task]
-    assert len(messages) > 20 and [message for message in messages if re.search(r"\| (first|last) }}", message)] == []
+    assert messages and [message for message in messages if re.search(r"\| (first|last) }}", message)] == []
 
 
 def test_a_host_that_does_not_answer_ends_no_run() -> None:
     """A play that ignores it would be the last one, with the exit status 0, if it were asked by run_once; nothing but the end may come after that."""
     files = [yaml.safe_load(path.read_text(encoding="utf-8")) for path in (ROOT / "playbooks").rglob("*.yml") if path.name != "end.yml"]
     plays = [play for file in files if isinstance(file, list) for play in file if "hosts" in play and play.get("ignore_unreachable")]
-    assert len(plays) > 4 and not [task for play in plays for task in tasks(play["tasks"]) if task.get("run_once")]
+    assert plays and not [task for play in plays for task in tasks(play["tasks"]) if task.get("run_once")]
 
 
 def test_the_time_for_the_pod_network_counts_wherever_nodes_are_waited_for() -> None:
@@ -67,16 +68,17 @@ def test_the_time_for_the_pod_network_counts_wherever_nodes_are_waited_for() -> 
     every = [task for file in files for entry in file for task in tasks(entry.get("tasks", [entry]))]
     given = [task["vars"].get(f"{role}_timeout") for role in ("calico", "manifests") for task in every if f"{role}_nodes" in task.get("vars", {})]
     given += [task["quorum.kubeadm.wait_for_cluster"].get("timeout") for task in every if "quorum.kubeadm.wait_for_cluster" in task]
-    assert given == ["{{ plan.inputs.pod_network_timeout }}"] * 4
+    assert set(given) == {"{{ plan.inputs.pod_network_timeout }}"}
     for role in ("calico", "manifests"):
-        assert (ROOT / f"roles/{role}/tasks/main.yml").read_text(encoding="utf-8").count(f'timeout: "{{{{ {role}_timeout }}}}"') == 2
+        modules = [given for task in read(ROOT / f"roles/{role}/tasks/main.yml") for name, given in task.items() if name.startswith("quorum.kubeadm.")]
+        assert {given.get("timeout") for given in modules} == {f"{{{{ {role}_timeout }}}}"}
 
 
 def test_every_package_manager_waits_for_its_lock() -> None:
     """A new machine updates itself for minutes."""
     files = [yaml.safe_load(path.read_text(encoding="utf-8")) for path in ROOT.glob("roles/*/tasks/*.yml")]
     used = [task[module] for file in files for task in tasks(file) for module in ("ansible.builtin.apt", "ansible.builtin.dnf") if module in task]
-    assert len(used) > 10 and all("lock_timeout" in arguments for arguments in used)
+    assert used and all("lock_timeout" in arguments for arguments in used)
 
 
 def test_kubectl_passes_no_proxy() -> None:
@@ -97,31 +99,11 @@ def test_what_apt_has_is_installed_while_repositories_are_down() -> None:
     every = [task for path in ROOT.glob("roles/*/tasks/*.yml") for task in tasks(yaml.safe_load(path.read_text(encoding="utf-8")))]
     updating = [task for task in every if {"name", "update_cache"} <= set(task.get("ansible.builtin.apt", {}))]
     rescued = {task["block"][0]["name"]: task["rescue"][0] for task in every if "rescue" in task}
-    assert len(updating) == 5
+    assert updating
     for task in updating:
         second = rescued[task["name"]]
         wanted = {name: value for name, value in task["ansible.builtin.apt"].items() if name not in ("update_cache", "cache_valid_time")}
         assert second["ansible.builtin.apt"] == wanted and second.get("register") == task.get("register")
-
-
-@pytest.mark.parametrize(
-    "path",
-    [
-        *sorted(ROOT.glob("playbooks/tasks/*/work.yml")),
-        ROOT / "playbooks/tasks/reconfigure/upload.yml",
-        ROOT / "playbooks/tasks/upgrade/prepare.yml",
-        ROOT / "roles/kubeadm_patches/tasks/main.yml",
-    ],
-    ids=lambda path: str(path.relative_to(ROOT)),
-)
-def test_a_visit_ends_where_a_connection_broke(path: Path) -> None:
-    """Its play ignores hosts that do not answer, so the next task would follow whatever became of the one before."""
-    own = list(tasks(yaml.safe_load(path.read_text(encoding="utf-8"))))
-    required = [text for task in own if "ansible.builtin.assert" in task for text in [task["ansible.builtin.assert"]["that"]]]
-    required = [line for text in required for line in (text if isinstance(text, list) else [text])]
-    modules = [task for task in own if any(name.startswith("quorum.kubeadm.") for name in task)]
-    unseen = [task["name"] for task in modules if not any(f"{task.get('register')} is not unreachable" in line for line in required)]
-    assert unseen == []
 
 
 def test_what_a_killed_run_has_left_at_work_ends_though_no_node_is_visited() -> None:
@@ -154,8 +136,19 @@ def test_two_control_planes_have_the_snapshot_from_before_an_upgrade() -> None:
     assert [host for host in order if holds(task["when"], inventory_hostname=host, node={"control_plane": host != "w1"}, **given)] == ["cp2", "cp3"]
 
 
-def test_what_apt_is_rescued_from_is_fatal_for_nobody() -> None:
+def test_a_repository_that_is_down_for_one_host_stops_no_host(tmp_path: Path) -> None:
     """Ansible gives up all other hosts of a play with any_errors_fatal, also where the failure is rescued (strategy linear, ansible-core 2.19)."""
-    files = [yaml.safe_load(path.read_text(encoding="utf-8")) for path in ROOT.glob("roles/*/tasks/*.yml")]
-    rescued = [task for file in files for entry in tasks(file) if "rescue" in entry for task in entry["block"] if "ansible.builtin.apt" in task]
-    assert len(rescued) == 5 and [task["name"] for task in rescued if task.get("any_errors_fatal") is not False] == []
+    every = [task for path in FILES for task in tasks(read(path))]
+    blocks = [{**task, "when": True} for task in every if "rescue" in task and "ansible.builtin.apt" in task["block"][0]]
+    variables: dict[str, Any] = {"__containerd_deb": "containerd", "__kubernetes_packages": "kubeadm"}
+    variables |= {"__containerd_repository": {}, "__kubernetes_repository": {"fetches": True}}
+    variables |= {"ansible_ssh_executable": "./ssh", "ansible_python_interpreter": "python3", "ansible_pipelining": True}
+    last = {"hosts": "all", "gather_facts": False, "tasks": [{"ansible.builtin.debug": {"msg": "reached"}}]}
+    play = {"hosts": "all", "gather_facts": False, "any_errors_fatal": True, "vars": variables, "tasks": blocks}
+    (tmp_path / "play.yml").write_text(yaml.safe_dump([play, last]), encoding="utf-8")
+    # Nothing runs on any host. Every update of the cache fails on `cut`.
+    script = """case "$* $(grep -ao '"update_cache": true')" in *" cut "*update_cache*) echo '{"failed": true, "msg": "down"}' ;; *) echo '{}' ;; esac"""
+    (tmp_path / "ssh").write_text(f"#!/bin/sh\n{script}\n", encoding="utf-8")
+    (tmp_path / "ssh").chmod(0o755)
+    done = run_in(tmp_path, "ansible-playbook", "-i", "cut,other", "play.yml")
+    assert blocks and done.returncode == 0 and done.stdout.count('"msg": "reached"') == 2 and f"rescued={len(blocks)}" in done.stdout, done.stdout

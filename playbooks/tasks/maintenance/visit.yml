@@ -1,6 +1,7 @@
 ---
 # One node: taken out of service, worked on, and put back, unless it leaves the cluster. `work` is the task file of what a procedure does, `plan` the plan.
 # A play that includes this ignores hosts that become unreachable: only so the last play is reached, which says what is left and lets go of the Lease.
+# So each task of `work` that connects to a host registers its result as `__visit_<name>`: see the lookup lost_connections.
 - name: Work on the node
   vars:
     visit: "{{ plan.visits[inventory_hostname] }}"
@@ -24,27 +25,34 @@
         visit_began: "{{ now().timestamp() }}"
         visit_stage: "{{ visit.enters | ternary('enter', 'work') }}"
 
-    - name: Record the step in the Lease
-      quorum.kubeadm.procedure_lease:
-        run: "{{ plan.lease.run }}"
-        procedure: "{{ procedure }}"
-        step: enters {{ visit.name }}
-      delegate_to: "{{ visit.serving }}"
+    - name: Take the node out of service and work on it
+      when: not query('quorum.kubeadm.lost_connections')
+      block:
+        - name: Record the step in the Lease
+          quorum.kubeadm.procedure_lease:
+            run: "{{ plan.lease.run }}"
+            procedure: "{{ procedure }}"
+            step: enters {{ visit.name }}
+          delegate_to: "{{ visit.serving }}"
+          register: __visit_lease
 
-    - name: Take the node out of service
-      ansible.builtin.include_role:
-        name: quorum.kubeadm.node_maintenance
-        tasks_from: enter
-        # As for all roles that are given what the plan has checked.
-        rolespec_validate: false
-      when: visit.enters
+        - name: Take the node out of service
+          ansible.builtin.include_role:
+            name: quorum.kubeadm.node_maintenance
+            tasks_from: enter
+            # As for all roles that are given what the plan has checked.
+            rolespec_validate: false
+          when: visit.enters
 
-    - name: Record the start of the work
-      ansible.builtin.set_fact:
-        visit_stage: work
+        - name: Record the start of the work
+          ansible.builtin.set_fact:
+            visit_stage: work
 
-    - name: Run the procedure's tasks
-      ansible.builtin.include_tasks: "{{ work }}"
+        - name: Run the procedure's tasks
+          ansible.builtin.include_tasks: "{{ work }}"
+
+    - name: Fail after a lost connection
+      ansible.builtin.import_tasks: none_lost.yml
 
     - name: Return the node to service
       ansible.builtin.include_role:

@@ -8,10 +8,4 @@
     kube_proxy_configuration: "{{ plan.kubeadm.kube_proxy_configuration }}"
     parts: "{{ parts }}"
     timeout: "{{ plan.inputs.pod_network_timeout }}"
-  register: uploaded
-
-- name: Require that the cluster keeps them
-  ansible.builtin.assert:
-    that: uploaded is not unreachable
-    fail_msg: "The connection to {{ inventory_hostname }} broke while the cluster's settings were written; run again."
-    quiet: true
+  register: __visit_uploaded

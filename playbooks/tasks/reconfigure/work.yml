@@ -9,23 +9,14 @@
     absent_taints: "{{ change.absent_taints }}"
     ours: "{{ node.marks }}"
   delegate_to: "{{ visit.serving }}"
-  register: marked
+  register: __visit_marked
 
 - name: Back up the affected files for a rollback
   quorum.kubeadm.kubeadm_reconfigure:
     state: kept
     resumed: "{{ inventory_hostname in plan.todo }}"
     files: "{{ files | map(attribute='path') }}"
-  register: kept
-
-# Where a play ignores hosts that do not answer, a connection that broke would let files be replaced to which there is no way back.
-- name: Require that they are kept
-  ansible.builtin.assert:
-    that:
-      - marked is not unreachable
-      - kept is not unreachable
-    fail_msg: "A connection broke before the settings of {{ inventory_hostname }} were changed; run again."
-    quiet: true
+  register: __visit_kept
 
 - name: Write the kubeadm patches
   ansible.builtin.include_role:
@@ -49,13 +40,6 @@
     control_plane_files_list: "{{ files }}"
   when: files | length > 0
 
-# As above: the components would prove themselves with the old ones.
-- name: Require that they are written
-  ansible.builtin.assert:
-    that: files | length == 0 or control_plane_files_written is not unreachable
-    fail_msg: "The connection to {{ inventory_hostname }} broke while its files were written; run again."
-    quiet: true
-
 # Control planes are visited first, so whatever kubelet requests a certificate finds somebody who approves it.
 - name: Set up approval of kubelet serving certificates
   ansible.builtin.include_role:
@@ -74,14 +58,7 @@
     components: "{{ change.components }}"
     certificate: "{{ change.certificate }}"
     files: "{{ files | map(attribute='path') }}"
-  register: reconfigured
-
-# As above: the cluster would keep what has not proved itself.
-- name: Require that they were seen to run with them
-  ansible.builtin.assert:
-    that: reconfigured is not unreachable
-    fail_msg: "The connection to {{ inventory_hostname }} broke while its settings were changed; run again, which judges them."
-    quiet: true
+  register: __visit_reconfigured
 
 # Not before: a node that joins follows it.
 - name: Update the cluster's ConfigMaps
@@ -95,3 +72,4 @@
     path: "{{ item }}"
     state: absent
   loop: "{{ node.control_plane | ternary(plan.encryption.unused, []) }}"
+  register: __visit_keys_removed

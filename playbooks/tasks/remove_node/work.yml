@@ -12,14 +12,14 @@
         state: away
       # Whoever was taken out of service has done so.
       when: visit.address | length > 0 and not visit.enters and not leaving.dead
-      register: handed_over
+      register: __visit_handed_over
 
     # While its etcd still has the others: the cluster hears that it goes, and clients go elsewhere.
     - name: Shut down the API server gracefully
       quorum.kubeadm.node_reset:
         state: stopped
       when: visit.control_plane and not leaving.dead
-      register: stopped
+      register: __visit_stopped
 
     # kubeadm itself would only warn when that fails, and then delete the member's data.
     - name: Remove the etcd member
@@ -29,28 +29,11 @@
         living: "{{ not leaving.dead }}"
       delegate_to: "{{ visit.serving }}"
       when: visit.control_plane
-      register: taken_out
-
-    # Where a play ignores hosts that do not answer, a connection that broke would let the data go of a member on which etcd still counts.
-    - name: Require that it has left in order
-      ansible.builtin.assert:
-        that:
-          - handed_over is not unreachable
-          - stopped is not unreachable
-          - taken_out is not unreachable
-        fail_msg: "A connection broke while {{ inventory_hostname }} left the cluster, so nothing was deleted there; run again."
-        quiet: true
+      register: __visit_taken_out
 
     - name: Reset the host
       ansible.builtin.include_tasks: ../nodes/reset.yml
       when: not leaving.dead
-
-    # As above: the cluster would forget a node that runs.
-    - name: Require that its machine was cleaned
-      ansible.builtin.assert:
-        that: leaving.dead or node_reset_done is not unreachable
-        fail_msg: "The connection to {{ inventory_hostname }} broke while it was cleaned; run again."
-        quiet: true
 
     # The next one may have the other pods of the same workloads. Whoever runs this again goes on without them.
     - name: Wait until the evicted pods run on other nodes
@@ -60,7 +43,7 @@
         timeout: "{{ plan.inputs.drain_timeout }}"
       delegate_to: "{{ visit.serving }}"
       when: visit.enters and inventory_hostname != walk.visits.nodes | last
-      register: moved
+      register: __visit_moved
 
     - name: Delete the Node object
       quorum.kubeadm.lost_node:
@@ -68,12 +51,4 @@
         # Of a machine that was cleaned, nobody has to wait until the cluster has noticed.
         address: "{{ leaving.dead | ternary('', leaving.address) }}"
       delegate_to: "{{ visit.serving }}"
-      register: forgotten
-
-    - name: Require that the cluster has forgotten it
-      ansible.builtin.assert:
-        that:
-          - moved is not unreachable
-          - forgotten is not unreachable
-        fail_msg: "The connection to {{ visit.serving }} broke while the cluster was to forget {{ inventory_hostname }}; run again."
-        quiet: true
+      register: __visit_forgotten

@@ -5,14 +5,10 @@
       quorum.kubeadm.object_rewrite:
         resources: "{{ plan.encryption.resources }}"
         retired: "{{ plan.encryption.retired }}"
-      register: rewritten
+      register: __visit_rewritten
 
-    # As in step.yml.
-    - name: Require that this was seen
-      ansible.builtin.assert:
-        that: rewritten is not unreachable
-        fail_msg: "The connection to {{ inventory_hostname }} broke while objects were written anew; run again."
-        quiet: true
+    - name: Fail after a lost connection
+      ansible.builtin.import_tasks: ../maintenance/none_lost.yml
   rescue:
     - name: Record the failure
       ansible.builtin.set_fact:

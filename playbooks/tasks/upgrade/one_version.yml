@@ -24,11 +24,17 @@
   tasks: &preparation
     - name: Prepare the node
       block:
-        - name: Install the new kubeadm and its images
-          ansible.builtin.include_tasks: prepare.yml
-          when: walk.visits.nodes | quorum.kubeadm.failed_visits(hostvars) | length == 0
+        - name: Prepare the node while it is in service
+          when: not query('quorum.kubeadm.lost_connections')
+          block:
+            - name: Install the new kubeadm and its images
+              ansible.builtin.include_tasks: prepare.yml
+              when: walk.visits.nodes | quorum.kubeadm.failed_visits(hostvars) | length == 0
 
-        # Fails, where every task above would only be unreachable, which no rescue sees.
+        - name: Fail after a lost connection
+          ansible.builtin.import_tasks: ../maintenance/none_lost.yml
+
+        # The tasks above may all have been skipped or delegated.
         - name: Wait until the host is reachable
           ansible.builtin.wait_for_connection:
             timeout: 30

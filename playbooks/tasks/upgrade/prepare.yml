@@ -17,14 +17,7 @@
     name: "{{ plan.upgrade.snapshot }}"
   delegate_to: "{{ plan.visits[inventory_hostname].serving }}"
   when: node.control_plane and inventory_hostname in walk.visits.nodes[:2] and plan.upgrade.nodes | length > 0
-  register: snapshot
-
-# This play ignores hosts that do not answer.
-- name: Require that the snapshot is taken
-  ansible.builtin.assert:
-    that: snapshot is not unreachable
-    fail_msg: "The connection to {{ plan.visits[inventory_hostname].serving }} broke while it took the snapshot of etcd; run again."
-    quiet: true
+  register: __visit_snapshot
 
 # kubeadm writes the files of every node from these ConfigMaps. Once, before the first upgrade of a node changes the version in them.
 - name: Add missing settings to kubeadm's ConfigMaps
@@ -33,11 +26,4 @@
     kubelet: "{{ preserved.documents.kubelet | default(omit) }}"
   delegate_to: "{{ plan.visits[inventory_hostname].serving }}"
   when: inventory_hostname in walk.visits.nodes[:1] and preserved.documents | length > 0
-  register: stored
-
-- name: Require that they are stored
-  ansible.builtin.assert:
-    that: stored is not unreachable
-    fail_msg: "The connection to {{ plan.visits[inventory_hostname].serving }} broke while the cluster's configuration was written; run again."
-    quiet: true
-  when: stored is not skipped
+  register: __visit_stored

@@ -50,3 +50,4 @@
         selection: hold
       # What check mode has not installed cannot be held.
       when: not (ansible_check_mode and __containerd_installed is changed)
+      register: __containerd_held

@@ -14,3 +14,4 @@
     registries: "{{ containerd_registry_mirrors }}"
   # Also where those of an earlier run are to go.
   when: (containerd_registry_mirrors + __containerd_node.containerd.registries) | length > 0
+  register: __containerd_mirrored

@@ -9,13 +9,6 @@
     file: "{{ (__containerd_node.system.packages == 'deb') | ternary('deb', 'rpm') }}.yml"
   when: not __containerd_keeps
 
-# Where a play ignores hosts that do not answer, it would count as unchanged.
-- name: Packages | Require that the installation has come to its end
-  ansible.builtin.assert:
-    that: __containerd_installed is not unreachable
-    fail_msg: "The connection to {{ inventory_hostname }} broke while containerd was installed; run again."
-    quiet: true
-
 - name: Packages | Configure the new version of containerd
   ansible.builtin.include_tasks: configure.yml
   when: __containerd_outgrows_configuration
@@ -30,3 +23,4 @@
     - "'containerd.service' in containerd_configured.missing_units + containerd_configured.idle_units or __containerd_installed is changed"
     # In check mode a new node has no such service yet.
     - not (ansible_check_mode and (containerd_configured is changed or __containerd_installed is changed))
+  register: __containerd_started

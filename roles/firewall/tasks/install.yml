@@ -17,6 +17,7 @@
         install_recommends: false
         # A new machine's own first update can take minutes.
         lock_timeout: 600
+      register: __firewall_deb
   rescue:
     # A repository that is down, or anybody's source that is wrong, fails the update alone.
     - name: Install | Install nftables without updating the APT cache
@@ -24,12 +25,14 @@
         name: nftables
         install_recommends: false
         lock_timeout: 600
+      register: __firewall_deb
 
 - name: Install | Install nftables with DNF
   ansible.builtin.dnf:
     name: nftables
     lock_timeout: 600
   when: (firewall_node | default(__firewall_found.node, true)).system.packages != 'deb'
+  register: __firewall_rpm
 
 - name: Install | Load the rules
   ansible.builtin.systemd_service:
@@ -39,3 +42,4 @@
     daemon_reload: true
   # Nothing was written in check mode.
   when: not ansible_check_mode
+  register: __firewall_loaded

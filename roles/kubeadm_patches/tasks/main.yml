@@ -19,13 +19,3 @@
     state: absent
   loop: "{{ kubeadm_patches_found.files | default([]) | map(attribute='path') }}"
   register: kubeadm_patches_removed
-
-# Where a play ignores hosts that do not answer, kubeadm would go on with the old ones.
-- name: Require that the patches are as described
-  ansible.builtin.assert:
-    that:
-      - kubeadm_patches_written is not unreachable
-      - kubeadm_patches_found is not unreachable
-      - kubeadm_patches_removed is not unreachable
-    fail_msg: "The connection to {{ inventory_hostname }} broke while its patches were written; run again."
-    quiet: true

@@ -10,6 +10,7 @@
     state: stopped
     enabled: false
   when: __kubelet_certificates_there.stat.exists
+  register: __kubelet_certificates_stopped
 
 - name: Absent | Delete the approver's service account
   # No module deletes objects.
@@ -34,3 +35,4 @@
     state: absent
   # The unit last: by it a host tells that there is something to remove.
   loop: "{{ __kubelet_certificates_files | map(attribute='path') }}"
+  register: __kubelet_certificates_removed

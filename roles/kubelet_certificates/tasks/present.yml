@@ -3,8 +3,9 @@
   quorum.kubeadm.apply_manifests:
     definitions: "{{ lookup('quorum.kubeadm.manifest_documents', 'access.yml') }}"
     kubeconfig: "{{ kubelet_certificates_kubeconfig }}"
-  # All control planes have the same.
-  run_once: true
+  # All control planes have the same. Not for a single host: with run_once, a lost connection ends the run even where the play ignores it.
+  run_once: "{{ ansible_play_batch | length > 1 }}"
+  register: __kubelet_certificates_account
 
 - name: Present | Install the approver and its systemd unit
   quorum.kubeadm.config_files:
@@ -22,3 +23,4 @@
   when: >-
     (__kubelet_certificates_written.missing_units + __kubelet_certificates_written.idle_units) | length > 0
     and not (ansible_check_mode and __kubelet_certificates_written is changed)
+  register: __kubelet_certificates_started

@@ -7,3 +7,4 @@
     run_units: "{{ __kubernetes_run_units }}"
     # kubeadm starts it when it has configured it; before that it could only fail again and again.
     boot_units: "{{ __kubernetes_boot_units }}"
+  register: __kubernetes_installed

@@ -48,6 +48,7 @@
       # What check mode has not installed cannot be held.
       when: not (ansible_check_mode and __kubernetes_installed is changed)
       loop: "{{ __kubernetes_programs }}"
+      register: __kubernetes_held
 
 - name: Deb | Configure the kubelet service and graceful API server shutdown
   quorum.kubeadm.config_files:
@@ -55,3 +56,4 @@
     # A kubelet that runs gets the new program. Where none does, kubeadm starts it when it has configured it; before that it could only fail.
     restart_units: "{{ __kubernetes_run_units }}"
     boot_units: "{{ __kubernetes_boot_units }}"
+  register: __kubernetes_configured

@@ -22,12 +22,3 @@
   # In check mode the new kubeadm, which knows them, is not there.
   when: kubernetes_source == 'packages' and not ansible_check_mode
   register: __kubernetes_pulled
-
-# Where a play ignores hosts that do not answer, the node would be taken out of service without them.
-- name: Require that the images have come
-  ansible.builtin.assert:
-    that:
-      - __kubernetes_loaded is not unreachable
-      - __kubernetes_pulled is not unreachable
-    fail_msg: "The connection to {{ inventory_hostname }} broke while it got its images; run again."
-    quiet: true

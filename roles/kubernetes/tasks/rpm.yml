@@ -23,6 +23,7 @@
     - __kubernetes_outdated
     # In check mode the package manager does not know a new repository yet.
     - not (ansible_check_mode and __kubernetes_repository is changed)
+  register: __kubernetes_installed
 
 - name: Rpm | Configure the kubelet service and graceful API server shutdown
   quorum.kubeadm.config_files:
@@ -30,3 +31,4 @@
     # A kubelet that runs gets the new program. Where none does, kubeadm starts it when it has configured it; before that it could only fail.
     restart_units: "{{ __kubernetes_run_units }}"
     boot_units: "{{ __kubernetes_boot_units }}"
+  register: __kubernetes_configured

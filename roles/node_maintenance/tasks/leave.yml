@@ -11,7 +11,7 @@
     version: "{{ node_maintenance_version }}"
     timeout: "{{ node_maintenance_timeout }}"
   become: true
-  register: __node_maintenance_serves
+  register: __node_maintenance_leave_serves
 
 # It is ready, which a HAProxy sees within seconds. The module waits no longer than it does by itself, since there may be a HAProxy on every node.
 - name: Leave | Enable the API server in HAProxy
@@ -21,7 +21,7 @@
   delegate_to: "{{ item }}"
   become: true
   loop: "{{ node_maintenance_proxies }}"
-  register: __node_maintenance_proxied
+  register: __node_maintenance_leave_proxied
   when: node_maintenance_control_plane
 
 - name: Leave | Allow the node to hold the virtual IP
@@ -29,7 +29,7 @@
     address: "{{ node_maintenance_address }}"
     state: present
   become: true
-  register: __node_maintenance_handed_over
+  register: __node_maintenance_leave_handed_over
   when: node_maintenance_address | length > 0
 
 - name: Leave | Uncordon the node and wait for the evicted pods
@@ -40,14 +40,13 @@
     timeout: "{{ node_maintenance_drain_timeout }}"
   delegate_to: "{{ node_maintenance_serving }}"
   become: true
-  register: __node_maintenance_drained
+  register: __node_maintenance_leave_drained
 
-- name: Leave | Stop where a host was lost
+# Only now: a proxy that is unreachable must not keep the node cordoned.
+- name: Leave | Check that no connection was lost
   ansible.builtin.assert:
-    that:
-      - __node_maintenance_serves is not unreachable
-      - __node_maintenance_proxied is not unreachable
-      - __node_maintenance_handed_over is not unreachable
-      - __node_maintenance_drained is not unreachable
-    fail_msg: A host did not answer while the node was put back into service; what was unreachable stands above.
+    that: not query('quorum.kubeadm.lost_connections', '__node_maintenance_leave_')
+    fail_msg: >-
+      A connection was lost while the node was returned to service:
+      {{ query('quorum.kubeadm.lost_connections', '__node_maintenance_leave_') | join('; ') }}
     quiet: true

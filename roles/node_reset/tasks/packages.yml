@@ -9,6 +9,7 @@
     state: stopped
     enabled: false
   when: __node_reset_found.node.containerd.version is not none
+  register: __node_reset_stopped
 
 - name: Packages | Remove deb packages
   ansible.builtin.apt:
@@ -18,6 +19,7 @@
     allow_change_held_packages: true
     lock_timeout: 600
   when: __node_reset_found.node.system.packages == 'deb'
+  register: __node_reset_deb
 
 - name: Packages | Remove rpm packages
   ansible.builtin.dnf:
@@ -25,9 +27,11 @@
     state: absent
     lock_timeout: 600
   when: __node_reset_found.node.system.packages == 'rpm'
+  register: __node_reset_rpm
 
 - name: Packages | Remove files that belong to no package
   ansible.builtin.file:
     path: "{{ item }}"
     state: absent
   loop: "{{ __node_reset_files }}"
+  register: __node_reset_removed

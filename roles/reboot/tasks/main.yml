@@ -23,15 +23,6 @@
   when: reboot_updates and __reboot_system.node.system.packages == 'rpm'
   register: __reboot_rpm
 
-# Where a play ignores hosts that do not answer, the machine would be rebooted while its package manager is at work.
-- name: Require that the updates have come to their end
-  ansible.builtin.assert:
-    that:
-      - __reboot_deb is not unreachable
-      - __reboot_rpm is not unreachable
-    fail_msg: "The connection to {{ inventory_hostname }} broke while its updates were installed, so it is not rebooted; run again."
-    quiet: true
-
 # After the updates, which may be the reason.
 - name: Check whether a reboot is required
   quorum.kubeadm.node_info:
@@ -40,20 +31,22 @@
   register: __reboot_asked
   when: not reboot_always
 
-- name: Reboot the host if required
-  when: reboot_always or __reboot_asked.node.reboot_required
-  block:
-    - name: Reboot the host
-      quorum.kubeadm.machine_reboot:
-        command: "{{ reboot_command | map('replace', '{host}', inventory_hostname) }}"
-        boot_time_command: "{{ reboot_boot_id_command }}"
-        reboot_timeout: "{{ reboot_timeout }}"
-      become: true
-      register: __reboot_done
+- name: Reboot the host
+  quorum.kubeadm.machine_reboot:
+    command: "{{ reboot_command | map('replace', '{host}', inventory_hostname) }}"
+    boot_time_command: "{{ reboot_boot_id_command }}"
+    reboot_timeout: "{{ reboot_timeout }}"
+  become: true
+  register: __reboot_done
+  when:
+    # In a play that ignores unreachable hosts, the package manager could still be running.
+    - not query('quorum.kubeadm.lost_connections', '__reboot_(?!done)')
+    - reboot_always or __reboot_asked.node.reboot_required
 
-    # Where a play ignores hosts that do not answer, nothing else would say so.
-    - name: Require that it was rebooted
-      ansible.builtin.assert:
-        that: __reboot_done is not unreachable
-        fail_msg: "The machine could not be told to reboot: {{ __reboot_done.msg | default('') }}"
-        quiet: true
+- name: Check that no connection was lost
+  ansible.builtin.assert:
+    that: not query('quorum.kubeadm.lost_connections', '__reboot_')
+    fail_msg: >-
+      A connection was lost while the host was updated and rebooted:
+      {{ query('quorum.kubeadm.lost_connections', '__reboot_') | join('; ') }}
+    quiet: true

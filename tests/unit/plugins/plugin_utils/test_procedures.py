@@ -91,19 +91,6 @@ def test_a_walk_survives_a_node_that_is_lost() -> None:
     assert all("failed_visits" in str(play["tasks"][0]) for play in visits)
 
 
-def test_the_gate_is_asked_again_after_pods_have_left() -> None:
-    entering = read(ROOT / "roles/node_maintenance/tasks/enter.yml")
-    modules = [next(name for name in task if name.startswith(("quorum.", "ansible."))).rpartition(".")[2] for task in entering]
-    assert modules[0] == modules[-2] == "maintenance_gate" and modules[-1] == "assert"
-
-
-@pytest.mark.parametrize("path", sorted(ROOT.glob("playbooks/tasks/*/work.yml")), ids=lambda path: path.parent.name)
-def test_work_that_a_broken_connection_has_cut_short_is_no_success(path: Path) -> None:
-    roles = [task["ansible.builtin.include_role"]["name"].rpartition(".")[2] for task in read(path) if "ansible.builtin.include_role" in task]
-    texts = [path, *(file for role in roles for file in (ROOT / "roles" / role / "tasks").glob("*.yml"))]
-    assert any("is not unreachable" in text.read_text(encoding="utf-8") for text in texts)
-
-
 def test_the_verifications_word_is_one_of_its_playbook() -> None:
     assert all(word in (ROOT / "playbooks/verify.yml").read_text(encoding="utf-8") for word in VERIFY.words)
 

@@ -1,0 +1,228 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Runs of ansible-playbook in which one connection is lost, and the next one works again.
+
+The node nK loses the connection at its K-th module, whether that runs on it or on its delegate sK. n0 loses none.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+import shutil
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any, NamedTuple
+
+import pytest
+import yaml
+
+from ansible_collections.quorum.kubeadm.plugins.lookup.lost_connections import WATCHED
+
+from .ansible_programs import run_in
+from .task_files import FILES, ROOT, arguments, included, read, tasks
+
+# Records each module with its state, and answers for it. Nothing runs on any host.
+SSH = r"""#!/bin/sh
+sent=$(grep -aoE "module_fqn='[a-z_.]+'|\"state\": \"[a-z]+\"" | sed -E "s/.*[.\"]([a-z_]+)['\"]$/\1/" | paste -sd:)
+node=$(echo "$*" | sed -E 's/.* [ns]([0-9]+) .*/\1/; t; s/.*/primary/')
+case $sent in "") exit 0 ;; ping) echo '{"ping": "pong"}'; exit 0 ;; esac
+echo "$sent" >> "calls.$node"
+[ "$(wc -l < "calls.$node")" = "$node" ] && echo "Connection reset by peer" >&2 && exit 255
+cat answer.json
+"""
+FOUND = {
+    "system": {"packages": "deb", "id": "debian", "codename": "bookworm"},
+    "state": "control_plane",
+    "firewall": ["nftables"],
+    "patches": [],
+    "reboot_required": False,
+    "kubelet": {"version": "1.36.5"},
+    "kubeadm": {"version": "1.36.5", "package": "kubeadm"},
+    "containerd": {"version": "2.3.7", "package": "containerd.io", "registries": [], "proxied": False, "imports": False},
+}
+ANSWER = {"node": FOUND, "missing": False, "missing_units": [], "idle_units": [], "known": True, "fetches": False, "where": "/var/snapshot"}
+INPUTS = {
+    **dict.fromkeys(["containerd_repository_url", "containerd_repository_key_url", "repository_url", "repository_key_url", "image_repository"], ""),
+    "measure": False,
+    "drain_timeout": 1,
+    "pod_network_timeout": 1,
+    "pod_subnets": [],
+    "containerd_version": "2.3.9",
+    "restrict_oom_score_adj": False,
+    "install_source": "packages",
+}
+NODE = {
+    **dict.fromkeys(["init_configuration", "upgrade_configuration", "encryption", "marks"], {}),
+    "control_plane": True,
+    "version": "1.37.2",
+    "patches": [],
+    "files": [{"path": "/etc/policy.yaml", "content": ""}],
+    "keeps_containerd": False,
+    "bundle_path": "",
+    "sandbox_image": "pause",
+    "inputs": {"containerd_config": {}},
+}
+ENTER = ["procedure_lease", "maintenance_gate", "node_drain:drained", "address_handover:away", "proxy_server:drained", "etcd_leader", "maintenance_gate"]
+LEAVE = ["node_serving", "proxy_server:ready", "address_handover:present", "node_drain:left"]
+# hostvars, from which a play takes the size of its batches, is undefined until one play has run.
+FIRST = {"hosts": "primary", "gather_facts": False}
+END = {"ansible.builtin.import_playbook": "quorum.kubeadm.end"}
+
+
+class Run(NamedTuple):
+    code: int
+    output: str
+    # The modules of each node by its number, and of the primary.
+    calls: dict[str, list[str]]
+
+
+def inventory(numbers: list[int], **visit: Any) -> dict[str, Any]:
+    """All nodes are in one batch, so that one run shows that each goes its own way."""
+    nodes = [f"n{number}" for number in numbers]
+    common = {"control_plane": True, "address": "192.0.2.10", "later": [], "enters": False, "returns": False, **visit}
+    plan = {
+        "primary": "primary",
+        "order": {"control_planes": []},
+        "nodes": dict.fromkeys(nodes, NODE),
+        "visits": {node: {"name": node, "serving": f"s{node[1:]}", "proxies": [f"s{node[1:]}"], **common} for node in nodes},
+        "leaving": dict.fromkeys(nodes, {"dead": False, "address": "192.0.2.11"}),
+        "upgrade": {"nodes": dict.fromkeys(nodes, {"mode": "node"}), "own_etcd": True, "snapshot": "before"},
+        "encryption": {"readable": dict.fromkeys(nodes, {}), "written": {}, "described": {}, "unused": ["/etc/key"]},
+        "kubeadm": dict.fromkeys(["cluster_configuration", "kubelet_configuration", "kube_proxy_configuration"], {}),
+        "kubelet_certificates": {"requested": True},
+        "containerd": {"source": "repository", "systemd_cgroup": True},
+        "http_proxy": {"direct": [], "exceptions": []},
+        "left_behind": {"hosts": [], "nodes": [], "notice": ""},
+        "lease": {"run": "this"},
+        "words": {"reboot_update": True},
+        "inputs": INPUTS,
+        "clients": {},
+        "todo": [],
+        "drains": True,
+    }
+    variables = {
+        "ansible_ssh_executable": "./ssh",
+        "ansible_python_interpreter": "python3",
+        "ansible_pipelining": True,
+        "ansible_become": False,
+        "procedure": "reboot",
+        "planned": {"plan": plan},
+        "found": {"node": FOUND},
+        "walk": {"visits": {"nodes": nodes, "control_planes": nodes, "at_once": len(nodes)}},
+        "preserved": {"documents": {}},
+        # For reconfigure.
+        "changes": {"shared": []},
+        "change": {"labels": {}, "taints": [], "absent_taints": [], "components": [], "certificate": False},
+        "files": NODE["files"],
+    }
+    others = dict.fromkeys(["primary", *(f"s{number}" for number in numbers)])
+    return {"all": {"vars": variables, "hosts": others}, "workers": {"children": {"visited_workers": {"hosts": dict.fromkeys(nodes)}}}}
+
+
+def run(directory: Path, plays: list[dict[str, Any]], hosts: dict[str, Any], playbook: str = "play.yml") -> Run:
+    for name, text in {playbook: yaml.safe_dump([FIRST, *plays]), "hosts.json": json.dumps(hosts), "answer.json": json.dumps(ANSWER), "ssh": SSH}.items():
+        (directory / name).write_text(text, encoding="utf-8")
+    (directory / "ssh").chmod(0o755)
+    done = run_in(directory, "ansible-playbook", "-i", "hosts.json", playbook)
+    return Run(done.returncode, done.stdout + done.stderr, {path.suffix[1:]: path.read_text(encoding="utf-8").split() for path in directory.glob("calls.*")})
+
+
+def visits(procedure: str) -> dict[str, Any]:
+    """By its name, as a user's own procedure imports it."""
+    return {"ansible.builtin.import_playbook": "quorum.kubeadm.visits", "vars": {"work": f"../{procedure}/work.yml"}}
+
+
+def assert_reported(done: Run, lost: list[int]) -> None:
+    """The run reaches its last play, marks the Lease, and fails with a line for each node that lost a connection."""
+    assert done.code != 0 and done.calls.get("primary") == ["procedure_lease:marked"], done.output
+    last = done.output.rpartition("TASK [")[2]
+    assert [number for number in [0, *lost] if f"n{number}: " in last] == lost and "Connection reset by peer" in last, done.output
+
+
+def test_a_node_that_was_not_taken_out_of_service_completely_is_returned_at_once(tmp_path: Path) -> None:
+    """Above all the virtual IP stays where it is after a drain that was not seen to end."""
+    lost = [1, 2, 3, 7]
+    done = run(tmp_path, [visits("etcd_defragment"), END], inventory([0, *lost], enters=True, returns=True))
+    assert done.calls["0"] == [*ENTER, "etcd_defragment", *LEAVE], done.output
+    assert {number: done.calls[str(number)] for number in lost} == {number: ENTER[:number] + LEAVE for number in lost}
+    assert_reported(done, lost)
+
+
+def test_a_node_stays_out_of_service_after_lost_work_and_a_lost_proxy_leaves_none_cordoned(tmp_path: Path) -> None:
+    done = run(tmp_path, [visits("etcd_defragment"), END], inventory([2, 4], returns=True))
+    assert done.calls["2"] == ["procedure_lease", "etcd_defragment"] and done.calls["4"] == ["procedure_lease", "etcd_defragment", *LEAVE], done.output
+    assert_reported(done, [2, 4])
+
+
+@pytest.mark.parametrize(
+    ("procedure", "number", "module"),
+    [("upgrade", 3, "config_files"), ("remove_node", 2, "address_handover:away"), ("reconfigure", 7, "apply_manifests"), ("reboot", 3, "apt")],
+)
+def test_nothing_follows_a_lost_connection_in_the_work_or_its_roles(tmp_path: Path, procedure: str, number: int, module: str) -> None:
+    done = run(tmp_path, [visits(procedure), END], inventory([number]))
+    assert done.calls[str(number)][number - 1 :] == [module], done.output
+    assert_reported(done, [number])
+
+
+@pytest.mark.parametrize(
+    ("playbook", "name", "module"),
+    [
+        ("tasks/upgrade/one_version.yml", "Prepare the workers for the upgrade", "apt_source"),
+        ("rotate_encryption_key.yml", "Rotate the encryption key", "encryption_in_force"),
+    ],
+)
+def test_nothing_follows_a_lost_connection_in_the_other_plays_that_hold_the_lease(tmp_path: Path, playbook: str, name: str, module: str) -> None:
+    shutil.copytree(ROOT / "playbooks", tmp_path, dirs_exist_ok=True)
+    (play,) = [play for play in read(ROOT / "playbooks" / playbook) if play["name"] == name]
+    done = run(tmp_path, [{**play, "hosts": "workers"}, END], inventory([1]), playbook)
+    assert done.calls["1"] == [module], done.output
+    assert_reported(done, [1])
+
+
+def test_the_maintenance_role_stops_by_itself_and_can_be_tried_again(tmp_path: Path) -> None:
+    """In a user's play that ignores unreachable hosts. Without proxies, the task after the lost one loops over nothing."""
+    enter = {"ansible.builtin.include_role": {"name": "quorum.kubeadm.node_maintenance", "tasks_from": "enter"}}
+    given = {"node": "n3", "serving": "s3", "control_plane": True, "address": "192.0.2.10"}
+    play = {"hosts": "workers", "gather_facts": False, "ignore_unreachable": True, "tasks": [{"block": [enter], "rescue": [enter]}]}
+    done = run(tmp_path, [{**play, "vars": {f"node_maintenance_{name}": value for name, value in given.items()}}], inventory([3]))
+    assert done.code == 0 and done.calls["3"] == [*ENTER[1:4], *ENTER[1:4], *ENTER[5:]], done.output
+
+
+GUARD = re.compile(r"not query\('quorum\.kubeadm\.lost_connections'(?:, '(.*)')?\)")
+GUARDED = [(path, task) for path in FILES for task in tasks(read(path)) if "block" in task and GUARD.fullmatch(str(task.get("when")))]
+ON_THE_CONTROLLER = ("assert", "debug", "fail", "set_fact")
+
+
+def queued(path: Path, entries: list[dict[str, Any]]) -> Iterator[tuple[Path, dict[str, Any]]]:
+    """The tasks that Ansible queues together: with what is imported, without what is included and what only a failure leads to."""
+    for task in entries:
+        if "block" in task:
+            yield from queued(path, task["block"] + task.get("always", []))
+        elif arguments(task, "import_tasks", "import_role"):
+            yield from (found for file in included(path, task) for found in queued(file, read(file)))
+        else:
+            yield path, task
+
+
+def unwatched(path: Path, entries: list[dict[str, Any]], pattern: str) -> Iterator[str]:
+    """The tasks whose lost connection the condition would miss: by the name of their result, or because a skipped task overwrites it."""
+    names = [task.get("register") for _file, task in queued(path, entries)]
+    rescues = [found for task in tasks(entries) for found in queued(path, task.get("rescue", []))]
+    for file, task in [*queued(path, entries), *rescues]:
+        if files := included(file, task):
+            # That role has a condition of its own.
+            yield from (name for other in files if "node_maintenance" not in other.parts for name in unwatched(other, read(other), pattern))
+        elif not arguments(task, *ON_THE_CONTROLLER) and not (re.match(pattern, task.get("register", "")) and names.count(task["register"]) <= 1):
+            yield f"{file.relative_to(ROOT)}: {task['name']}"
+
+
+@pytest.mark.parametrize(("path", "block"), GUARDED, ids=[path.name for path, _block in GUARDED])
+def test_the_condition_sees_every_task_that_connects_to_a_host(path: Path, block: dict[str, Any]) -> None:
+    assert list(unwatched(path, block["block"], GUARD.fullmatch(block["when"])[1] or WATCHED)) == []
+
+
+def test_the_maintenance_role_discards_every_result_of_an_earlier_attempt() -> None:
+    first, *others = read(ROOT / "roles/node_maintenance/tasks/enter.yml")
+    assert set(arguments(first, "set_fact")) == {task["register"] for task in tasks(others) if "register" in task}
