@@ -29,7 +29,9 @@ WIRING = [path for directory in ("playbooks", "roles") for path in sorted((ROOT 
 def read_in(path: Path) -> set[str]:
     """The inputs that a file names, but for what it says to people: comments and messages."""
     text = re.sub(r"(^|\s)(#|msg: [^{]).*", "", path.read_text(encoding="utf-8"))
-    return INPUTS & set(re.findall(rf"{PREFIX}\w+", text))
+    # The name of a module's option reads nothing.
+    text = re.sub(r"(?m)^ +\w+: ", "", text)
+    return INPUTS & set(re.findall(rf"\b{PREFIX}\w+", text))
 
 
 @pytest.mark.parametrize("path", [path for path in WIRING if "roles" in path.parts], ids=lambda path: str(path.relative_to(ROOT)))
