@@ -43,6 +43,8 @@ ETCD_SILENT = 2.0
 ETCD_ROUNDS = 3
 # informer-sync is a third of what /readyz costs, and fails only while the API server starts. etcd-readiness asks the same as etcd.
 AFTER_START = "?exclude=informer-sync&exclude=etcd"
+# etcd answers an unknown path with 404 while it waits for its disk. Its health checks and metrics need a lock that it holds while it compacts.
+PING = "/ping"
 BACKLOG = 4096
 # Further requests get the last result: select() takes no file descriptor above 1023.
 HELD = 900
@@ -106,9 +108,9 @@ def ready(api: State, etcd: State, timeout: float) -> Report:
     return _report(api, timeout, frozenset())
 
 
-def etcd_has_stopped(api: State, etcd: State, metrics: State, timeout: float) -> bool:
-    """Return whether etcd is frozen or gone. One that waits for its disk still serves metrics, which are asked for once it is late."""
-    silent = etcd.waiting > ETCD_SILENT and metrics.waiting > ETCD_SILENT - 0.5
+def etcd_has_stopped(api: State, etcd: State, ping: State, timeout: float) -> bool:
+    """Return whether etcd is frozen or gone. `ping` is sent once etcd is late."""
+    silent = etcd.waiting > ETCD_SILENT and ping.waiting > ETCD_SILENT - 0.5
     gone = ETCD_SILENT < etcd.answer.age < ETCD_CLOSED and _report(api, timeout, frozenset()) != OK
     return silent or gone
 
@@ -126,9 +128,9 @@ def living(api: State) -> Report:
     return _report(api, ABANDONED, ETCD_CHECKS | {"shutdown"})
 
 
-def has_leader(metrics: State) -> bool:
-    """Return whether etcd answers and knows a leader; true while it is not asked. Its metrics need no disk, unlike its health checks."""
-    return metrics.waiting <= SILENT and (metrics.answer == Answer() or b"\netcd_server_has_leader 1\n" in metrics.answer.body)
+def has_leader(metrics: State, ping: State) -> bool:
+    """Return whether etcd answers and knew a leader when it last said; true while it is not asked."""
+    return ping.waiting <= SILENT and (metrics.answer == Answer() or b"\netcd_server_has_leader 1\n" in metrics.answer.body)
 
 
 def is_complete(received: bytes) -> bool:
@@ -240,8 +242,8 @@ def reply(client: socket.socket, report: Report) -> None:
 class Health:
     """The checks of this host, and the answers to proxies."""
 
-    def __init__(self, listener: socket.socket, api: Check, etcd: Check, metrics: Check, timeout: float) -> None:
-        self._listener, self._api, self._etcd, self._metrics, self._timeout = listener, api, etcd, metrics, timeout
+    def __init__(self, listener: socket.socket, api: Check, etcd: Check, metrics: Check, ping: Check, timeout: float) -> None:
+        self._listener, self._api, self._etcd, self._metrics, self._ping, self._timeout = listener, api, etcd, metrics, ping, timeout
         self._held: list[socket.socket] = []
         self._knows_etcd = False
         self._last = OK
@@ -258,8 +260,11 @@ class Health:
         # etcd's metrics are large, and matter only while it is in doubt. A port that has never answered is no doubt: it may be on another address.
         if not (etcd.waiting > self._timeout or (self._knows_etcd and self._api.state().answer.failed & ETCD_CHECKS)):
             self._metrics.forget()
-        elif with_etcd or self._metrics.state().answer == Answer():
-            self._metrics.ask()
+            self._ping.forget()
+        else:
+            self._ping.ask()
+            if with_etcd:
+                self._metrics.ask()
         if with_etcd:
             self._etcd.ask()
 
@@ -276,7 +281,7 @@ class Health:
         """Wait until the API server and etcd have answered or are late. Answers that come later are read in a later round."""
         left = 0.0
         while True:
-            asking = [check for check in (self._api, self._etcd, self._metrics) if check.is_asking]
+            asking = [check for check in (self._api, self._etcd, self._metrics, self._ping) if check.is_asking]
             readable = select.select([self._listener, *asking], [], [], left)[0]
             for check in asking:
                 if check in readable:
@@ -310,10 +315,10 @@ class Health:
         api = self._api.state()
         if path == b"/":
             etcd = self._etcd.state()
-            stopped = self._knows_etcd and etcd_has_stopped(api, etcd, self._metrics.state(), self._timeout)
+            stopped = self._knows_etcd and etcd_has_stopped(api, etcd, self._ping.state(), self._timeout)
             return WITHOUT_ETCD if stopped else ready(api, etcd, self._timeout)
         if path == b"/usable":
-            return usable(api, has_leader(self._metrics.state()))
+            return usable(api, has_leader(self._metrics.state(), self._ping.state()))
         return living(api) if path == b"/living" else Report(404, "Not Found")
 
 
@@ -338,7 +343,7 @@ def main(address: str, port: str, api_port: str, etcd_port: str, interval: str, 
     os.setgid(nobody.pw_gid)
     os.setuid(nobody.pw_uid)
     api, etcd = Check((address, int(api_port)), "/readyz", context, AFTER_START), ("127.0.0.1", int(etcd_port))
-    health = Health(listener, api, Check(etcd, "/livez"), Check(etcd, "/metrics"), int(timeout) / 1000)
+    health = Health(listener, api, Check(etcd, "/livez"), Check(etcd, "/metrics"), Check(etcd, PING), int(timeout) / 1000)
     for number in itertools.count():
         health.round(with_etcd=number % ETCD_ROUNDS == 0)
         health.pause(int(interval) / 1000)

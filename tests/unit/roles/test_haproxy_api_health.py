@@ -56,7 +56,7 @@ def test_a_server_is_not_ready_before_it_notices_its_etcd(etcd: Any, expected: i
 
 
 @pytest.mark.parametrize(
-    ("api", "etcd", "metrics", "expected"),
+    ("api", "etcd", "ping", "expected"),
     [
         pytest.param(state(waiting=1), state(waiting=2.1), state(waiting=1.9), True, id="frozen"),
         pytest.param(state(waiting=1), state(waiting=1.9), state(waiting=1.7), False, id="not for long"),
@@ -67,8 +67,8 @@ def test_a_server_is_not_ready_before_it_notices_its_etcd(etcd: Any, expected: i
         pytest.param(state(waiting=1), state(0, age=60), state(0), False, id="they moved long ago, and the API server is slow"),
     ],
 )
-def test_etcd_has_stopped(api: Any, etcd: Any, metrics: Any, expected: bool) -> None:
-    assert reporter.etcd_has_stopped(api, etcd, metrics, 0.12) is expected
+def test_etcd_has_stopped(api: Any, etcd: Any, ping: Any, expected: bool) -> None:
+    assert reporter.etcd_has_stopped(api, etcd, ping, 0.12) is expected
 
 
 def test_failed_checks_are_read_from_the_answer() -> None:
@@ -79,6 +79,7 @@ class Server(http.server.ThreadingHTTPServer):
     """Answers 200 while `answers` is set, and counts connections."""
 
     connections = 0
+    answers_pings = False
 
     def __init__(self) -> None:
         self.answers = threading.Event()
@@ -95,7 +96,8 @@ class Server(http.server.ThreadingHTTPServer):
 
             def do_GET(self) -> None:
                 server.paths.append(self.path)
-                server.answers.wait(30)
+                if not (server.answers_pings and self.path == reporter.PING):
+                    server.answers.wait(30)
                 self.send_response_only(200)
                 self.send_header("Connection", "keep-alive")
                 self.send_header("Content-Length", "0")
@@ -119,7 +121,7 @@ Ask = Callable[[bytes], bytes]
 @pytest.fixture(name="ask")
 def a_reporter(server: Server, monkeypatch: pytest.MonkeyPatch) -> Iterator[Ask]:
     """Lets a reporter whose API server and etcd are `server` begin a round, sends it a request, and returns the status line that the next round gives."""
-    checks = [reporter.Check(("127.0.0.1", server.server_port), path) for path in ("/readyz", "/livez", "/metrics")]
+    checks = [reporter.Check(("127.0.0.1", server.server_port), path) for path in ("/readyz", "/livez", "/metrics", reporter.PING)]
     with reporter.listen("127.0.0.1", 0) as listener:
 
         def ask(request: bytes) -> bytes:
@@ -169,23 +171,28 @@ def test_a_new_connection_begins_with_the_whole_check(server: Server) -> None:
     assert server.paths == ["/readyz", "/readyz?less"] * 2
 
 
-def test_a_frozen_etcd_is_reported_between_rounds(server: Server, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(reporter, "ETCD_SILENT", 0.6)
-    checks = [reporter.Check(("127.0.0.1", server.server_port), path) for path in ("/readyz", "/livez", "/metrics")]
+@pytest.mark.parametrize(
+    ("answers_pings", "expected"), [(False, b"HTTP/1.0 410 etcd has stopped"), (True, b"HTTP/1.0 503 etcd is late")], ids=["frozen", "it waits for its disk"]
+)
+def test_an_etcd_that_is_late_for_long(server: Server, monkeypatch: pytest.MonkeyPatch, answers_pings: bool, expected: bytes) -> None:
+    monkeypatch.setattr(reporter, "ETCD_SILENT", 1.0)
+    checks = [reporter.Check(("127.0.0.1", server.server_port), path) for path in ("/readyz", "/livez", "/metrics", reporter.PING)]
     with reporter.listen("127.0.0.1", 0) as listener:
         health = reporter.Health(listener, *checks, 0.05)
         while not checks[1].state().answer.status:
             health.round(with_etcd=True)
+        server.answers_pings = answers_pings
         server.answers.clear()
-        while checks[1].state().waiting < 0.6 or checks[2].state().waiting < 0.1:
+        while checks[1].state().waiting < 1.2 or checks[2].state().waiting < 0.8:
             health.round(with_etcd=True)
             health.pause(0.02)
         health.round(with_etcd=True)
+        # It is told between two rounds.
         with socket.create_connection(listener.getsockname(), 5) as client:
             client.sendall(READY)
             select.select([listener], [], [], 30)
-            health.pause(0.5)
-            assert client.recv(1024).startswith(b"HTTP/1.0 410 etcd has stopped")
+            health.pause(0.2)
+            assert client.recv(1024).split(b"\r\n")[0] == expected
     for check in checks:
         check.forget()
 
@@ -215,4 +222,4 @@ def test_other_requests_learn_nothing(ask: Ask, sent: bytes, expected: bytes) ->
     ids=["not known yet", "it has", "cut off from the others", "killed", "frozen"],
 )
 def test_has_leader(answer: tuple[Any, ...], waiting: float, expected: bool) -> None:
-    assert reporter.has_leader(reporter.State(reporter.Answer(*answer), waiting)) is expected
+    assert reporter.has_leader(reporter.State(reporter.Answer(*answer), 9), state(waiting=waiting)) is expected
