@@ -63,6 +63,8 @@
     - name: Revoke the probes' credentials
       quorum.kubeadm.drill_access:
         state: absent
+        # The namespace also holds the 1,500 ConfigMaps of the overload faults, which Kubernetes deletes one by one.
+        timeout: 600
       delegate_to: "{{ __drill_control_planes | first }}"
       become: true
 
