@@ -29,7 +29,7 @@ def proxies_that_know(control_plane):
 @pytest.mark.needs(reusable=True)
 def test_what_must_stay_is_refused(cluster):
     cluster.refuses("remove_node", remove="w9").says("w3, w2 and w1")
-    cluster.refuses("remove_node", remove="cp1,cp2,cp3").says("cp1, cp2 and cp3: .*all .*control planes")
+    cluster.refuses("remove_node", remove="cp1,cp2,cp3").says("cp1, cp2 and cp3: are .*control planes")
     cluster.refuses("reset").says("-e reset=kubernetes")
     # SSH alone is broken, so the machine is not dead.
     cluster.inventory.replace_host("w3", "w3", ansible_host=W3.address, ansible_port=1)

@@ -105,7 +105,8 @@ def test_a_setting_of_the_kubelets_and_an_audit_log_are_applied(cluster):
     assert {name: node["status"]["capacity"]["pods"] for name, node in client.nodes().items()} == {node.name: "77" for node in NODES}
 
     cluster.inventory.describe(AUDITED)
-    cluster.run("site").says("audit/policy.yaml.* missing or out of date")
+    # The file itself, not the flag that names it.
+    cluster.run("site").says(rf"cp1, cp2, cp3 +(\w+ )?{POLICY}")
     assert [node for node in CONTROL_PLANES if node.exists(POLICY)] == []
     assert_no_request_lost(cluster.run("reconfigure"))
     for node in CONTROL_PLANES:
