@@ -28,6 +28,7 @@ PLAYBOOK = """
   tasks:
     - name: Plan the cluster
       quorum.kubeadm.cluster_plan:
+        procedure: site
         found_elsewhere: "{{ found_elsewhere | default([]) }}"
       run_once: true
       ignore_errors: true
