@@ -414,7 +414,7 @@ import_redirection:
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.cluster_plan:
     redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._compat.modules.cluster_plan
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.cluster_questions:
-    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_questions
+    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._compat.modules.cluster_questions
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.cluster_summary:
     redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._compat.modules.cluster_summary
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.component_fields:
@@ -444,15 +444,15 @@ import_redirection:
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.drill_scene:
     redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_scene
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.encryption:
-    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.encryption
+    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._compat.modules.encryption
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.encryption_checks:
-    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.encryption_checks
+    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._compat.checks.encryption_checks
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.endpoint_checks:
     redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.endpoint_checks
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.etcd_topology:
     redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.etcd_topology
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.etcd_upkeep:
-    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.etcd_upkeep
+    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.etcd_defragment.plan
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.failover:
     redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.failover
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.feature_gates:
@@ -484,13 +484,13 @@ import_redirection:
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.kubelet_certificates:
     redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.kubelet_certificates
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.left_behind:
-    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.visits.left_behind
+    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._compat.checks.left_behind
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.machine_checks:
     redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines.machine_checks
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.manifest_source:
     redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources.manifest_source
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.member_checks:
-    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.visits.member_checks
+    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._compat.checks.member_checks
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.network_tests:
     redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines.network_tests
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.new_nodes:
@@ -510,27 +510,27 @@ import_redirection:
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.phrases:
     redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.preservation:
-    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.preservation
+    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._compat.modules.preservation
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.procedure_checks:
-    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.visits.procedure_checks
+    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._compat.checks.procedure_checks
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.procedure_report:
     redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure_report
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.procedure_run:
     redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure_run
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.procedures:
-    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.procedures
+    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._compat.modules.procedures
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.reboot:
-    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.reboot
+    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._compat.modules.reboot
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.reconfigure:
-    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.reconfigure
+    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.reconfigure.steps
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.removal:
-    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.removal
+    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._compat.modules.removal
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.removal_checks:
-    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.removal_checks
+    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._compat.checks.removal_checks
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.renewal:
-    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.renewal
+    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._compat.modules.renewal
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.restoration:
-    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restoration
+    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._compat.modules.restoration
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.secret_modules:
     redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.secret_modules
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.security_profile:
@@ -538,13 +538,13 @@ import_redirection:
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.snapshot_archive:
     redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.snapshot_archive
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.snapshot_checks:
-    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.snapshot_checks
+    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._compat.checks.snapshot_checks
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.unsupported_clusters:
-    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.visits.unsupported_clusters
+    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._compat.checks.unsupported_clusters
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.upgrade:
-    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.upgrade
+    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._compat.modules.upgrade
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.upgrade_checks:
-    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade_checks
+    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._compat.checks.upgrade_checks
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.vault:
     redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.vault
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.verification:

@@ -14,9 +14,10 @@ from ansible.utils.display import Display
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import PATIENCE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.ansible_values import resolved
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_questions import NAMES, questions
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.connections import diagnosed, said
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.procedures import CHOSEN_BY
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import CHOSEN_BY
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_questions import NAMES, questions
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.registry import PROCEDURES
 
 MODULE = "quorum.kubeadm.node_info"
 
@@ -47,11 +48,13 @@ class ActionModule(ActionBase):  # type: ignore[misc]  # the base class is untyp
         result: dict[str, Any] = super().run(tmp, task_vars)
         self.validate_argument_spec(argument_spec={})
         variables = task_vars or {}
+        procedure = str(variables.get(CHOSEN_BY, ""))
+        words = PROCEDURES[procedure].words if procedure in PROCEDURES else ()
         asked = questions(
             resolved(variables, (name for name in NAMES if name in variables), self._templar.template),
-            str(variables.get(CHOSEN_BY, "")),
+            procedure,
             host=str(variables.get("inventory_hostname", "")),
-            restore=str(variables.get("restore", "")),
+            words={word: str(variables[word]) for word in words if word in variables},
         )
         began = time.time()
         told = self._execute_module(module_name=MODULE, module_args=asked, task_vars=task_vars)

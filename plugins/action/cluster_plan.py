@@ -5,8 +5,7 @@
 
 from __future__ import annotations
 
-import os
-from collections.abc import Collection, Mapping
+from collections.abc import Collection
 from typing import Any
 
 from ansible import constants
@@ -18,19 +17,17 @@ from ansible.vars.hostvars import HostVarsVars
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._compat import plan_keys
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import inventory_groups, vault
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.ansible_values import plain, resolved
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import Groups
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import PREFIX
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Request, is_restored, restoring
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import Refused, make_plan
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_conversion import to_bool, to_int
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.other_variables import unread
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure_run import judge, this_run
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.procedures import NUMBER_WORDS, PROCEDURES, RESTORE, SWITCHED_WORDS
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restoration import Snapshot, from_archive, from_host, lacking_keys, place
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.secret_modules import hidden
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.snapshot_archive import ArchiveError
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_conversion import to_bool, to_int
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import Groups
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import PREFIX
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.other_variables import unread
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import ControllerFiles, Procedure
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure_run import judge, this_run
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Request
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import Refused, make_plan
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.registry import PROCEDURES
 
 HOSTS = {"type": "list", "elements": "str"}
 
@@ -42,11 +39,11 @@ def _differ(value: Any, other: Any) -> bool:
         return False
 
 
-def _word(name: str, value: Any) -> Any:
+def _word(procedure: Procedure, name: str, value: Any) -> Any:
     """The value of a procedure's variable, converted like that of an input."""
-    if name in SWITCHED_WORDS:
+    if procedure.is_switch(name):
         return False if value == "" else to_bool(value)
-    return to_int(value) if name in NUMBER_WORDS else value
+    return to_int(value) if name in procedure.numbers else value
 
 
 class ActionModule(ControllerAction):
@@ -86,7 +83,7 @@ class ActionModule(ControllerAction):
             procedure=procedure,
             said=on_command_line,
             words={
-                word: _word(word, plain(value))
+                word: _word(procedure, word, plain(value))
                 for word, value in resolved(task_vars, (word for word in procedure.words if word in task_vars), self._templar.template).items()
             },
             own_run=own,
@@ -94,8 +91,7 @@ class ActionModule(ControllerAction):
             lease_verdict=judge(living["lease"]["run"], own) if living and living.get("lease") else "unknown",
             vault=vault.has_identity(self._loader),
         )
-        if procedure is RESTORE and not is_restored(living):
-            request = restoring(request, *self._snapshot(request))
+        request = procedure.prepare(request, ControllerFiles(self._loader.path_dwim, self._text, lambda text: vault.decrypt(self._loader, text)))
         try:
             plan = make_plan(request)
         except Refused as refused:
@@ -110,29 +106,10 @@ class ActionModule(ControllerAction):
             Display().display(line)
         return hidden({"changed": False, "plan": plan_keys.planned(self._task.args, plan, request.found), "warnings": plan["warnings"]})
 
-    def _snapshot(self, request: Request) -> tuple[Snapshot | None, Problem | None]:
-        """What the user wants to restore from, and what is wrong with it."""
-        said = str(request.words.get("restore") or "")
-        host, path = place(said)
-        write = "write an archive on the controller, or a file on a control plane as cp1:/path"
-        if not said:
-            return None, Problem("-e restore", "is not set", write)
+    def _text(self, path: str) -> str:
         try:
-            if host:
-                return from_host(host, request.found[host]["snapshot"] if host in request.groups.control_planes and host in request.found else None), None
-            snapshot = from_archive(self._loader.path_dwim(path), lambda text: vault.decrypt(self._loader, text))
-        except ArchiveError as error:
-            return None, Problem("-e restore", str(error), write)
-        if any(values.get("cluster_encryption_keys") or values.get("cluster_encryption_kms_socket") for values in request.variables.values()):
-            return snapshot, None  # check_encryption_keys looks for the keys, whatever file they were in
-        files: list[Any] = next((values["cluster_files"] for values in request.variables.values() if isinstance(values.get("cluster_files"), list)), [])
-        return snapshot, lacking_keys(snapshot, {file["path"]: self._content(file) for file in files if isinstance(file, dict) and "path" in file})
-
-    def _content(self, file: Mapping[str, Any]) -> str:
-        """What one of cluster_files has in it; nothing where it cannot be read, which another check says."""
-        try:
-            return str(file["content"] if "content" in file else self._loader.get_text_file_contents(os.path.expanduser(file["source"])))
-        except (AnsibleError, KeyError, TypeError):
+            return str(self._loader.get_text_file_contents(path))
+        except AnsibleError:
             return ""
 
     def _variables(self, hosts: list[str], task_vars: dict[str, Any], others: Collection[str]) -> dict[str, dict[str, Any]]:

@@ -11,7 +11,7 @@ from ansible.utils.display import Display
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import drift_action
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.reconfigure import obstacles, reconfiguration
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.reconfigure.steps import obstacles, reconfiguration
 
 
 class ActionModule(ControllerAction):

@@ -10,7 +10,7 @@ import json
 import tarfile
 from typing import Any
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restoration import OF_NO_CLUSTER
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore.restoration import OF_NO_CLUSTER
 
 from .machines import DEBIAN, nothing_special
 

@@ -28,6 +28,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inp
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import read_inputs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import PREFIX
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Request
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.site.procedure import SITE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import Refused, make_plan
 
 from .samples import clean_machine
@@ -81,7 +82,7 @@ def request(name: str, **given: Any) -> Request:
     groups, variables = load(COPIED / name)
     changed = {host: {key: value for key, value in {**values, **given}.items() if value is not None} for host, values in variables.items()}
     found: Any = {host: clean_machine(host, values["ansible_host"]) for host, values in variables.items()}
-    return Request(groups=groups, run=frozenset(variables), variables=changed, found=found)
+    return Request(groups=groups, run=frozenset(variables), variables=changed, found=found, procedure=SITE)
 
 
 @pytest.mark.parametrize("name", ["onprem", "cloud", "lab"])
@@ -183,7 +184,7 @@ def scenario(name: str, *ages: str) -> Request:
     hosts = {host["name"]: clean_machine(host["name"], host["address"]) for host in described["platforms"] if host["name"] in sum(members.values(), [])}
     resolved = {"addresses": [described["platforms"][0]["address"]], "hosts_file": [], "stale_copies": []}
     found: Any = {host: {**machine, "resolved": resolved} for host, machine in hosts.items()}
-    return Request(groups=Groups(**members), run=frozenset(hosts), variables=dict.fromkeys(hosts, inputs), found=found)
+    return Request(groups=Groups(**members), run=frozenset(hosts), variables=dict.fromkeys(hosts, inputs), found=found, procedure=SITE)
 
 
 SCENARIOS = [("life",), ("life", "reconfigured"), ("life", "upgraded"), ("cloud",), ("node_local",), ("external",)]

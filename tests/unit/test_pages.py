@@ -17,7 +17,7 @@ import yaml
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import ClusterInputs, HostInputs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import PREFIX
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.procedures import PROCEDURES
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.registry import PROCEDURES
 
 ROOT = Path(__file__).parents[2]
 FILES = [page for pattern in ("*.md", "docs/**/*.md", "roles/*/README.md", "lab/*/README.md") for page in sorted(ROOT.glob(pattern))]

@@ -24,3 +24,12 @@ def aligned(rows: Iterable[tuple[Sequence[str], str]]) -> list[str]:
     told = [(", ".join(subjects), said) for subjects, said in rows if subjects]
     width = max(len(subject) for subject, _said in told)
     return [f"  {subject:<{width}}  {said}" for subject, said in told]
+
+
+def remove_command(names: Iterable[str]) -> str:
+    """What a person types to take nodes out of the cluster."""
+    return f"ansible-playbook quorum.kubeadm.remove_node -e remove={','.join(names)}"
+
+
+def verb(hosts: Sequence[str], one: str, several: str) -> str:
+    return one if len(hosts) == 1 else several

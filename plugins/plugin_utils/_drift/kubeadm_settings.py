@@ -13,15 +13,15 @@ from typing import Any
 
 import yaml
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software.containerd_facts import URL_LOGIN
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_config import without_secrets
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.containerd_facts import URL_LOGIN
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift import drift
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas import kubeadm_fields
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.component_fields import KUBELET_CONFIGURATION
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.containerd_config import leaves
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.inventory_lines import Findings, Template, from_vault
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.kubeadm_edits import KUBELET, OWN_FILES, SECTIONS, Edit, edits
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.procedures import DISCARD_SETTINGS
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.containerd_config import leaves
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import DISCARD_SETTINGS
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas import kubeadm_fields
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.component_fields import KUBELET_CONFIGURATION
 
 HostEdit = tuple[str, Edit]
 LISTS = ("extraArgs", "extraVolumes", "extraEnvs")
@@ -182,10 +182,7 @@ def upgrade_losses(seen: drift.Seen) -> list[HostEdit]:
         return edit.critical or not (edit.replaced or of_kubeadm)
 
     return [
-        (host, edit)
-        for host in seen.files
-        for edit, mixed in _edits_of(host, seen)
-        if edit[:2] != (KUBELET, "extraArgs") and (not mixed or is_certain(edit))
+        (host, edit) for host in seen.files for edit, mixed in _edits_of(host, seen) if edit[:2] != (KUBELET, "extraArgs") and (not mixed or is_certain(edit))
     ]
 
 
@@ -222,3 +219,10 @@ def _check_files(seen: drift.Seen, edit: Edit, findings: Findings) -> None:
         for path in found.get("absent_files", ()) if found["state"] == "control_plane" else ():
             if os.path.basename(path) in names:
                 findings.add(host, f"{edit.component} would get --{edit.path[0]}, and there is no {path}; put it there", discardable=False)
+
+
+def check_compared(seen: drift.Seen, findings: Findings) -> None:
+    for host in dict.fromkeys([*seen.plan["compared"], *seen.files]):
+        answer: Mapping[str, Any] = seen.files.get(host, {"problem": "it did not answer"})
+        if answer["problem"]:
+            findings.add(host, f"its files could not be compared with what kubeadm would write: {answer['problem']}")

@@ -12,8 +12,8 @@ from typing import Literal
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import Cluster
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import MEMBER_STATES, UNFINISHED_STATES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.procedures import Procedure
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restoration import Snapshot
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import Procedure
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.restoration import Snapshot
 
 Step = Literal["none", "init", "join", "rejoin", "register"]
 

@@ -7,9 +7,9 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field
 from datetime import datetime, timezone
-from typing import Any, NotRequired, TypedDict, cast
+from typing import Any, NotRequired, TypedDict
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import Cluster
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.scheduled_snapshots import ScheduledSnapshots
@@ -21,11 +21,10 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_a
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.machine_condition import Condition
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import Membership
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.upgrade_facts import UpgradeFacts
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import Groups
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import Procedure
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure_run import Run, Verdict, this_run
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.procedures import REMOVE_NODE, RESTORE, SITE, Procedure
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restoration import Restoration, Snapshot, restored_from, revision_bump, taken_out
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.restoration import Restoration
 
 
 class Listener(TypedDict):
@@ -123,7 +122,7 @@ class Request:
     """Whether URLs may be asked for what they lead to."""
     cluster: Cluster | None = None
     """What a control plane told of the living cluster."""
-    procedure: Procedure = SITE
+    procedure: Procedure = field(kw_only=True)
     said: frozenset[str] = frozenset()
     """The names of the variables that were said with `-e`."""
     now: datetime = field(default_factory=lambda: datetime.now(timezone.utc))
@@ -145,42 +144,6 @@ class Request:
     @property
     def removed(self) -> list[str]:
         """The nodes that are to leave the cluster, as the user says them: a list, or a text with commas."""
-        said = self.words.get("remove") if self.procedure is REMOVE_NODE else None
+        said = self.words.get(self.procedure.removes_by)
         names = said if isinstance(said, (list, tuple)) else re.split(r"[,\s]+", str(said or ""))
         return list(dict.fromkeys(str(name) for name in names if name))
-
-
-def is_restored(cluster: Cluster | None) -> bool:
-    """Whether the cluster that lives is one that `restore` has brought back, and only its further nodes are left to join."""
-    return cluster is not None and cluster["lease"] is not None and cluster["lease"]["procedure"] == RESTORE.name
-
-
-def restoring(request: Request, snapshot: Snapshot | None, problem: Problem | None = None) -> Request:
-    """Look at the hosts as they will be when the control planes have been taken out, and at the cluster that the snapshot was taken of.
-
-    A cluster that a killed run has restored, and that serves, is not replaced again: it is looked at as it is.
-    """
-    control_planes = {host: request.found[host] for host in request.groups.control_planes if host in request.found}
-    there = {host: node for host, node in control_planes.items() if node["state"] != "clean"}
-    # A procedure that was at work when the snapshot was taken is not any more; one that works on the cluster now is not to be disturbed.
-    lease = request.cluster["lease"] if request.cluster and request.lease_verdict == "alive" else None
-    # By its own account it may still be initialising: under a name that the snapshot does not have, its Node has no label until kubeadm has set it.
-    serves: dict[str, Node] = {host: {**node, "state": "control_plane"} for host, node in there.items() if node["restoring"] and node["api_ready"]}
-    # Others write to it since its API server is ready, which is before the Lease can say so. Until then nobody joins, and etcd has a single member.
-    if serves and request.cluster and request.cluster["reachable"] and len(request.cluster["etcd_members"]) < 2:
-        return replace(request, found={**request.found, **serves}, cluster={**request.cluster, "lease": lease})
-    return replace(
-        request,
-        found={**request.found, **{host: cast(Node, taken_out(node)) for host, node in there.items()}},
-        # etcd begins with a new member.
-        cluster={**snapshot["cluster"], "lease": lease, "etcd_members": []} if snapshot and snapshot["cluster"] else None,
-        restoration=Restoration(
-            snapshot=snapshot,
-            problem=problem,
-            replaced=there,
-            serving=tuple(host for host, node in there.items() if node["api_ready"] and not node["restoring"]),
-            # What lives tells by its Lease whether its restore has come to its end.
-            restored={} if snapshot is None or (request.cluster and request.cluster["reachable"]) else restored_from(snapshot, there),
-            bump=revision_bump(snapshot, there, request.now) if snapshot else 0,
-        ),
-    )

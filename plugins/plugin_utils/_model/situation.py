@@ -28,9 +28,9 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model import addre
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.course import Course, set_course
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.etcd_topology import ETCD_TOPOLOGIES, EtcdTopology
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host, is_place_of, may_serve, peer_addresses, resolve_hosts
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import YES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Request
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.visits import Order, walking_order
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.procedures import UPGRADE, YES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import cluster_bundle
 
 # The check of kubeadm's preflight that wants an empty directory for etcd's data.
@@ -192,6 +192,11 @@ class Situation:
         return [host for host in self.hosts.values() if host.node]
 
     @property
+    def members(self) -> list[Host]:
+        """The nodes of this run that belong to the cluster."""
+        return [host for host in self.nodes if host.in_run and host.state in MEMBER_STATES]
+
+    @property
     def control_planes(self) -> list[Host]:
         return [host for host in self.hosts.values() if host.control_plane]
 
@@ -242,13 +247,7 @@ class Situation:
     @cached_property
     def upgrade(self) -> upgrade.Upgrade | None:
         """What an upgrade has to do next; None for other procedures."""
-        if self.request.procedure is not UPGRADE or self.configured_version is None:
-            return None
-        order = [*self.order["control_planes"], *self.order["workers"]]
-        # A worker that is down does not hold the others at its next version.
-        down = [host.host for host in self.left_behind if not host.control_plane]
-        walked = sorted((one for one in self.versions if one.host not in down), key=lambda versions: order.index(versions.host))
-        return upgrade.next_upgrade(walked, self.configured_version, self.inputs.kubernetes_version, self.inputs.upgrade_path, self.etcd_tag)
+        return self.request.procedure.next_upgrade(self)  # type: ignore[arg-type]  # mypy knows this file by two names
 
     @property
     def etcd_tag(self) -> str | None:
@@ -315,12 +314,12 @@ class Situation:
 
     def keeps_containerd(self, host: Host) -> bool:
         """Whether a node's containerd stays as it is: replacing it wants the node out of service, which only an upgrade does."""
-        return host.state in MEMBER_STATES and self.request.procedure is not UPGRADE
+        return host.state in MEMBER_STATES and not self.request.procedure.replaces_packages
 
     @property
     def containerd_todo(self) -> list[str]:
         """The nodes of this run that an upgrade gives another containerd."""
-        wanted = self.containerd_version if self.request.procedure is UPGRADE else None
+        wanted = self.containerd_version if self.request.procedure.replaces_packages else None
         return [host.host for host in self.nodes if wanted and host.in_run and host.found and host.found["containerd"]["version"] not in (None, wanted)]
 
     @cached_property

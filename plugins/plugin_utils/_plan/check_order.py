@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Iterable, Iterator
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
@@ -13,6 +13,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.cha
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.membership_checks import (
     check_clusters,
     check_first_init,
+    check_members,
     check_outside_etcd,
     check_registered,
     check_serving,
@@ -55,14 +56,14 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines.so
 )
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.visits import procedure_checks
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.etcd_topology import is_wasteful
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import Aspect, Check, Procedure
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures import removal_checks, snapshot_checks, upgrade_checks
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.procedures import RECONFIGURE, RESTORE, SITE, UPGRADE, Aspect, refused_words
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.removal import dead_members, remove_command
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.earlier_runs import check_lease, warn_of_nodes_left
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.registry import refused_words
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.firewall_rules import check_firewall, warn_of_firewalls
 
 # In the order of a message that has several.
-CHECKS: tuple[tuple[Aspect, Callable[[Situation], Iterator[Problem]]], ...] = (
+CHECKS: tuple[tuple[Aspect, Check], ...] = (
     ("reached", check_reached),
     ("description", check_variables),
     ("machines", check_systems),
@@ -71,7 +72,6 @@ CHECKS: tuple[tuple[Aspect, Callable[[Situation], Iterator[Problem]]], ...] = (
     ("description", check_names),
     ("description", endpoint_checks.check_endpoint),
     ("building", endpoint_checks.check_statistics_password),
-    ("removing", endpoint_checks.check_statistics_password),
     ("machines", machine_checks.check_own_names),
     ("description", check_addresses),
     ("machines", new_nodes.check_ambiguous_addresses),
@@ -117,48 +117,21 @@ CHECKS: tuple[tuple[Aspect, Callable[[Situation], Iterator[Problem]]], ...] = (
     ("one cluster", check_clusters),
     ("registered", check_registered),
     ("registered", check_outside_etcd),
-    ("restoring", check_outside_etcd),
     ("building", check_first_init),
     ("building", check_unfinished),
     ("existing", check_there),
     ("serving", check_serving),
-    ("building", removal_checks.check_members),
+    ("building", check_members),
     ("building", check_version),
-    ("building", upgrade_checks.check_etcd_tag),
     ("unchanged", check_changes),
     ("building", check_read_files),
     ("unchanged", check_calico),
-    ("alone", procedure_checks.check_lease),
+    ("alone", check_lease),
     ("walking", procedure_checks.check_words),
-    ("archiving", procedure_checks.check_words),
-    ("archiving", snapshot_checks.check_archiving),
-    ("restoring", procedure_checks.check_words),
-    ("restoring", snapshot_checks.check_restoration),
     ("walking", procedure_checks.check_nodes_serve),
-    ("removing", removal_checks.check_removed_names),
-    ("removing", removal_checks.check_removed_hosts),
-    ("removing", removal_checks.check_last_control_plane),
-    ("removing", removal_checks.check_quorum),
-    ("removing", removal_checks.check_endpoint_without),
-    ("resetting", procedure_checks.check_words),
-    ("resetting", removal_checks.check_reset),
-    ("upgrading", upgrade_checks.check_upgrade_path),
-    ("upgrading", upgrade_checks.check_upgrade_hosts),
-    ("upgrading", upgrade_checks.check_upgrade_health),
-    ("upgrading", upgrade_checks.check_upgrade_budgets),
-    ("upgrading", upgrade_checks.check_upgrade_etcd),
-    ("upgrading", upgrade_checks.check_upgrade_settings),
-    ("upgrading", upgrade_checks.check_upgrade_gates),
-    ("upgrading", check_removed_flags),
-    ("upgrading", upgrade_checks.check_upgrade_apis),
-    ("upgrading", upgrade_checks.check_upgrade_calico),
-    ("upgrading", upgrade_checks.check_upgrade_room),
-    ("certificates", procedure_checks.check_authorities),
     ("encrypting", encryption_checks.check_encryption_inputs),
     ("encrypting", encryption_checks.check_encryption_keys),
     ("encrypting", encryption_checks.check_own_file),
-    ("rotating", procedure_checks.check_words),
-    ("rotating", encryption_checks.check_rotation),
 )
 
 # What has no meaning where the endpoint's type was refused.
@@ -174,11 +147,20 @@ OF_ENDPOINT_TYPE = (
 )
 
 
+def checks_of(procedure: Procedure) -> Iterator[Check]:
+    """The shared checks of its aspects, and its own."""
+    for aspect, check in CHECKS:
+        if aspect in procedure.aspects:
+            yield check
+        yield from (own for shared, own in procedure.checks_after if shared is check)
+    yield from procedure.checks
+
+
 def problems_of(situation: Situation) -> list[Problem]:
     """Everything that must not be, as far as it concerns the procedure."""
     procedure = situation.request.procedure
     moot = OF_ENDPOINT_TYPE if "cluster_endpoint_type" in situation.refused_inputs else ()
-    found = (problem for aspect, check in CHECKS if aspect in procedure.aspects and check not in moot for problem in check(situation))
+    found = (problem for check in checks_of(procedure) if check not in moot for problem in check(situation))
     # New machines tend to have a fault in common; of a node that is in service each is a case of its own.
     everywhere = f" of {listed(host.host for host in situation.nodes)}"
     shorter = (problem._replace(subject=problem.subject.removesuffix(everywhere)) for problem in found)
@@ -201,32 +183,12 @@ def warnings_of(situation: Situation) -> list[str]:
         warnings.append(f"There are {count} hosts in {situation.etcd.group}, which tolerate no more failures than {count - 1}; an odd number is better.")
     if situation.inputs.allow_old_containerd and situation.kubernetes_minor in OLDEST_CONTAINERD:
         warnings.append("cluster_allow_old_containerd is set: upstream supports this Kubernetes with containerd 2.0 and later only.")
-    if situation.request.procedure is RESTORE and situation.request.restoration is None:
-        warnings.append(
-            "An earlier run has restored this cluster, and this one goes on with its work, whatever -e restore names. To replace the cluster by another "
-            f"snapshot, run again when this run has ended, with -e restore_over={situation.inputs.name}."
-        )
-    if situation.upgrade_under_way and situation.request.procedure is SITE:
-        warnings.append(
-            f"An upgrade to {situation.configured_version} is under way, and not every node has it: `ansible-playbook {UPGRADE.playbook}` ends it. "
-            "Nodes that join until then get the version that the control plane has, the others are left as they are."
-        )
-    dead = dead_members(situation) if situation.request.procedure is SITE else []
-    known = {name for host in situation.hosts.values() for name in (host.host, host.name)} | set(dead)
-    living = situation.request.cluster
-    left_out = [node["name"] for node in living["nodes"] if node["name"] not in known] if living and situation.request.procedure is SITE else []
-    if left_out:
-        warnings.append(
-            f"{listed(left_out)}: in the cluster, and not in the inventory, which changes nothing there. Write it into the inventory, or take it out of the "
-            f"cluster by `{remove_command(left_out)}`."
-        )
-    if dead:
-        warnings.append(f"etcd counts on {listed(dead)}, which does not answer: if the machine is gone, run `{remove_command(dead)}`.")
-    warnings += procedure_checks.warn_of_nodes_left(situation)
+    warnings += situation.request.procedure.warnings(situation)
+    warnings += warn_of_nodes_left(situation)
     warnings += new_nodes.warn_of_addresses(situation)
     warnings += endpoint_checks.warn_of_clouds(situation)
     warnings += endpoint_checks.warn_of_proxies(situation)
-    warnings += _eviction_warnings(situation) if situation.request.procedure is RECONFIGURE else []
+    warnings += _eviction_warnings(situation) if situation.request.procedure.applies_settings else []
     warnings += warn_of_firewalls(situation) if situation.request.procedure.gives_steps else []
     warnings += machine_checks.warnings_of_machines(situation)
     for host in situation.control_planes:

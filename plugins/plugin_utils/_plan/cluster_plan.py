@@ -6,27 +6,32 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from typing import Any
+from typing import Any, cast
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint import state_file
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import ports
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_config
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.bootstrap_tokens import revocable
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import MEMBER_STATES, url_host
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster import expired_nodes
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines import network_tests
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.visits import left_behind, obstacles
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.drift import by_name, changes
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import kubeadm_patches, node_marks
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.kubeadm_patches import Patch
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import View
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import read_inputs, without_secrets
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import PREFIX
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.security_profile import PROFILES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import Procedure
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Request
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation, look
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.upgrade import minor
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.check_order import problems_of, warnings_of
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.endpoint_plan import _balancer, _clients, _proxies, router_id
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.plan_summary import _beside_profile, _summary
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.plan_types import (
     Balancer,
     ContainerRuntime,
@@ -36,13 +41,10 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.plan_types im
     Plan,
     PlannedBackend,
     PlannedNode,
-    PlannedRestore,
     ProxyPorts,
     Vrrp,
 )
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.visit_plan import _compared, _drains, _lease, _notes, _todo, _visit
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures import removal, renewal
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.procedures import RESTORE, Procedure
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.visit_plan import _drains, _lease, _notes, _todo, _visit
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render import api_server_files, encryption, http_proxy, kubeadm_documents
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.firewall_rules import Place, plan_firewall, plan_places
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.kubeadm_documents import Document
@@ -133,6 +135,18 @@ def _patches(situation: Situation, kubelets: dict[str, Document]) -> dict[str, l
     return patches
 
 
+def _beside_profile(situation: Situation) -> list[str]:
+    """What the inventory has otherwise than its security profile, where that counts."""
+    profile = situation.inputs.security_profile
+    other: dict[str, dict[str, None]] = {}
+    for name, preset in PROFILES[profile].items() if "building" in situation.request.procedure.aspects else ():
+        for value in [getattr(inputs, name) for inputs in (situation.inputs, *(host.inputs for host in situation.nodes)) if hasattr(inputs, name)]:
+            # What the user has besides is nothing that the profile would have otherwise.
+            other.setdefault(name, {}).update({change.path: None for change in changes(by_name(preset), by_name(value)) if change.there})
+    own = [f"{PREFIX}{name}{f' ({listed(fields)})' if any(fields) else ''}" for name, fields in other.items() if fields]
+    return [f"Plan: the inventory overrides the security profile {profile} in {listed(own)}."] if own else []
+
+
 def _refusal_of_kubeadm(situation: Situation, kubeadm: Kubeadm, init_configuration: Document) -> Problem | None:
     """What only kubeadm itself finds wrong with a new cluster's documents, where the controller has the one that will read them."""
     bundle = situation.bundle_path(situation.version)
@@ -146,15 +160,6 @@ def _refusal_of_kubeadm(situation: Situation, kubeadm: Kubeadm, init_configurati
     ]
     refusal = cluster_bundle.kubeadm_refusal(bundle, kubeadm_config.render(documents))
     return Problem(f"the kubeadm of {bundle}", f"does not take its configuration: {refusal}", "correct the input that this is from") if refusal else None
-
-
-def _restore(situation: Situation) -> PlannedRestore | None:
-    restored = situation.request.restoration
-    if restored is None and situation.request.procedure is RESTORE and situation.lease is None:
-        return PlannedRestore(path="", host="", replaced=[], bump=0)
-    if restored is None or restored.snapshot is None:
-        return None
-    return PlannedRestore(path=restored.snapshot["path"], host=restored.snapshot["host"], replaced=list(restored.replaced), bump=restored.bump)
 
 
 def _ways(situation: Situation, balancer: Balancer, places: Mapping[str, list[Place]]) -> dict[str, list[str]]:
@@ -212,7 +217,7 @@ def make_plan(request: Request) -> Plan:
     refusal = _refusal_of_kubeadm(situation, kubeadm, nodes[course.primary]["init_configuration"])
     if refusal:
         raise Refused([refusal], request.procedure)
-    return Plan(
+    shared = Plan(
         inputs=without_secrets(inputs),
         endpoint=Endpoint(
             port=situation.endpoint_port,
@@ -239,12 +244,12 @@ def make_plan(request: Request) -> Plan:
         awaited=[host.name for host in situation.nodes if host.in_run],
         order=situation.order,
         visits={host.host: _visit(host, situation) for host in [*situation.leaving, *situation.nodes]},
-        leaving={host.host: removal.planned(host, situation) for host in situation.leaving},
+        leaving={},
         left_behind=left_behind.planned(situation),
-        endpoint_changes=removal.changes_endpoint(situation),
+        endpoint_changes=False,
         todo=_todo(situation),
-        compared=_compared(situation),
-        expired=renewal.expired(situation),
+        compared=[],
+        expired=expired_nodes.expired(situation),
         notes=_notes(situation),
         drains=_drains(situation),
         lease=_lease(situation),
@@ -277,9 +282,10 @@ def make_plan(request: Request) -> Plan:
         calico_manifest=situation.calico_manifest,
         calico_installed=situation.calico_installed,
         upgrade=situation.upgrade,
-        restore=_restore(situation),
+        restore=None,
         encryption=encryption.planned(situation),
         warnings=[*warnings_of(situation), *obstacles.warnings(situation, _todo(situation), _drains(situation))],
-        summary=[*_summary(situation), *_beside_profile(situation)],
-        closing=removal.closing(situation) or encryption.closing(situation),
+        summary=[*request.procedure.summary(situation), *_beside_profile(situation)],
+        closing=list(request.procedure.closing(situation)),
     )
+    return cast(Plan, {**shared, **request.procedure.planned(situation)})

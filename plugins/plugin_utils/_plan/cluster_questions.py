@@ -12,8 +12,8 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.n
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import ENDPOINT_TYPES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import read_inputs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import PREFIX
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.procedures import PROCEDURES, REBOOT, RESTORE, UPGRADE
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restoration import place
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import Procedure
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.registry import PROCEDURES
 
 # The inputs that count here.
 NAMES = tuple(
@@ -21,19 +21,18 @@ NAMES = tuple(
 )
 
 
-def questions(variables: Mapping[str, Any], procedure: str, host: str = "", restore: str = "") -> dict[str, Any]:
+def questions(variables: Mapping[str, Any], procedure: str, host: str = "", words: Mapping[str, str] | None = None) -> dict[str, Any]:
     """The arguments of module `node_info` for a procedure, out of the variables of a host by these names.
 
-    restore: what the user wants a cluster to be restored from, which may be a file on this host.
+    words: the procedure's own variables that are set.
 
     An input that is refused stands at its default here; it is the plan that says so, for all hosts at once.
     """
     read = read_inputs({"": variables})
     inputs, sysctls = read.cluster, read.hosts[""].sysctls
-    joins = procedure in PROCEDURES and PROCEDURES[procedure].gives_steps
-    builds = procedure in PROCEDURES and "building" in PROCEDURES[procedure].aspects
-    files = sorted({file.path for file in named_files(inputs, read.hosts[""])}) if builds or procedure == UPGRADE.name else []
-    holder, path = place(restore)
+    row = PROCEDURES.get(procedure) or Procedure(procedure, "", frozenset())
+    joins = row.gives_steps
+    files = sorted({file.path for file in named_files(inputs, read.hosts[""])}) if "building" in row.aspects or row.replaces_packages else []
     return {
         **({"sysctls": sorted(sysctls)} if sysctls else {}),
         **({"files": files} if files else {}),
@@ -41,10 +40,11 @@ def questions(variables: Mapping[str, Any], procedure: str, host: str = "", rest
         "resolve": inputs.endpoint_name or None,
         # Whoever writes the address has no need for the name in DNS.
         "ask_dns": not inputs.endpoint_address,
-        "reboot_hint": procedure == REBOOT.name,
-        "upgrade": procedure == UPGRADE.name,
+        "reboot_hint": False,
+        "upgrade": False,
         "kernel_modules": read.hosts[""].kernel_modules if joins else [],
         "unused_address": (joins and ENDPOINT_TYPES[inputs.endpoint_type].floating and inputs.endpoint_address) or None,
-        "snapshot": path if procedure == RESTORE.name and holder == host else None,
-        "etcd_revision": procedure == RESTORE.name,
+        "snapshot": None,
+        "etcd_revision": False,
+        **row.questions(host, words or {}),
     }

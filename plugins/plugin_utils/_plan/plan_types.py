@@ -13,10 +13,11 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.visits impo
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.kubeadm_patches import Patch
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import Mover
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.course import Step
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.leaving import PlannedLeaving
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.restoration import PlannedRestore
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import ProxyTimings
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.upgrade import Upgrade
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.visits import Order
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.removal import PlannedLeaving
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render import api_server_files, http_proxy
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.encryption import PlannedEncryption
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.firewall_rules import Place, PlannedFirewall
@@ -159,18 +160,6 @@ class PlannedLease(TypedDict):
     left: bool
     takes_over: str
     waits_for: list[str]
-
-
-class PlannedRestore(TypedDict):
-    """The snapshot that the first control plane begins with: `path` on the controller, or on the control plane `host`.
-
-    Without a path it serves already, and what a killed run has left of that work is to be done.
-    """
-
-    path: str
-    host: str
-    replaced: list[str]
-    bump: int
 
 
 class Plan(TypedDict):

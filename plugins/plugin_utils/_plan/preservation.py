@@ -5,13 +5,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift import containerd_settings, kubeadm_settings
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.drift import Seen
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.inventory_lines import Findings, blocks
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.procedures import DISCARD_SETTINGS, YES
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import DISCARD_SETTINGS, YES
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.registry import PROCEDURES
 
 
 class Verdict(NamedTuple):
@@ -23,37 +22,7 @@ class Verdict(NamedTuple):
     """The cluster's documents, `cluster` and `kubelet`, that an upgrade has to write first."""
 
 
-def _check_compared(seen: Seen, findings: Findings) -> None:
-    for host in dict.fromkeys([*seen.plan["compared"], *seen.files]):
-        answer: Mapping[str, Any] = seen.files.get(host, {"problem": "it did not answer"})
-        if answer["problem"]:
-            findings.add(host, f"its files could not be compared with what kubeadm would write: {answer['problem']}")
-
-
-def _site(seen: Seen, discards: bool, findings: Findings) -> dict[str, str]:
-    for host, found in seen.found.items():
-        containerd_settings.check(host, seen.plan, found, discards, findings)
-    if not discards:
-        _check_compared(seen, findings)
-        kubeadm_settings.check_joining(seen, findings)
-    return {}
-
-
-def _upgrade(seen: Seen, discards: bool, findings: Findings) -> dict[str, str]:
-    for host in seen.plan["todo"]:
-        if host in seen.found:
-            containerd_settings.check(host, seen.plan, seen.found[host], discards, findings)
-    if not discards:
-        _check_compared(seen, findings)
-    return kubeadm_settings.check_upgrade(seen, discards, findings)
-
-
-def _reconfigure(seen: Seen, discards: bool, findings: Findings) -> dict[str, str]:
-    kubeadm_settings.refuse(seen.plan, [] if discards else kubeadm_settings.critical_losses(seen), findings)
-    return {}
-
-
-CHECKS = {"site": _site, "upgrade": _upgrade, "reconfigure": _reconfigure}
+CHECKS = {name: row.losses for name, row in PROCEDURES.items() if row.losses}
 
 
 def judge(procedure: str, seen: Seen) -> Verdict:

@@ -31,10 +31,8 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_a
 )
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import ClusterInputs
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import PREFIX
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.procedures import RECONFIGURE, REWRITE, ROTATE_ENCRYPTION_KEY
 
 
 class PlannedEncryption(TypedDict):
@@ -158,50 +156,10 @@ def planned(situation: Situation) -> PlannedEncryption:
     )
 
 
-def todo(situation: Situation) -> list[str]:
-    """All control planes, where one of them has something else than is described, or an earlier run was cut short."""
-    wanted, members, lease = described(situation.inputs), there(situation), situation.lease
-    cut_short = lease is not None and lease["procedure"] == ROTATE_ENCRYPTION_KEY.name
-    changes = any(made != wanted for made in members.values()) or cut_short or situation.said(REWRITE)
-    return list(members) if wanted and changes else []
-
-
 def said(providers: Iterable[Provider]) -> str:
     """Providers as a person reads them; plain objects can always be read."""
     names = [f"{one['kind']} {socket_of(one) if one['kind'] == KMS else one['name']}" for one in providers if one["kind"] != IDENTITY]
     return listed(names)
-
-
-def summary(situation: Situation) -> list[str]:
-    """What changes, as it is said before anything does."""
-    wanted = described(situation.inputs) if situation.request.procedure is ROTATE_ENCRYPTION_KEY and todo(situation) else {}
-    there_is = united(list(there(situation).values()))
-    return [
-        f"Plan: encrypt {resource} by {said(_of(wanted, resource)) or 'nothing'}; until now: {said(_of(there_is, resource)) or 'nothing'}."
-        for resource in (_resources([wanted, there_is]) if wanted else ())
-    ]
-
-
-def closing(situation: Situation) -> list[str]:
-    """What is left to do for a person at the end of a rotation."""
-    if situation.request.procedure is not ROTATE_ENCRYPTION_KEY:
-        return []
-    inputs, wanted = situation.inputs, described(situation.inputs)
-    if not any(said(providers) for providers in wanted.values()):
-        given = [f"{PREFIX}{name}" for name in ("encryption_keys", "encryption_kms_socket") if getattr(inputs, name)]
-        left = [f"Delete {listed(given)} from the inventory, and run `ansible-playbook {RECONFIGURE.playbook}`."] if given else []
-        return ["Done: nothing in etcd is encrypted.", *left]
-    used = {(one["name"], one["mark"]) for providers in wanted.values() for one in providers}
-    old = [key["name"] for key in inputs.encryption_keys if (key["name"], mark(key["name"], key["secret"])) not in used]
-    lines = [f"Done: {resource} are encrypted by {said(providers)}." for resource, providers in wanted.items()]
-    if old and todo(situation):
-        lines.append(f"Delete {listed(old)} from cluster_encryption_keys: only snapshots need it that were taken until now, and these have it themselves.")
-    elif old:
-        # Nobody can tell an old key that is left there from a new one in the wrong place.
-        lines.append(f"Nothing is encrypted by {listed(old)}. If that is to be the new key, write it first into cluster_encryption_keys, and run this again.")
-    if inputs.encryption_kms_socket and inputs.encryption_provider != KMS:
-        lines.append(f"Delete cluster_encryption_kms_socket, and run `ansible-playbook {RECONFIGURE.playbook}`.")
-    return lines
 
 
 def _secrets(keys: Iterable[Mapping[str, Any]]) -> Secrets:

@@ -18,7 +18,6 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.calico_man
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.document_checks import FIREWALL_PEERS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.procedures import VERIFY
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.kubeadm_documents import node_addresses
 
 NODES, PODS, CONTROL_PLANES, PROXIES = FIREWALL_PEERS
@@ -145,14 +144,14 @@ def plan_places(situation: Situation) -> dict[str, list[Place]]:
     }
     serving = peers["control planes"] | peers["proxies"]
     places: dict[str, list[Place]] = {host.host: [] for host in hosts}
-    if procedure is not VERIFY and not procedure.gives_steps:
+    if not procedure.tests_all_ports and not procedure.gives_steps:
         return places
     for target in hosts:
         for port in _reached(target, situation):
             for source in hosts:
                 pair = {source.host, target.host}
                 needed = source is not target and any(source.host in peers.get(peer, ()) for peer in port.reached_from)
-                if needed and pair & serving and (procedure is VERIFY or pair & joining or _is_new(port, target)):
+                if needed and pair & serving and (procedure.tests_all_ports or pair & joining or _is_new(port, target)):
                     places[source.host].append(Place(host=target.host, address=str(target.address), port=port.number, purpose=port.purpose))
     return places
 

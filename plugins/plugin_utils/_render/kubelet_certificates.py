@@ -17,7 +17,6 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certific
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import MEMBER_STATES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.procedures import RECONFIGURE
 
 
 class KubeletCertificates(TypedDict):
@@ -57,7 +56,7 @@ def kubelet_certificates(situation: Situation) -> KubeletCertificates:
     missing = [name for name in dict.fromkeys([*known, *(host.name for host in members)]) if name not in having]
     required = wanted and (required_now or not missing)
     requested = wanted or required_now
-    changes = situation.request.procedure is RECONFIGURE
+    changes = situation.request.procedure.applies_settings
     needed = any(host.found is None or (host.found["kubelet_serving"]["requested"] and not (changes and host.in_run)) for host in members)
     return KubeletCertificates(
         requested=requested,

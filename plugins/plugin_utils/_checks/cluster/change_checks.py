@@ -16,7 +16,6 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases impor
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import as_address, release
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.procedures import RECONFIGURE, UPGRADE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render import api_server_files
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas import api_server_fields
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.kubeadm_fields import duration
@@ -32,7 +31,7 @@ def check_version(situation: Situation) -> Iterator[Problem]:
         yield Problem(
             "cluster_kubernetes_version",
             f"is {inputs.kubernetes_version}, but the cluster has {living['version'] or 'none'}",
-            "write the cluster's value" + (f", or run `ansible-playbook {UPGRADE.playbook}`, which upgrades the cluster" if is_newer else ""),
+            "write the cluster's value" + (", or run `ansible-playbook quorum.kubeadm.upgrade`, which upgrades the cluster" if is_newer else ""),
         )
 
 
@@ -82,7 +81,7 @@ def check_read_files(situation: Situation) -> Iterator[Problem]:
         yield Problem(
             listed(joining),
             f"would not start as a control plane: the cluster's API servers read {listed(missing)}, which the inventory does not describe any more",
-            f"run `ansible-playbook {RECONFIGURE.playbook}` first, which takes that out of the cluster's settings",
+            "run `ansible-playbook quorum.kubeadm.reconfigure` first, which takes that out of the cluster's settings",
         )
 
 

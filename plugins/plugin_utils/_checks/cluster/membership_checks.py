@@ -9,15 +9,14 @@ from collections.abc import Iterator
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.maintenance_gate import majority
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certificates import KUBELET_CLIENT
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed, shortened
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed, remove_command, shortened
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines.host_checks import _unreached
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.course import what_is_lost
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.etcd_topology import is_wasteful
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import grouped
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.leaving import dead_members
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.procedures import RENEW_CERTIFICATES, SITE
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.removal import remove_command
 
 
 def check_clusters(situation: Situation) -> Iterator[Problem]:
@@ -69,10 +68,10 @@ def check_registered(situation: Situation) -> Iterator[Problem]:
     for host in situation.nodes:
         lost = what_is_lost(host, situation.request.cluster) if host.in_run and host not in situation.outside_etcd else ""
         expired = KUBELET_CLIENT in host.expired(situation.request.now)
-        if lost and expired and procedure is not RENEW_CERTIFICATES:
-            yield Problem(host.host, f"{lost}, and {KUBELET_CLIENT} has expired there", f"run `ansible-playbook {RENEW_CERTIFICATES.playbook}`")
+        if lost and expired and not procedure.renews_certificates:
+            yield Problem(host.host, f"{lost}, and {KUBELET_CLIENT} has expired there", "run `ansible-playbook quorum.kubeadm.renew_certificates`")
         elif lost and not expired and not procedure.gives_steps:
-            yield Problem(host.host, lost, f"run `ansible-playbook {SITE.playbook}`, which lets it register again")
+            yield Problem(host.host, lost, "run `ansible-playbook quorum.kubeadm.site`, which lets it register again")
 
 
 def check_outside_etcd(situation: Situation) -> Iterator[Problem]:
@@ -82,7 +81,7 @@ def check_outside_etcd(situation: Situation) -> Iterator[Problem]:
         yield Problem(
             listed(hosts),
             f"etcd on {situation.course.primary} knows no member there: the cluster was restored, or the member was removed, while the machine was away",
-            f"if nobody needs the data that are left there, run `{remove_command(hosts)}`, and then `ansible-playbook {SITE.playbook}`, "
+            f"if nobody needs the data that are left there, run `{remove_command(hosts)}`, and then `ansible-playbook quorum.kubeadm.site`, "
             "which lets it join anew",
         )
 
@@ -127,7 +126,7 @@ def check_unfinished(situation: Situation) -> Iterator[Problem]:
 def check_there(situation: Situation) -> Iterator[Problem]:
     silent = [host for host in situation.control_planes if host.found is None]
     if situation.course.initialise and not silent:
-        yield Problem("control_planes", "none of them belongs to a cluster yet", f"build one with `ansible-playbook {SITE.playbook}`")
+        yield Problem("control_planes", "none of them belongs to a cluster yet", "build one with `ansible-playbook quorum.kubeadm.site`")
     elif situation.course.initialise:
         # Of the others, check_reached says that.
         told = "reached" in situation.request.procedure.aspects
@@ -168,3 +167,13 @@ def check_serving(situation: Situation) -> Iterator[Problem]:
     if living is not None and not living["reachable"]:
         said = f"its API server is ready, but does not describe the cluster: {living['reason']}"
         yield Problem(situation.course.primary, said, "run again, or see the API server's log there")
+
+
+def check_members(situation: Situation) -> Iterator[Problem]:
+    """etcd takes in no further member while one is dead, and kubeadm would find out after minutes."""
+    for name in dead_members(situation) if situation.joining_as(control_plane=True) else ():
+        yield Problem(
+            f"etcd member {name}",
+            f"does not answer, and meanwhile etcd does not take in {listed(situation.joining_as(control_plane=True))}",
+            f"if its machine is gone, run `{remove_command([name])}`; else repair it",
+        )

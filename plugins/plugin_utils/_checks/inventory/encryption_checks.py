@@ -1,7 +1,7 @@
 # Copyright: Quorum contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What keeps API servers from reading what they have encrypted, or from being given another key: one small check each."""
+"""What keeps API servers from reading what they have encrypted: one small check each."""
 
 from __future__ import annotations
 
@@ -13,7 +13,6 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems impo
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.document_checks import NEW_SECRET
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.security_profile import PROFILES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.procedures import RECONFIGURE, ROTATE_ENCRYPTION_KEY
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render import encryption
 
 KEYS, PROVIDER, SOCKET = "cluster_encryption_keys", "cluster_encryption_provider", "cluster_encryption_kms_socket"
@@ -67,7 +66,7 @@ def check_encryption_keys(situation: Situation) -> Iterator[Problem]:
     if not holders and restoration and restoration.snapshot:
         path = restoration.snapshot["path"]
         where = " and ".join(f"`tar -xf {path} files{file}` and `ansible-vault view files{file}` show it" for file in restoration.snapshot["encryption"])
-    stop = f"to encrypt nothing any more, write {PROVIDER}: {IDENTITY} beside it, and run `ansible-playbook {ROTATE_ENCRYPTION_KEY.playbook}`"
+    stop = f"to encrypt nothing any more, write {PROVIDER}: {IDENTITY} beside it, and run `ansible-playbook quorum.kubeadm.rotate_encryption_key`"
     for one in (one for number, one in enumerate(lacking) if one not in lacking[:number]):
         if one["kind"] == KMS:
             socket = encryption.socket_of(one) or one["name"]
@@ -91,21 +90,3 @@ def check_own_file(situation: Situation) -> Iterator[Problem]:
                 f"encrypts by {found['flag'] or FILE}, which these playbooks have not written",
                 f"leave {KEYS} out, and keep that file in cluster_files; or decrypt everything first, as Kubernetes' documentation says",
             )
-
-
-def check_rotation(situation: Situation) -> Iterator[Problem]:
-    """Whether all API servers can be given another key: one that is left out could not read what the others write."""
-    if not encryption.is_described(situation.inputs) and not encryption.there(situation):
-        return
-    members = [host for host in situation.control_planes if host.state != "clean"]
-    for host in members:
-        if not host.in_run:
-            yield Problem(host.host, "is left out by --limit, and could not read what the others write", "run without --limit")
-        elif host.found and not host.found["api_ready"]:
-            yield Problem(host.host, f"its API server is not ready ({host.found['api_problem'] or 'no reason given'})", "see `crictl ps` there")
-        elif host.found and (host.found["encryption"]["flag"] != FILE or host.found["encryption"]["layout"] is None):
-            yield Problem(host.host, f"its API server does not read {FILE} yet", f"run `ansible-playbook {RECONFIGURE.playbook}` first")
-    living, known = situation.request.cluster, [host.name for host in members]
-    for node in living["nodes"] if living else ():
-        if node["control_plane"] and node["name"] not in known:
-            yield Problem(node["name"], "is a control plane, and not in the inventory: it could not read what the others write", "write it into the inventory")

@@ -18,7 +18,6 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.failover imp
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host, grouped
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Listener
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.procedures import SITE
 
 # What a test of the load balancer leaves listening when it is killed; the next one replaces it.
 BALANCER_TEST = "quorum-listener"
@@ -109,7 +108,7 @@ def warn_of_proxies(situation: Situation) -> Iterator[str]:
     """Who is down and excluded keeps nobody from joining or leaving."""
     down = [proxy for proxy, answers in situation.proxies_left_out.items() if not answers]
     if down and (situation.joining_as(control_plane=True) or any(host.control_plane for host in situation.leaving)):
-        yield f"{listed(down)}: does not answer, so its HAProxy keeps the API servers that it has. Run `ansible-playbook {SITE.playbook}` when it is back."
+        yield f"{listed(down)}: does not answer, so its HAProxy keeps the API servers that it has. Run `ansible-playbook quorum.kubeadm.site` when it is back."
 
 
 def _virtual_ip_advice(situation: Situation) -> str:

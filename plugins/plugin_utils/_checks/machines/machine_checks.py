@@ -29,7 +29,6 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model import upgra
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import OTHER_KUBERNETES, Host, grouped
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Node
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import ETCD_PREFLIGHT, Situation
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.procedures import RECONFIGURE
 
 # ControlPlaneNumCPU and ControlPlaneMem (MiB) in cmd/kubeadm/app/constants/constants.go.
 PROCESSORS, MEMORY_MB = 2, 1700
@@ -470,7 +469,7 @@ def check_named_files(situation: Situation) -> Iterator[Problem]:
     inputs, new = situation.inputs, [host for host, _found in _newcomers(situation)]
     written = {file["path"] for file in inputs.files}
     lacking: dict[NamedFile, list[str]] = {}
-    for host in situation.nodes if situation.request.procedure is RECONFIGURE else new:
+    for host in situation.nodes if situation.request.procedure.applies_settings else new:
         absent = set(host.found.get("absent_files", ()) if host.found else ()) - (written if host.control_plane else set())
         for file in named_files(inputs, host.inputs):
             if file.path in absent and (host.control_plane or not file.of_control_planes):

@@ -93,7 +93,6 @@ def report(blocked: Iterable[tuple[str, Mapping[str, str]]]) -> list[str]:
     for source, one in blocked:
         pairs.setdefault((one["target"], one["reason"], one["advice"]), []).append((source, one["host"]))
     return [
-        f"{listed(sorted(host for _source, host in hosts))} {target}: {reason}, "
-        f"from {listed(source for source, _host in hosts)}{_which_pairs(hosts)}; {advice}"
+        f"{listed(sorted(host for _source, host in hosts))} {target}: {reason}, from {listed(source for source, _host in hosts)}{_which_pairs(hosts)}; {advice}"
         for (target, reason, advice), hosts in pairs.items()
     ]

@@ -11,7 +11,6 @@ from typing import NamedTuple
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.procedures import UPGRADE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import package_repository
 
 
@@ -42,7 +41,7 @@ def wanted_packages(situation: Situation, host: Host) -> Iterator[Wanted]:
 
 def check_packages(situation: Situation) -> Iterator[Problem]:
     """For new clusters and upgrades. What joins later gets what was there before, and may have it already."""
-    if not situation.request.online or not (situation.course.initialise or situation.request.procedure is UPGRADE):
+    if not situation.request.online or not (situation.course.initialise or situation.request.procedure.replaces_packages):
         return
     for wanted in dict.fromkeys(one for host in situation.nodes for one in wanted_packages(situation, host)):
         if {wanted.version_input, wanted.url_input} & situation.refused_inputs:

@@ -13,8 +13,8 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.drain_fact
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import DESPITE_BUDGETS, EVICT_UNMANAGED, SKIP_DRAIN
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.procedures import DESPITE_BUDGETS, EVICT_UNMANAGED, SKIP_DRAIN, UPGRADE
 
 SHOWN_PODS = 10
 
@@ -72,7 +72,7 @@ def strict_budgets(situation: Situation, drained: Sequence[Host]) -> list[Budget
 
 def warn_of_budgets(situation: Situation, drained: Sequence[Host]) -> Iterator[str]:
     """Such a budget may allow an eviction by the time that its node is drained. An upgrade, which is not left half done, refuses it."""
-    for budget in strict_budgets(situation, drained) if situation.request.procedure is not UPGRADE else ():
+    for budget in strict_budgets(situation, drained) if not situation.request.procedure.can_wait else ():
         yield (
             f"PodDisruptionBudget {budget['namespace']}/{budget['name']} allows no eviction now ({budget['healthy']} pods are healthy, {budget['required']} "
             "have to be). If that lasts, the drain of a node with one of its pods fails after cluster_drain_timeout."

@@ -12,21 +12,15 @@ from collections.abc import Iterator, Sequence
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines.machine_checks import APART, apart, clocks, disks, kept_free_mb
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines.machine_checks import apart, clocks, disks, kept_free_mb
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model import upgrade
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.procedures import RECONFIGURE, RENEW_CERTIFICATES, UPGRADE
-
-# Where each procedure writes.
-WRITES = {UPGRADE.name: ("/etc", "/usr/bin", "/var/lib"), RECONFIGURE.name: ("/etc", "/var/lib"), RENEW_CERTIFICATES.name: ("/etc", "/var/lib")}
-# Seconds. CertificateBackdate in cmd/kubeadm/app/constants/constants.go: what a clock further ahead signs is not yet valid for the others.
-BACKDATED = 300
 
 
 def check_writable(situation: Situation, visited: Sequence[Host]) -> Iterator[Problem]:
     """A file system that the kernel has remounted read-only, as it does after disk errors."""
-    written = WRITES.get(situation.request.procedure.name, ())
+    written = situation.request.procedure.writes
     for host in visited:
         read_only = [path for path in host.found["condition"]["read_only"] if path in written] if host.found else []
         if read_only:
@@ -37,8 +31,7 @@ def check_clocks(situation: Situation, visited: Sequence[Host]) -> Iterator[Prob
     """An upgrade and a renewal both sign certificates by the clock of each control plane."""
     procedure, hosts = situation.request.procedure, {host.host: host for host in visited}
     for name, ahead in clocks(situation):
-        signs_too_early = procedure is RENEW_CERTIFICATES and name in hosts and hosts[name].control_plane and ahead > BACKDATED
-        if signs_too_early or (procedure is UPGRADE and name in hosts and abs(ahead) > APART):
+        if name in hosts and procedure.refuses_clock(hosts[name], ahead):
             yield Problem(name, apart(ahead), "let chrony or systemd-timesyncd set it: see `timedatectl` there")
 
 
@@ -62,11 +55,11 @@ def _disk_pressure(situation: Situation, host: Host) -> Iterator[Problem]:
 
 def check_disks(situation: Situation, visited: Sequence[Host]) -> Iterator[Problem]:
     """Under disk pressure the kubelet also deletes the images that an upgrade has just pulled."""
-    for host in visited if situation.request.procedure is UPGRADE else ():
+    for host in visited if situation.request.procedure.can_wait else ():
         yield from _disk_pressure(situation, host)
 
 
 def warn_of_disks(situation: Situation, visited: Sequence[Host]) -> Iterator[str]:
     """The same for the other procedures, which need next to no space."""
-    for host in visited if situation.request.procedure is not UPGRADE else ():
+    for host in visited if not situation.request.procedure.can_wait else ():
         yield from (f"{problem}." for problem in _disk_pressure(situation, host) if host not in situation.leaving)

@@ -10,19 +10,18 @@ from collections.abc import Collection
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.visits import drain_checks, left_behind, member_checks, unsupported_clusters
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.leaving import is_in_service
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures import reboot, removal
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.procedures import RECONFIGURE
 
 
 def _visited(situation: Situation, todo: Collection[str]) -> list[Host]:
     """`reconfigure` finds its nodes only after the plan, so all of the run count."""
-    every = situation.request.procedure is RECONFIGURE
+    every = situation.request.procedure.applies_settings
     return [host for host in [*situation.leaving, *situation.nodes] if host.host in todo or (every and host.in_run)]
 
 
 def _in_service(situation: Situation, visited: list[Host]) -> list[Host]:
-    return [host for host in visited if host not in situation.leaving or removal.is_in_service(host, situation)]
+    return [host for host in visited if host not in situation.leaving or is_in_service(host, situation)]
 
 
 def problems(situation: Situation, todo: Collection[str], drains: bool) -> list[Problem]:
@@ -34,8 +33,7 @@ def problems(situation: Situation, todo: Collection[str], drains: bool) -> list[
         *unsupported_clusters.check_runtime(situation, visited),
         *left_behind.check_quorum(situation, visited),
         *left_behind.check_last_proxy(situation, visited),
-        *left_behind.check_skew(situation),
-        *reboot.check_controller(situation),
+        *(problem for check in situation.request.procedure.obstacles for problem in check(situation)),
         *member_checks.check_writable(situation, visited),
         *member_checks.check_clocks(situation, visited),
         *member_checks.check_disks(situation, visited),

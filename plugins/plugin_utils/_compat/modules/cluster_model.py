@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._compat.modules.before_hooks import Request
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.course import Course, Step, set_course, what_is_left, what_is_lost
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import (
     OTHER_KUBERNETES,
@@ -16,17 +17,9 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import
     peer_addresses,
     resolve_hosts,
 )
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import (
-    Containerd,
-    Kubelet,
-    Listener,
-    Node,
-    Request,
-    Resolved,
-    is_restored,
-    restoring,
-)
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Containerd, Kubelet, Listener, Node, Resolved
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import ETCD_PREFLIGHT, ProxyTimings, Situation, look
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore.plan import is_restored, restoring
 
 __all__ = [
     "ETCD_PREFLIGHT",

@@ -7,7 +7,6 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.procedures import SITE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.certificates import _certificates, _kubelets
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.endpoint import _backends, _balancer, _endpoint, _name, _proxies, _vip
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.etcd import _etcd, _room, _snapshots
@@ -28,7 +27,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.
 def verify(evidence: Evidence) -> list[Check]:
     """All checks that make sense for this cluster, in the order a person would look."""
     if evidence.found and all(found["state"] == "clean" for found in evidence.found.values()) and len(evidence.found) >= len(evidence.plan["nodes"]):
-        return [Check("There is a cluster", False, f"no host has anything of Kubernetes: run `ansible-playbook {SITE.playbook}`")]
+        return [Check("There is a cluster", False, "no host has anything of Kubernetes: run `ansible-playbook quorum.kubeadm.site`")]
     judges = (
         *(_hosts, _nodes, _workers, _control_planes, _etcd, _room, _snapshots, _proxies, _vip, _backends, _ports, _balancer, _name, _endpoint, _pods, _tokens),
         *(_encryption, _drift, _kubelets, _certificates),

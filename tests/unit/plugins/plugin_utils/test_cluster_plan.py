@@ -27,7 +27,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure_ru
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import Refused, make_plan
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.endpoint_plan import router_id
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.plan_types import Plan
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.procedures import PROCEDURES
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.registry import PROCEDURES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import cluster_bundle
 
 from ...machines import FIXTURES

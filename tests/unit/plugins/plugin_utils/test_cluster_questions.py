@@ -14,7 +14,7 @@ from ansible_collections.quorum.kubeadm.plugins.modules import node_info
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import Untemplated
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import PREFIX
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_questions import NAMES, questions
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.procedures import PROCEDURES
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.registry import PROCEDURES
 
 NOTHING: dict[str, Any] = {
     "containerd_candidate": False,

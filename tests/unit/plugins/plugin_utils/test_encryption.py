@@ -18,7 +18,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation im
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import Refused, make_plan
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.plan_types import Plan
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.encryption import files, planned
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restoration import Snapshot
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.restoration import Snapshot
 
 from .test_cluster_plan import CLUSTER, CONTROL_PLANES, LEASE, SIX, living, node, plan, request
 from .test_restoration import DEAD, SNAPSHOT, WORKING, restored

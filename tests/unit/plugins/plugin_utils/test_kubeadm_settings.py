@@ -18,7 +18,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_co
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.ansible_values import plain
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.drift import Seen
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.preservation import Verdict, judge
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.procedures import RECONFIGURE
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.reconfigure.procedure import RECONFIGURE
 
 from ..action.conftest import run_action
 from .test_cluster_plan import CLUSTER, CONTROL_PLANES, INPUTS, SIX, at, living, plan, upgrade

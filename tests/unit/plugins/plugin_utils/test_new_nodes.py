@@ -11,7 +11,7 @@ import pytest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_config
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import inventory_groups
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import read_inputs
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import restoring
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore.plan import restoring
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import look
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import Refused
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.plan_types import Plan

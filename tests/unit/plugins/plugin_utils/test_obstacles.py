@@ -14,7 +14,7 @@ import yaml
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.drain_facts import read_drain_facts
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import Refused, make_plan
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure_run import Run
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.procedures import PROCEDURES
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.registry import PROCEDURES
 
 from ...machines import objects
 from .test_cluster_plan import CONTROL_PLANES, SIX, WORKERS, at, node, plan, request

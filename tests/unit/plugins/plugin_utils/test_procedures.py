@@ -12,18 +12,15 @@ import pytest
 import yaml
 
 from ansible_collections.quorum.kubeadm.plugins.modules import cluster_plan
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.procedures import (
-    DRILL,
-    GUIDE,
-    PROCEDURES,
-    REBOOT,
-    RENEW_CERTIFICATES,
-    RESET,
-    SITE,
-    TAKEOVER,
-    VERIFY,
-    refused_words,
-)
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import TAKEOVER
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.drill.procedure import DRILL
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.guide.procedure import GUIDE
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.reboot.procedure import REBOOT
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.registry import PROCEDURES, refused_words
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.renew_certificates.procedure import RENEW_CERTIFICATES
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.reset.procedure import RESET
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.site.procedure import SITE
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.procedure import VERIFY
 
 ROOT = Path(__file__).parents[4]
 # Those that no user starts are left out: what the others begin and end with, and what they include.

@@ -12,7 +12,7 @@ import pytest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import reconfiguration as on_nodes, static_pods
 from ansible_collections.quorum.kubeadm.plugins.modules import kubeadm_upload
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.drift import SERVED_NAME, Difference, Drift
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.reconfigure import COMPONENTS, SHARED, obstacles, reconfiguration, work
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.reconfigure.steps import COMPONENTS, SHARED, obstacles, reconfiguration, work
 
 NOTHING: dict[str, Any] = {"components": [], "certificate": False, "labels": {}, "taints": [], "absent_taints": []}
 PLAN = {"nodes": {host: {} for host in ("cp1", "cp2", "w1")}, "todo": [], "primary": "cp2"}

@@ -15,10 +15,11 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import is_restored, restoring
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore.plan import is_restored, restoring
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import Refused, make_plan
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.plan_types import Plan
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restoration import Snapshot, from_host, lacking_keys, place, revision_bump
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.restoration import Snapshot
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore.restoration import from_host, lacking_keys, place, revision_bump
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.snapshot_archive import ArchiveError
 
 from .test_cluster_plan import CLUSTER, CONTROL_PLANES, LEASE, OTHERS, OURS, WORKERS, at, control_plane, living, node, request, steps, worker

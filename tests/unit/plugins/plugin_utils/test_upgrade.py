@@ -11,7 +11,8 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model import upgrade
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.upgrade import NodeVersions, next_upgrade, path_problems
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.upgrade import NodeVersions
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade.steps import etcd_problems, next_upgrade, path_problems
 
 OLD, NEW = "1.36.5", "1.37.2"
 
@@ -136,14 +137,14 @@ def test_a_way_that_can_be(there: str, wanted: str, listed: list[str]) -> None:
     ],
 )
 def test_an_etcd_that_stands_in_the_way(etcd: str, versions: list[str], refused: bool) -> None:
-    problems = upgrade.etcd_problems({"cp1": etcd, "cp2": etcd}, versions)
+    problems = etcd_problems({"cp1": etcd, "cp2": etcd}, versions)
     assert bool(problems) is refused
     if refused:
         assert problems[0].subject == "cp1, cp2" and "imageTag" in problems[0].write
 
 
 def test_one_member_that_was_raised_already_is_not_named() -> None:
-    assert [problem.subject for problem in upgrade.etcd_problems({"cp1": "3.6.8-0", "cp2": "3.7.0-0"}, [NEW])] == ["cp1"]
+    assert [problem.subject for problem in etcd_problems({"cp1": "3.6.8-0", "cp2": "3.7.0-0"}, [NEW])] == ["cp1"]
 
 
 @pytest.mark.parametrize(

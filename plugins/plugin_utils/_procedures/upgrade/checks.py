@@ -10,16 +10,16 @@ from collections.abc import Iterator
 import yaml
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import UNFINISHED_STATES
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed, remove_command
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import release
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines import machine_checks
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.visits import drain_checks
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import calico_manifest
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model import upgrade
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import DESPITE_BUDGETS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.procedures import DESPITE_BUDGETS, RECONFIGURE, SITE
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.removal import remove_command
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade.steps import etcd_problems, path_problems
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas import feature_gates
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.minors import MINORS
 
@@ -36,7 +36,7 @@ def _raises_minor(following: upgrade.Upgrade | None) -> bool:
 def check_upgrade_path(situation: Situation) -> Iterator[Problem]:
     if situation.configured_version and not situation.refused_inputs & {"cluster_kubernetes_version", "cluster_upgrade_path"}:
         there = upgrade.control_plane_version(situation.versions, situation.configured_version)
-        yield from upgrade.path_problems(there, situation.inputs.kubernetes_version, situation.inputs.upgrade_path)
+        yield from path_problems(there, situation.inputs.kubernetes_version, situation.inputs.upgrade_path)
 
 
 def check_upgrade_hosts(situation: Situation) -> Iterator[Problem]:
@@ -45,7 +45,7 @@ def check_upgrade_hosts(situation: Situation) -> Iterator[Problem]:
         return
     unfinished = [host.host for host in situation.nodes if host.state in UNFINISHED_STATES]
     if unfinished:
-        yield Problem(listed(unfinished), "has an unfinished kubeadm", f"run `ansible-playbook {SITE.playbook}` first, which ends it")
+        yield Problem(listed(unfinished), "has an unfinished kubeadm", "run `ansible-playbook quorum.kubeadm.site` first, which ends it")
     known = {host.name for host in situation.nodes}.union(*situation.inventory)
     strangers = [node["name"] for node in living["nodes"] if node["control_plane"] and node["name"] not in known]
     if strangers:
@@ -95,20 +95,7 @@ def check_upgrade_etcd(situation: Situation) -> Iterator[Problem]:
     following = situation.upgrade
     if following:
         tags = {one.host: one.components[upgrade.ETCD] for one in situation.versions if upgrade.ETCD in one.components}
-        yield from upgrade.etcd_problems(tags, [following["version"], *following["further"]])
-
-
-def check_etcd_tag(situation: Situation) -> Iterator[Problem]:
-    """A member does not start with the data of a later minor, nor with those of the one before the last (etcd's guides on upgrades and downgrades)."""
-    wanted = upgrade.etcd_release(situation.etcd_tag or "") if situation.request.procedure is RECONFIGURE else None
-    there = [found for one in situation.versions if (found := upgrade.etcd_release(one.components.get(upgrade.ETCD, "")))]
-    # The cluster has the version of its oldest member.
-    if wanted and there and wanted[1] - min(there)[1] not in (0, 1):
-        yield Problem(
-            "cluster_kubeadm_config",
-            f"has etcd.local.imageTag {situation.etcd_tag}, which cannot run with the data of the cluster's etcd {'.'.join(map(str, min(there)))}",
-            "write a tag of the same minor version or of the next one, or leave it out",
-        )
+        yield from etcd_problems(tags, [following["version"], *following["further"]])
 
 
 def check_upgrade_settings(situation: Situation) -> Iterator[Problem]:
@@ -133,7 +120,7 @@ def check_upgrade_gates(situation: Situation) -> Iterator[Problem]:
     )
     for name, variable, gates in there:
         for wrong, _write in feature_gates.faults(gates, upgrade.minor(following["version"])):
-            yield Problem(f"{name} in kube-system", wrong, f"take it out of {variable}, and run `ansible-playbook {RECONFIGURE.playbook}` first")
+            yield Problem(f"{name} in kube-system", wrong, f"take it out of {variable}, and run `ansible-playbook quorum.kubeadm.reconfigure` first")
 
 
 def check_upgrade_apis(situation: Situation) -> Iterator[Problem]:
@@ -167,7 +154,7 @@ def check_upgrade_calico(situation: Situation) -> Iterator[Problem]:
         yield Problem(
             "cluster_calico_version",
             f"the cluster has Calico {'.'.join(map(str, there))}, which is not tested with Kubernetes {following['version']}",
-            f"raise it to {oldest[0]}.{oldest[1]} first, by `ansible-playbook {SITE.playbook}`",
+            f"raise it to {oldest[0]}.{oldest[1]} first, by `ansible-playbook quorum.kubeadm.site`",
         )
 
 
@@ -184,3 +171,24 @@ def check_upgrade_room(situation: Situation) -> Iterator[Problem]:
                     f"{sum(needed.values())} MB",
                     "make room there",
                 )
+
+
+# By how many minor versions a kubelet may be older than the API servers (Kubernetes' version skew policy).
+KUBELET_SKEW = 3
+
+
+def check_skew(situation: Situation) -> Iterator[Problem]:
+    """A kubelet that stays behind must still be supported by the last version of the upgrade."""
+    following = situation.upgrade
+    if following is None or not following["nodes"]:
+        return
+    last = [following["version"], *following["further"]][-1]
+    running = {one.host: one.running for one in situation.versions}
+    for host in situation.left_behind:
+        version = (running.get(host.host) or "").partition("-")[0]
+        if upgrade.older(version, last) and upgrade.minor(last) - upgrade.minor(version) > KUBELET_SKEW:
+            yield Problem(
+                host.host,
+                f"would be left behind with kubelet {version}, more than {KUBELET_SKEW} minor versions older than Kubernetes {last}",
+                f"bring it back and upgrade it first, or run `{remove_command([host.host])}`",
+            )

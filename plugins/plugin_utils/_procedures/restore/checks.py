@@ -1,34 +1,16 @@
 # Copyright: Quorum contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What keeps a snapshot from being taken, and a cluster from being restored from one: one small check each."""
+"""What keeps a cluster from being restored from a snapshot."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator
-from pathlib import Path
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.restored_node import DATABASE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed, shortened
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import kubeconfig
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.procedures import NO, SITE
-
-
-def check_archiving(situation: Situation) -> Iterator[Problem]:
-    if not situation.inputs.snapshot_directory and "cluster_snapshot_directory" not in situation.refused_inputs:
-        yield Problem("cluster_snapshot_directory", "is not set", 'write a directory on the controller, such as "{{ inventory_dir }}/snapshots"')
-    directory = Path(situation.inputs.snapshot_directory or "/")
-    wrong = f"{directory} is not a directory" if directory.is_file() else kubeconfig.unwritable(directory)
-    if wrong and situation.inputs.snapshot_directory:
-        yield Problem("cluster_snapshot_directory", wrong, "write another directory on the controller")
-    if not situation.request.vault and situation.request.words.get("snapshot_encrypt") not in NO:
-        yield Problem(
-            "this run",
-            "has no vault password, by which the archive is encrypted: it has the cluster's keys and all its Secrets",
-            "add --ask-vault-pass or --vault-id, or add -e snapshot_encrypt=no and keep the archive where nobody else reads it",
-        )
 
 
 def check_restoration(situation: Situation) -> Iterator[Problem]:
@@ -60,7 +42,7 @@ def check_restoration(situation: Situation) -> Iterator[Problem]:
         yield Problem(
             "this cluster",
             f"is running: the API server on {listed(restoration.serving)} is ready, and the snapshot would replace it",
-            f"add -e restore_over={name} if you want that; to replace a lost control plane, run `ansible-playbook {SITE.playbook}`",
+            f"add -e restore_over={name} if you want that; to replace a lost control plane, run `ansible-playbook quorum.kubeadm.site`",
         )
     excluded = [host.host for host in situation.control_planes if not host.in_run and host.host in (*restoration.replaced, snapshot["host"])]
     if excluded:

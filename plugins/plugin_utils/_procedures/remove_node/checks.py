@@ -1,30 +1,19 @@
 # Copyright: Quorum contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What keeps nodes from leaving their cluster, and a cluster from its machines' being reset: one small check each."""
+"""What keeps nodes from leaving their cluster: one small check each."""
 
 from __future__ import annotations
 
 import difflib
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed, shortened
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed, remove_command, shortened
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import grouped, may_serve
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host, may_serve
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.leaving import known_members
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures import removal
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.procedures import RESET, SITE
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.removal import dead_members, remove_command
-
-
-def check_members(situation: Situation) -> Iterator[Problem]:
-    """etcd takes in no further member while one is dead, and kubeadm would find out after minutes."""
-    for name in dead_members(situation) if situation.joining_as(control_plane=True) else ():
-        yield Problem(
-            f"etcd member {name}",
-            f"does not answer, and meanwhile etcd does not take in {listed(situation.joining_as(control_plane=True))}",
-            f"if its machine is gone, run `{remove_command([name])}`; else repair it",
-        )
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.remove_node import removal
 
 
 def check_removed_names(situation: Situation) -> Iterator[Problem]:
@@ -68,12 +57,13 @@ def check_last_control_plane(situation: Situation) -> Iterator[Problem]:
         yield Problem(
             listed(leaving),
             f"{'is' if len(leaving) == 1 else 'are'} all that the cluster has of control planes, and it would be gone",
-            f"add another one first, by `ansible-playbook {SITE.playbook}`; the whole cluster is taken off its machines by `ansible-playbook {RESET.playbook}`",
+            "add another one first, by `ansible-playbook quorum.kubeadm.site`; "
+            "the whole cluster is taken off its machines by `ansible-playbook quorum.kubeadm.reset`",
         )
 
 
 def check_quorum(situation: Situation) -> Iterator[Problem]:
-    for rest in removal.rests(removal.known_members(situation), removal.in_order(situation)):
+    for rest in removal.rests(known_members(situation), removal.in_order(situation)):
         if rest.voters and not rest.has_quorum:
             yield Problem(
                 listed(rest.without),
@@ -93,29 +83,5 @@ def check_endpoint_without(situation: Situation) -> Iterator[Problem]:
         yield Problem(listed(left_out), "has to forget who leaves, but this run excludes it", "add it to --limit, or run without")
 
 
-def check_reset(situation: Situation) -> Iterator[Problem]:
-    """Whether the cluster is the one that is meant, and all of it."""
-    name, said, living = situation.inputs.name, situation.request.words.get("reset"), situation.request.cluster
-    if str(said or "") != name:
-        everybody = listed(host.host for host in situation.hosts.values() if host.in_run)
-        yield Problem(
-            "-e reset",
-            f"is {said!r}, and the cluster is {name!r}" if said else "does not say which cluster",
-            f"write -e reset={name} if all of it is to be taken off {everybody}, with everything that it keeps",
-        )
-    if living and living["reachable"] and living["name"] not in (None, name):
-        yield Problem("cluster_name", f"is {name}, but the cluster on these hosts is {living['name']}", "take the inventory of the cluster that you mean")
-    clusters = grouped((host for host in situation.nodes if host.ca_hash), lambda host: host.ca_hash)
-    here = {host.ca_hash for host in situation.nodes if host.in_run}
-    if len(here - {None}) > 1:
-        wrong = "; ".join(f"{listed(hosts)}: {shortened(ca_hash)}" for ca_hash, hosts in clusters.items())
-        yield Problem(
-            listed(host for hosts in clusters.values() for host in hosts), f"belong to different clusters ({wrong})", "choose those of one by --limit"
-        )
-    staying = [host.host for host in situation.nodes if not host.in_run and host.ca_hash in here - {None}]
-    if staying:
-        yield Problem(
-            listed(staying),
-            "belongs to the cluster, but this run excludes it",
-            f"run without --limit, or take single nodes out by `{remove_command(['NAME'])}`",
-        )
+def needs_stacked_etcd(situation: Situation, _visited: Sequence[Host]) -> str:
+    return "remove_node removes a control plane's etcd member" if any(host.control_plane for host in situation.leaving) else ""

@@ -7,23 +7,22 @@ from __future__ import annotations
 
 import math
 from collections.abc import Iterator, Mapping
-from dataclasses import dataclass
 from datetime import datetime, timedelta, timezone
 from pathlib import Path
-from typing import Any, TypedDict
+from typing import Any
 
 import yaml
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import Cluster
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcdutl import BUMP
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import PORTS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.restored_node import FoundSnapshot
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import first_certificate
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state import encryption_at_rest
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import CA_CERTIFICATE, Membership
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import CA_CERTIFICATE
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.shared_keys import SHARED, missing
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.snapshot_archive import Archive, ArchiveError, Cipher, taken_at
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.restoration import Snapshot
 
 TIME = "%Y-%m-%d %H:%M UTC"
 # Revisions a second: more than any cluster writes on average. The Leases of 5,000 nodes, the most that Kubernetes supports, make 500.
@@ -40,41 +39,6 @@ OF_NO_CLUSTER: Mapping[str, Any] = {
     "api_ready": False,
     "api_problem": None,
 }
-
-
-class Snapshot(TypedDict):
-    """What a cluster is restored from."""
-
-    path: str
-    host: str
-    """The control plane that has the file; empty for an archive on the controller."""
-    taken: str
-    """ISO 8601, with the zone."""
-    revision: int | None
-    """etcd's, of the last change in it; None where that is not known."""
-    ca_hash: str
-    ca_certificate: str
-    cluster: Cluster | None
-    """What the cluster was; None where the file is etcd's data alone."""
-    encryption: dict[str, str]
-    """The file by which Secrets in it are encrypted, by its path on control planes; nothing where they are not, or it is not known."""
-
-
-@dataclass(frozen=True)
-class Restoration:
-    """A cluster that is to be restored, and what is there in its place."""
-
-    snapshot: Snapshot | None
-    problem: Problem | None
-    """What is wrong with the snapshot, or why there is none."""
-    replaced: Mapping[str, Membership]
-    """The control planes that belong to a cluster, or have something of one, by host."""
-    serving: tuple[str, ...]
-    """Those of them whose API server is ready, but one that a run has just begun to restore."""
-    restored: Mapping[str, str | None]
-    """Those of them that have what an earlier run has made of this snapshot, where the cluster itself tells nothing, and why: the one that has most first."""
-    bump: int
-    """How many revisions after the snapshot etcd begins."""
 
 
 def from_archive(path: str, decrypt: Cipher) -> Snapshot:

@@ -34,3 +34,12 @@ def gives_back(situation: Situation) -> dict[str, int]:
 def todo(situation: Situation) -> list[str]:
     """The control planes of this run whose member has more to give back than is asked for."""
     return [host for host, size in gives_back(situation).items() if size > above(situation) and situation.hosts[host].in_run]
+
+
+def notes(situation: Situation) -> dict[str, str]:
+    return {host: f"etcd gives back {size} MiB" for host, size in gives_back(situation).items()}
+
+
+def left_behind_notice(situation: Situation, notice: str) -> str:
+    """A worker has no etcd to defragment."""
+    return notice if any(host.control_plane for host in situation.left_behind) else ""

@@ -13,7 +13,6 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.visits.left
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure_run import Run
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.procedures import REBOOT
 
 # PROC_PID_INIT_INO in include/linux/proc_ns.h: the PID namespace of a machine that is no container.
 ROOT_PID_NAMESPACE = "4026531836"
@@ -34,7 +33,7 @@ def _runs(host: Host, run: Run) -> bool:
 
 def check_controller(situation: Situation) -> Iterator[Problem]:
     """The reboot of the controller would end the run, with that node drained."""
-    for host in todo(situation) if situation.request.procedure is REBOOT else ():
+    for host in todo(situation):
         if _runs(situation.hosts[host], situation.request.own_run):
             yield Problem(
                 host,

@@ -1,0 +1,29 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Nodes that are out of the cluster because their certificates have expired."""
+
+from __future__ import annotations
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certificates import KUBELET_CLIENT
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import MEMBER_STATES
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.visits import Order
+
+
+def _members(situation: Situation) -> list[Host]:
+    return [host for host in situation.nodes if host.in_run and host.found and host.state in MEMBER_STATES]
+
+
+def expired(situation: Situation) -> Order:
+    """The nodes of the run that nobody is served by any more, since their certificates have expired: they need not be taken out of service.
+
+    A control plane whose API server is ready is none of them, whatever has expired there, and a worker only when its kubelet cannot reach the cluster.
+    """
+    now = situation.request.now
+    silent = [host for host in _members(situation) if host.expired(now) and not (host.found and host.found["api_ready"])]
+    return Order(
+        control_planes=[host.host for host in silent if host.state == "control_plane"],
+        workers=[host.host for host in silent if host.state == "worker" and KUBELET_CLIENT in host.expired(now)],
+    )

@@ -1,0 +1,14 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The names that plugin_utils.preservation had before it was split."""
+
+from __future__ import annotations
+
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.preservation import CHECKS, Verdict, judge
+
+__all__ = [
+    "CHECKS",
+    "Verdict",
+    "judge",
+]

@@ -1,0 +1,44 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Nodes that leave the cluster, and members of etcd that have to."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import TypedDict
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import Member
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import MEMBER_STATES
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host, is_place_of, peer_addresses
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+
+
+class PlannedLeaving(TypedDict):
+    """A node that leaves: whether its machine does not answer, and has to be dead; where it would answer; and by which address etcd and the cluster know it,
+    empty where another machine has that address by now."""
+
+    dead: bool
+    addresses: list[str]
+    address: str
+
+
+def known_members(situation: Situation) -> Sequence[Member]:
+    """The members of etcd, where the cluster tells of them."""
+    return situation.request.cluster["etcd_members"] if situation.request.cluster else []
+
+
+def is_in_service(host: Host, situation: Situation) -> bool:
+    """Tell whether a node that leaves is one that the cluster has, with pods to be moved away."""
+    nodes = situation.request.cluster["nodes"] if situation.request.cluster else []
+    return host.state in MEMBER_STATES and any(node["name"] == host.name for node in nodes)
+
+
+def dead_members(situation: Situation) -> list[str]:
+    """The members of etcd that do not answer, and of which no host of the inventory has the machine or takes the place: by the names to remove them by."""
+    answering = [host for host in situation.nodes if host.host in situation.course.joining or host.state not in (None, "clean")]
+    return [
+        member["name"] or peer_addresses(member)[0]
+        for member in known_members(situation)
+        if not member["healthy"] and not any(is_place_of(member, host) for host in answering)
+    ]

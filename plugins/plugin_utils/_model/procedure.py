@@ -1,0 +1,162 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What sets one procedure apart: the properties and hooks by which shared code serves all of them."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Any, Literal, NamedTuple
+
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
+
+if TYPE_CHECKING:
+    from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
+    from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Request
+    from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+    from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.upgrade import Upgrade
+
+Aspect = Literal[
+    "description",
+    "reached",
+    "machines",
+    "one cluster",
+    "registered",
+    "building",
+    "serving",
+    "existing",
+    "unchanged",
+    "alone",
+    "walking",
+    "encrypting",
+]
+"""What a check is about: whether the inventory describes a cluster that can be; whether every host of the run answers; whether machines can become nodes;
+whether the hosts belong to one cluster; whether that has lost none of them; whether the inventory's cluster can be made of what is there; whether an API
+server of a cluster that is there is ready; whether there is one; whether what can never change of it is as it was; whether no other procedure is at work;
+whether its nodes can be worked on one after the other; and whether its API servers can go on reading what they have encrypted."""
+Check = Callable[["Situation"], Iterator[Problem]]
+
+# The variable by which a playbook tells look.yml its procedure.
+CHOSEN_BY = "procedure"
+
+
+class ControllerFiles(NamedTuple):
+    """How a hook reads files on the controller, as Ansible would."""
+
+    locate: Callable[[str], str]
+    """The absolute path of one that the user has written."""
+    read: Callable[[str], str]
+    """The text of a file; empty where it cannot be read."""
+    decrypt: Callable[[bytes], bytes]
+
+
+@dataclass(frozen=True)
+class Procedure:
+    """What sets one procedure apart from the others."""
+
+    name: str
+    playbook: str
+    """How the user starts it."""
+    aspects: frozenset[Aspect]
+    """What is checked, and refused, before it begins."""
+    needs_hosts: bool = True
+    """Whether it works on the hosts of the run; one that tells of hosts takes those that do not answer for what they are."""
+    gives_steps: bool = False
+    """Whether hosts initialise or join; then the plan is printed."""
+    walks: bool = False
+    """Whether it works on one node after the other, each inside the role node_maintenance, and nobody else does meanwhile."""
+    drains: bool = False
+    """Whether it moves the pods of a node away before it works on it."""
+    words: tuple[str, ...] = ()
+    """The variables, beside the inputs, that the user can say with `-e` (or in the inventory)."""
+
+    switches: tuple[str, ...] = ()
+    """Those of its own words that are switched on or off."""
+    numbers: tuple[str, ...] = ()
+    """Those that are whole numbers."""
+    removes_by: str = ""
+    """The word that names the nodes which leave the cluster."""
+    owns_prefix: bool = True
+    """Whether an unknown variable that begins with its name is a misspelt word, and not the user's own."""
+
+    # What it does to members of the cluster.
+    writes: tuple[str, ...] = ()
+    """The directories that must be writable on the nodes that it visits."""
+    replaces_packages: bool = False
+    """Whether members get other versions of Kubernetes and containerd."""
+    applies_settings: bool = False
+    """Whether members get the inventory's settings. Which ones differ is found after the plan, so every node of the run counts as visited."""
+    renews_certificates: bool = False
+    """Whether expired certificates are its work, and so no obstacle."""
+    can_wait: bool = False
+    """Whether disk pressure and budgets that allow no eviction are refused, where urgent work is only warned of them."""
+    tests_all_ports: bool = False
+    """Whether the ports between all hosts are tried, and not only those of hosts that join."""
+
+    # Nodes that a run goes on without.
+    independent: bool = False
+    """Whether control planes need not be alike afterwards, so that one of them may catch up later."""
+    caught_up_by: str = ""
+    """The playbook by which such a node catches up, if that is another one."""
+    repeated_words: tuple[str, ...] = ()
+    """The switches that say what is to be done on a node, which the run that catches it up needs too."""
+    left_behind_notice: Callable[[Situation, str], str] = lambda _situation, notice: notice
+    """What the user is told of them, given the usual text."""
+
+    # What it refuses.
+    checks: tuple[Check, ...] = ()
+    """Its own checks, which follow the shared ones."""
+    checks_after: tuple[tuple[Check, Check], ...] = ()
+    """Pairs of a shared check and an own one that has its place right after it, whether or not the shared one is among its aspects."""
+    obstacles: tuple[Check, ...] = ()
+    """Own checks that rely on all others having passed."""
+    refuses_clock: Callable[[Host, float], bool] = lambda _host, _ahead: False
+    """Whether it cannot visit a node whose clock is so many seconds ahead."""
+    needs_stacked_etcd: Callable[[Situation, Sequence[Host]], str] = lambda _situation, _visited: ""
+    """Why the run needs the etcd that kubeadm runs on control planes; empty if it does not."""
+    without_stacked_etcd: str = ""
+    """What to do in its place then."""
+    needs_containerd: Callable[[Situation, Sequence[Host]], Sequence[Host]] = lambda _situation, _visited: ()
+    """The nodes on which it installs or configures containerd, or gives kubeadm its socket."""
+    without_containerd: str = "migrate to containerd first, or exclude such nodes with --limit and maintain them with kubeadm"
+    """What to do where they have another runtime."""
+    losses: Callable[..., dict[str, str]] | None = None
+    """Notes the settings of nodes that it would lose, and returns the documents to be written first; see _plan/preservation.py."""
+
+    # Its part of the plan.
+    questions: Callable[[str, Mapping[str, str]], Mapping[str, Any]] = lambda _host, _words: {}
+    """Further arguments of the module node_info on a host, given its words."""
+    prepare: Callable[[Request, ControllerFiles], Request] = lambda request, _files: request
+    """The request that is planned, given the one that was gathered."""
+    next_upgrade: Callable[[Situation], Upgrade | None] = lambda _situation: None
+    """The version that it brings the cluster to next."""
+    todo: Callable[[Situation], Sequence[str]] = lambda _situation: ()
+    """The hosts on which it has something to do, as far as that is known from the look alone."""
+    needs_drain: Callable[[Situation], bool] = lambda _situation: True
+    """Whether this run of a procedure that drains has to."""
+    planned: Callable[[Situation], Mapping[str, Any]] = lambda _situation: {}
+    """Its own keys of the plan, which replace the empty values that other procedures have there."""
+
+    # What it prints.
+    notes: Callable[[Situation], Mapping[str, str]] = lambda _situation: {}
+    """What sets a node apart in the list of visits, by host."""
+    warnings: Callable[[Situation], Iterable[str]] = lambda _situation: ()
+    summary: Callable[[Situation], Iterable[str]] = lambda _situation: ()
+    """The lines before anything changes."""
+    closing: Callable[[Situation], Iterable[str]] = lambda _situation: ()
+    """The lines at the end, in place of the usual ones."""
+
+    def is_switch(self, word: str) -> bool:
+        """Whether a word is switched on or off, as Ansible understands that."""
+        return word in (TAKEOVER, DESPITE_BUDGETS, *DRAIN_WORDS, DISCARD_SETTINGS, *self.switches)
+
+
+# What is checked before nodes of a living cluster are worked on, and the word by which the user says that the run that holds the Lease is dead.
+WALKS: frozenset[Aspect] = frozenset({"description", "reached", "one cluster", "registered", "serving", "existing", "unchanged", "alone", "walking"})
+TAKEOVER = "procedure_takeover"
+DESPITE_BUDGETS = "upgrade_despite_budgets"
+DRAIN_WORDS = EVICT_UNMANAGED, SKIP_DRAIN = "evict_unmanaged_pods", "skip_drain"
+DISCARD_SETTINGS = "discard_settings"
+
+YES, NO = (True, "yes", "true"), (False, "no", "false", "")

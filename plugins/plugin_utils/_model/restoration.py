@@ -1,0 +1,61 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A snapshot, and the cluster that is restored from it."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+from typing import TypedDict
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import Cluster
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import Membership
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
+
+
+class Snapshot(TypedDict):
+    """What a cluster is restored from."""
+
+    path: str
+    host: str
+    """The control plane that has the file; empty for an archive on the controller."""
+    taken: str
+    """ISO 8601, with the zone."""
+    revision: int | None
+    """etcd's, of the last change in it; None where that is not known."""
+    ca_hash: str
+    ca_certificate: str
+    cluster: Cluster | None
+    """What the cluster was; None where the file is etcd's data alone."""
+    encryption: dict[str, str]
+    """The file by which Secrets in it are encrypted, by its path on control planes; nothing where they are not, or it is not known."""
+
+
+@dataclass(frozen=True)
+class Restoration:
+    """A cluster that is to be restored, and what is there in its place."""
+
+    snapshot: Snapshot | None
+    problem: Problem | None
+    """What is wrong with the snapshot, or why there is none."""
+    replaced: Mapping[str, Membership]
+    """The control planes that belong to a cluster, or have something of one, by host."""
+    serving: tuple[str, ...]
+    """Those of them whose API server is ready, but one that a run has just begun to restore."""
+    restored: Mapping[str, str | None]
+    """Those of them that have what an earlier run has made of this snapshot, where the cluster itself tells nothing, and why: the one that has most first."""
+    bump: int
+    """How many revisions after the snapshot etcd begins."""
+
+
+class PlannedRestore(TypedDict):
+    """The snapshot that the first control plane begins with: `path` on the controller, or on the control plane `host`.
+
+    Without a path it serves already, and what a killed run has left of that work is to be done.
+    """
+
+    path: str
+    host: str
+    replaced: list[str]
+    bump: int

@@ -1,0 +1,52 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What another run is doing to the cluster, or has left undone."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import MAINTENANCE
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.visits.procedure_checks import _only_forgets
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import TAKEOVER
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.registry import PROCEDURES
+
+
+def check_lease(situation: Situation) -> Iterator[Problem]:
+    """Whether another procedure is at work, or was cut short: the latter matters to those alone that leave nodes half done themselves."""
+    lease, procedure = situation.lease, situation.request.procedure
+    if lease is None:
+        return
+    what, by = f"{lease['procedure']} is at work", f"begun at {lease['since']} by {lease['run']}"
+    dead = f"if that run is dead, add -e {TAKEOVER}=yes"
+    if situation.request.lease_verdict == "alive":
+        yield Problem("this cluster", f"{what}, {by}", "wait until it has ended")
+    elif situation.said(TAKEOVER) or TAKEOVER not in procedure.words:
+        return
+    elif situation.request.lease_verdict == "unknown" and lease["run"]:
+        yield Problem("this cluster", f"{what}, {by}, and from here it cannot be seen whether that run lives", f"wait until it has ended; {dead}")
+    elif lease["procedure"] != procedure.name and not _only_forgets(situation):
+        ended = lease["failed"] or f"its run, {by}, is dead"
+        known = PROCEDURES.get(lease["procedure"])
+        command = f"run `ansible-playbook {known.playbook}` to its end first, with the same options as then" if known else "end it first"
+        yield Problem("this cluster", f"{lease['procedure']} did not come to its end ({ended})", f"{command}, or add -e {TAKEOVER}=yes to leave it as it is")
+
+
+def warn_of_nodes_left(situation: Situation) -> Iterator[str]:
+    """Nodes that an earlier run has left out of service, and that this one does not put back."""
+    living, lease = situation.request.cluster, situation.lease
+    if living is None or (lease and lease["run"] and situation.request.lease_verdict != "dead"):
+        return  # they may be worked on
+    put_back = [situation.hosts[host].name for host in situation.left_in_maintenance] if situation.request.procedure.walks else []
+    gone = [*put_back, *(host.name for host in situation.leaving)]
+    left = [node["name"] for node in living["nodes"] if MAINTENANCE in node["annotations"] and node["name"] not in gone]
+    # Whoever works on one node after the other puts them back first; this one changes nothing else on a worker.
+    procedure = PROCEDURES.get(lease["procedure"]) if lease else None
+    playbook = procedure.playbook if procedure else "quorum.kubeadm.etcd_defragment"
+    same = f" with the same -e {procedure.removes_by}= as then" if procedure and procedure.removes_by else ""
+    if left:
+        yield f"{listed(left)}: an earlier run has left it out of service. `ansible-playbook {playbook}`{same}, without --limit, puts it back."

@@ -1,0 +1,23 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The procedure `etcd_defragment`: defragment the members of etcd one after the other."""
+
+from __future__ import annotations
+
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import TAKEOVER, WALKS, Procedure
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.etcd_defragment import plan
+
+ETCD_DEFRAGMENT = Procedure(
+    name="etcd_defragment",
+    playbook="quorum.kubeadm.etcd_defragment",
+    aspects=WALKS,
+    walks=True,
+    words=(TAKEOVER, "etcd_defragment_above"),
+    numbers=(plan.ABOVE,),
+    left_behind_notice=plan.left_behind_notice,
+    needs_stacked_etcd=lambda _situation, _visited: "etcd_defragment works on the members on control planes",
+    without_stacked_etcd="run `etcdctl defrag` on its members",
+    todo=plan.todo,
+    notes=plan.notes,
+)

@@ -1,0 +1,38 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What keeps the settings of a cluster from being changed."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift import kubeadm_settings
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.drift import Seen
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.inventory_lines import Findings
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model import upgrade
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+
+
+def check_etcd_tag(situation: Situation) -> Iterator[Problem]:
+    """A member does not start with the data of a later minor, nor with those of the one before the last (etcd's guides on upgrades and downgrades)."""
+    wanted = upgrade.etcd_release(situation.etcd_tag or "")
+    there = [found for one in situation.versions if (found := upgrade.etcd_release(one.components.get(upgrade.ETCD, "")))]
+    # The cluster has the version of its oldest member.
+    if wanted and there and wanted[1] - min(there)[1] not in (0, 1):
+        yield Problem(
+            "cluster_kubeadm_config",
+            f"has etcd.local.imageTag {situation.etcd_tag}, which cannot run with the data of the cluster's etcd {'.'.join(map(str, min(there)))}",
+            "write a tag of the same minor version or of the next one, or leave it out",
+        )
+
+
+def losses(seen: Seen, discards: bool, findings: Findings) -> dict[str, str]:
+    kubeadm_settings.refuse(seen.plan, [] if discards else kubeadm_settings.critical_losses(seen), findings)
+    return {}
+
+
+def needs_stacked_etcd(_situation: Situation, visited: Sequence[Host]) -> str:
+    return "reconfigure would replace it by a local etcd in the cluster's settings" if any(host.control_plane for host in visited) else ""

@@ -1,0 +1,25 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The procedure `reconfigure`: apply the inventory's settings to an existing cluster."""
+
+from __future__ import annotations
+
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.change_checks import check_version
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import DISCARD_SETTINGS, TAKEOVER, WALKS, Procedure
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.reconfigure import checks
+
+RECONFIGURE = Procedure(
+    name="reconfigure",
+    playbook="quorum.kubeadm.reconfigure",
+    aspects=WALKS | {"building", "encrypting"},
+    walks=True,
+    words=(TAKEOVER, DISCARD_SETTINGS),
+    writes=("/etc", "/var/lib"),
+    applies_settings=True,
+    checks_after=((check_version, checks.check_etcd_tag),),
+    needs_stacked_etcd=checks.needs_stacked_etcd,
+    without_stacked_etcd="change the settings with kubeadm",
+    needs_containerd=lambda _situation, visited: visited,
+    losses=checks.losses,
+)

@@ -1,0 +1,36 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The procedure `remove_node`: take nodes out of the cluster."""
+
+from __future__ import annotations
+
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.endpoint_checks import check_endpoint, check_statistics_password
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import DRAIN_WORDS, TAKEOVER, WALKS, Procedure
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.remove_node import checks, removal, summary
+
+BY_HAND = "run `kubectl drain`, `kubeadm reset` on the node, and `kubectl delete node`"
+
+REMOVE_NODE = Procedure(
+    name="remove_node",
+    playbook="quorum.kubeadm.remove_node",
+    aspects=WALKS,
+    walks=True,
+    drains=True,
+    words=(TAKEOVER, *DRAIN_WORDS, "remove", "remove_packages"),
+    switches=("remove_packages",),
+    removes_by="remove",
+    # What the others learn when a node is removed (host names, backends, firewall rules) is what `site` writes.
+    caught_up_by="quorum.kubeadm.site",
+    checks=(checks.check_removed_names, checks.check_removed_hosts, checks.check_last_control_plane, checks.check_quorum, checks.check_endpoint_without),
+    checks_after=((check_endpoint, check_statistics_password),),
+    needs_stacked_etcd=checks.needs_stacked_etcd,
+    without_stacked_etcd=BY_HAND,
+    needs_containerd=lambda situation, _visited: situation.leaving,
+    without_containerd=BY_HAND,
+    todo=lambda situation: [host.host for host in situation.leaving],
+    planned=removal.part_of_plan,
+    notes=summary.notes,
+    summary=summary.summary,
+    closing=summary.closing,
+)

@@ -1,0 +1,84 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What `remove_node` prints before it begins, and at its end."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host import ports
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import url_host
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import aligned
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.etcd_topology import tolerated_failures
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.leaving import known_members
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.remove_node.removal import in_order, rests
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.api_server_files import AUDIT_LOGS
+
+CLEAN_LATER = "To clean it later, put it into the inventory, and run this again"
+
+
+def note(host: Host) -> str:
+    """What sets a node that leaves apart."""
+    if host.found is None:
+        return "is dead"
+    if not host.node:
+        return "is only a proxy"
+    return {"clean": "nothing of the cluster is on it any more", "half_joined": "has joined by half"}.get(host.state or "", "")
+
+
+def notes(situation: Situation) -> dict[str, str]:
+    return {host.host: note(host) for host in situation.leaving if note(host)}
+
+
+def summary(situation: Situation) -> list[str]:
+    """What becomes of etcd, as it is said before anything changes."""
+    after = list(rests(known_members(situation), in_order(situation)))[-1:]
+    tolerated = {rest.voters: tolerated_failures(rest.voters) for rest in after}
+    return [
+        f"Plan: without {', '.join(rest.without)}, etcd has {rest.voters - len(rest.sick)} healthy of {rest.voters} voters, and tolerates "
+        f"{tolerated[rest.voters] or 'no'} failure{'s' if tolerated[rest.voters] > 1 else ''}."
+        for rest in after
+    ]
+
+
+def kept_on_machines(situation: Situation, control_planes: bool) -> str:
+    """What stays on machines that are cleaned; `control_planes`: whether there is one among them."""
+    programs = [] if situation.said("remove_packages") else ["containerd with its images", "the programs of Kubernetes"]
+    logs = f"logs in /var/log/pods{f' and {AUDIT_LOGS}' if situation.inputs.audit_log and control_planes else ''}"
+    return ", ".join([*programs, logs, "snapshots of etcd"])
+
+
+def closing(situation: Situation) -> list[str]:
+    """What is said at the end of a run that took nodes out of their cluster."""
+    inputs, kept = situation.inputs, kept_on_machines(situation, any(host.control_plane for host in situation.leaving))
+    leaving = in_order(situation)
+    if not leaving:
+        # The run that was killed has said nothing, and nobody knows any more what the node was.
+        names = ", ".join(situation.request.removed)
+        rows = [
+            (["delete from the load balancer"] if situation.endpoint_type.balanced else [], f"{names}, if it was a control plane"),
+            (["keep switched off"], f"{names}, if it was dead. {CLEAN_LATER}"),
+        ]
+        return [f"Done: {names} had left the cluster {inputs.name} already.", *aligned(rows)]
+    described = [host for host in leaving if any(host.host in group for group in situation.inventory)]
+    them = "it" if len(described) == 1 else "them"
+    dead = [host for host in leaving if host.found is None]
+    cleaned = [host for host in leaving if host.found and host.node]
+    backends = [f"{url_host(str(host.address))}:{ports.API_SERVER}" for host in leaving if host.control_plane and situation.endpoint_type.balanced]
+    # Their next run closes them.
+    open_to = [host.host for host in situation.hosts.values() if not host.in_run and inputs.firewall != "none"]
+    said = [
+        ("delete from the inventory", described, f"{_listed(described)}, or the next `ansible-playbook quorum.kubeadm.site` lets {them} join again"),
+        ("delete from the load balancer", backends, ", ".join(backends)),
+        ("close the firewalls", open_to, f"of {', '.join(open_to)}, which this run excluded, by `ansible-playbook quorum.kubeadm.site`"),
+        (f"kept on {_listed(cleaned)}", cleaned, kept),
+        ("keep switched off", dead, f"{_listed(dead)}, which was not cleaned. {CLEAN_LATER}"),
+    ]
+    return [f"Done: {_listed(leaving)} left the cluster {inputs.name}.", *aligned(([label], text) for label, concerned, text in said if concerned)]
+
+
+def _listed(hosts: Iterable[Host]) -> str:
+    return ", ".join(host.host for host in hosts)

@@ -1,0 +1,26 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The procedure `renew_certificates`: renew the certificates of the nodes."""
+
+from __future__ import annotations
+
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import TAKEOVER, WALKS, Procedure
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.renew_certificates import checks, plan
+
+RENEW_CERTIFICATES = Procedure(
+    name="renew_certificates",
+    playbook="quorum.kubeadm.renew_certificates",
+    # It helps where no API server serves because of its certificates.
+    aspects=WALKS - {"serving"},
+    walks=True,
+    words=(TAKEOVER, "renew_all"),
+    switches=("renew_all",),
+    writes=("/etc", "/var/lib"),
+    renews_certificates=True,
+    independent=True,
+    repeated_words=("renew_all",),
+    checks=(checks.check_authorities,),
+    refuses_clock=checks.signs_too_early,
+    todo=plan.todo,
+)

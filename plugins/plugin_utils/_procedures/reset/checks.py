@@ -1,0 +1,41 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What keeps a cluster from being reset."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed, remove_command, shortened
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import grouped
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+
+
+def check_reset(situation: Situation) -> Iterator[Problem]:
+    """Whether the cluster is the one that is meant, and all of it."""
+    name, said, living = situation.inputs.name, situation.request.words.get("reset"), situation.request.cluster
+    if str(said or "") != name:
+        everybody = listed(host.host for host in situation.hosts.values() if host.in_run)
+        yield Problem(
+            "-e reset",
+            f"is {said!r}, and the cluster is {name!r}" if said else "does not say which cluster",
+            f"write -e reset={name} if all of it is to be taken off {everybody}, with everything that it keeps",
+        )
+    if living and living["reachable"] and living["name"] not in (None, name):
+        yield Problem("cluster_name", f"is {name}, but the cluster on these hosts is {living['name']}", "take the inventory of the cluster that you mean")
+    clusters = grouped((host for host in situation.nodes if host.ca_hash), lambda host: host.ca_hash)
+    here = {host.ca_hash for host in situation.nodes if host.in_run}
+    if len(here - {None}) > 1:
+        wrong = "; ".join(f"{listed(hosts)}: {shortened(ca_hash)}" for ca_hash, hosts in clusters.items())
+        yield Problem(
+            listed(host for hosts in clusters.values() for host in hosts), f"belong to different clusters ({wrong})", "choose those of one by --limit"
+        )
+    staying = [host.host for host in situation.nodes if not host.in_run and host.ca_hash in here - {None}]
+    if staying:
+        yield Problem(
+            listed(staying),
+            "belongs to the cluster, but this run excludes it",
+            f"run without --limit, or take single nodes out by `{remove_command(['NAME'])}`",
+        )

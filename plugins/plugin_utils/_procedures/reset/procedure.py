@@ -1,0 +1,23 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The procedure `reset`: take the cluster off its machines."""
+
+from __future__ import annotations
+
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.visits.procedure_checks import check_words
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import Procedure
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.reset import checks, summary
+
+RESET = Procedure(
+    name="reset",
+    playbook="quorum.kubeadm.reset",
+    # It helps where a cluster was built by half, and where no API server serves.
+    aspects=frozenset({"description", "reached", "alone"}),
+    words=("reset", "remove_packages"),
+    switches=("remove_packages",),
+    checks=(check_words, checks.check_reset),
+    needs_containerd=lambda situation, _visited: [host for host in situation.nodes if host.in_run],
+    without_containerd="run `kubeadm reset` there",
+    closing=summary.closing,
+)

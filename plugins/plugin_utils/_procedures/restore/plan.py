@@ -1,0 +1,116 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The request as a restore sees it, and its part of the plan."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Mapping
+from dataclasses import replace
+from typing import Any, cast
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import Cluster
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.snapshot_archive import ArchiveError
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import ControllerFiles
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Node, Request
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.restoration import PlannedRestore, Restoration, Snapshot
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore.restoration import (
+    from_archive,
+    from_host,
+    lacking_keys,
+    place,
+    restored_from,
+    revision_bump,
+    taken_out,
+)
+
+NAME = "restore"
+
+
+def is_restored(cluster: Cluster | None) -> bool:
+    """Whether the cluster that lives is one that `restore` has brought back, and only its further nodes are left to join."""
+    return cluster is not None and cluster["lease"] is not None and cluster["lease"]["procedure"] == NAME
+
+
+def restoring(request: Request, snapshot: Snapshot | None, problem: Problem | None = None) -> Request:
+    """Look at the hosts as they will be when the control planes have been taken out, and at the cluster that the snapshot was taken of.
+
+    A cluster that a killed run has restored, and that serves, is not replaced again: it is looked at as it is.
+    """
+    control_planes = {host: request.found[host] for host in request.groups.control_planes if host in request.found}
+    there = {host: node for host, node in control_planes.items() if node["state"] != "clean"}
+    # A procedure that was at work when the snapshot was taken is not any more; one that works on the cluster now is not to be disturbed.
+    lease = request.cluster["lease"] if request.cluster and request.lease_verdict == "alive" else None
+    # By its own account it may still be initialising: under a name that the snapshot does not have, its Node has no label until kubeadm has set it.
+    serves: dict[str, Node] = {host: {**node, "state": "control_plane"} for host, node in there.items() if node["restoring"] and node["api_ready"]}
+    # Others write to it since its API server is ready, which is before the Lease can say so. Until then nobody joins, and etcd has a single member.
+    if serves and request.cluster and request.cluster["reachable"] and len(request.cluster["etcd_members"]) < 2:
+        return replace(request, found={**request.found, **serves}, cluster={**request.cluster, "lease": lease})
+    return replace(
+        request,
+        found={**request.found, **{host: cast(Node, taken_out(node)) for host, node in there.items()}},
+        # etcd begins with a new member.
+        cluster={**snapshot["cluster"], "lease": lease, "etcd_members": []} if snapshot and snapshot["cluster"] else None,
+        restoration=Restoration(
+            snapshot=snapshot,
+            problem=problem,
+            replaced=there,
+            serving=tuple(host for host, node in there.items() if node["api_ready"] and not node["restoring"]),
+            # What lives tells by its Lease whether its restore has come to its end.
+            restored={} if snapshot is None or (request.cluster and request.cluster["reachable"]) else restored_from(snapshot, there),
+            bump=revision_bump(snapshot, there, request.now) if snapshot else 0,
+        ),
+    )
+
+
+def _restore(situation: Situation) -> PlannedRestore | None:
+    restored = situation.request.restoration
+    if restored is None and situation.lease is None:
+        return PlannedRestore(path="", host="", replaced=[], bump=0)
+    if restored is None or restored.snapshot is None:
+        return None
+    return PlannedRestore(path=restored.snapshot["path"], host=restored.snapshot["host"], replaced=list(restored.replaced), bump=restored.bump)
+
+
+def planned(situation: Situation) -> dict[str, Any]:
+    return {"restore": _restore(situation)}
+
+
+def questions(host: str, words: Mapping[str, str]) -> dict[str, Any]:
+    """What the user wants a cluster to be restored from may be a file on this host."""
+    holder, path = place(words.get("restore", ""))
+    return {"snapshot": path if holder == host else None, "etcd_revision": True}
+
+
+def prepare(request: Request, controller: ControllerFiles) -> Request:
+    return request if is_restored(request.cluster) else restoring(request, *_snapshot(request, controller))
+
+
+def _snapshot(request: Request, controller: ControllerFiles) -> tuple[Snapshot | None, Problem | None]:
+    """What the user wants to restore from, and what is wrong with it."""
+    said = str(request.words.get("restore") or "")
+    host, path = place(said)
+    write = "write an archive on the controller, or a file on a control plane as cp1:/path"
+    if not said:
+        return None, Problem("-e restore", "is not set", write)
+    try:
+        if host:
+            return from_host(host, request.found[host]["snapshot"] if host in request.groups.control_planes and host in request.found else None), None
+        snapshot = from_archive(controller.locate(path), controller.decrypt)
+    except ArchiveError as error:
+        return None, Problem("-e restore", str(error), write)
+    if any(values.get("cluster_encryption_keys") or values.get("cluster_encryption_kms_socket") for values in request.variables.values()):
+        return snapshot, None  # check_encryption_keys looks for the keys, whatever file they were in
+    files: list[Any] = next((values["cluster_files"] for values in request.variables.values() if isinstance(values.get("cluster_files"), list)), [])
+    return snapshot, lacking_keys(snapshot, {file["path"]: _content(file, controller) for file in files if isinstance(file, dict) and "path" in file})
+
+
+def _content(file: Mapping[str, Any], controller: ControllerFiles) -> str:
+    """What one of cluster_files has in it; nothing where it cannot be read, which another check says."""
+    try:
+        return str(file["content"] if "content" in file else controller.read(os.path.expanduser(file["source"])))
+    except (KeyError, TypeError):
+        return ""

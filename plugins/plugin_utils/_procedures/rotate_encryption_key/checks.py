@@ -1,0 +1,31 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What keeps API servers from being given another key."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import FILE
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render import encryption
+
+
+def check_rotation(situation: Situation) -> Iterator[Problem]:
+    """Whether all API servers can be given another key: one that is left out could not read what the others write."""
+    if not encryption.is_described(situation.inputs) and not encryption.there(situation):
+        return
+    members = [host for host in situation.control_planes if host.state != "clean"]
+    for host in members:
+        if not host.in_run:
+            yield Problem(host.host, "is left out by --limit, and could not read what the others write", "run without --limit")
+        elif host.found and not host.found["api_ready"]:
+            yield Problem(host.host, f"its API server is not ready ({host.found['api_problem'] or 'no reason given'})", "see `crictl ps` there")
+        elif host.found and (host.found["encryption"]["flag"] != FILE or host.found["encryption"]["layout"] is None):
+            yield Problem(host.host, f"its API server does not read {FILE} yet", "run `ansible-playbook quorum.kubeadm.reconfigure` first")
+    living, known = situation.request.cluster, [host.name for host in members]
+    for node in living["nodes"] if living else ():
+        if node["control_plane"] and node["name"] not in known:
+            yield Problem(node["name"], "is a control plane, and not in the inventory: it could not read what the others write", "write it into the inventory")

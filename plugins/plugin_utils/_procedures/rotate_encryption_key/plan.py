@@ -1,0 +1,53 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Where a key is rotated, and what is printed before and after."""
+
+from __future__ import annotations
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import KMS, mark
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import PREFIX
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.encryption import _of, _resources, described, said, there, united
+
+NAME = "rotate_encryption_key"
+REWRITE = "encryption_rewrite"
+
+
+def todo(situation: Situation) -> list[str]:
+    """All control planes, where one of them has something else than is described, or an earlier run was cut short."""
+    wanted, members, lease = described(situation.inputs), there(situation), situation.lease
+    cut_short = lease is not None and lease["procedure"] == NAME
+    changes = any(made != wanted for made in members.values()) or cut_short or situation.said(REWRITE)
+    return list(members) if wanted and changes else []
+
+
+def summary(situation: Situation) -> list[str]:
+    """What changes, as it is said before anything does."""
+    wanted = described(situation.inputs) if todo(situation) else {}
+    there_is = united(list(there(situation).values()))
+    return [
+        f"Plan: encrypt {resource} by {said(_of(wanted, resource)) or 'nothing'}; until now: {said(_of(there_is, resource)) or 'nothing'}."
+        for resource in (_resources([wanted, there_is]) if wanted else ())
+    ]
+
+
+def closing(situation: Situation) -> list[str]:
+    """What is left to do for a person at the end of a rotation."""
+    inputs, wanted = situation.inputs, described(situation.inputs)
+    if not any(said(providers) for providers in wanted.values()):
+        given = [f"{PREFIX}{name}" for name in ("encryption_keys", "encryption_kms_socket") if getattr(inputs, name)]
+        left = [f"Delete {listed(given)} from the inventory, and run `ansible-playbook quorum.kubeadm.reconfigure`."] if given else []
+        return ["Done: nothing in etcd is encrypted.", *left]
+    used = {(one["name"], one["mark"]) for providers in wanted.values() for one in providers}
+    old = [key["name"] for key in inputs.encryption_keys if (key["name"], mark(key["name"], key["secret"])) not in used]
+    lines = [f"Done: {resource} are encrypted by {said(providers)}." for resource, providers in wanted.items()]
+    if old and todo(situation):
+        lines.append(f"Delete {listed(old)} from cluster_encryption_keys: only snapshots need it that were taken until now, and these have it themselves.")
+    elif old:
+        # Nobody can tell an old key that is left there from a new one in the wrong place.
+        lines.append(f"Nothing is encrypted by {listed(old)}. If that is to be the new key, write it first into cluster_encryption_keys, and run this again.")
+    if inputs.encryption_kms_socket and inputs.encryption_provider != KMS:
+        lines.append("Delete cluster_encryption_kms_socket, and run `ansible-playbook quorum.kubeadm.reconfigure`.")
+    return lines

@@ -1,0 +1,23 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The procedure `rotate_encryption_key`: encrypt the objects in etcd with another key."""
+
+from __future__ import annotations
+
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.visits.procedure_checks import check_words
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import TAKEOVER, WALKS, Procedure
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.rotate_encryption_key import checks, plan
+
+ROTATE_ENCRYPTION_KEY = Procedure(
+    name=plan.NAME,
+    playbook="quorum.kubeadm.rotate_encryption_key",
+    # It takes no node out of service, so others may be.
+    aspects=WALKS - {"walking"} | {"encrypting"},
+    words=(TAKEOVER, plan.REWRITE),
+    switches=(plan.REWRITE,),
+    checks=(check_words, checks.check_rotation),
+    todo=plan.todo,
+    summary=plan.summary,
+    closing=plan.closing,
+)

@@ -1,0 +1,25 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The procedure `site`: build the cluster, or let further hosts join it."""
+
+from __future__ import annotations
+
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import DISCARD_SETTINGS, Procedure
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.site import checks, losses, plan, summary
+
+SITE = Procedure(
+    name="site",
+    playbook="quorum.kubeadm.site",
+    aspects=frozenset({"description", "reached", "machines", "one cluster", "registered", "building", "serving", "unchanged", "alone", "encrypting"}),
+    gives_steps=True,
+    words=(DISCARD_SETTINGS,),
+    owns_prefix=False,
+    needs_stacked_etcd=checks.needs_stacked_etcd,
+    without_stacked_etcd="join the node with `kubeadm join`; workers alone can be added with --limit",
+    needs_containerd=lambda situation, _visited: [host for host in situation.nodes if host.in_run],
+    losses=losses.losses,
+    planned=plan.planned,
+    warnings=checks.warnings,
+    summary=summary.summary,
+)

@@ -1,0 +1,44 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The plan of `site` as it is printed."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import aligned, verb
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines import new_nodes
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.course import what_is_left
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import grouped
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+
+
+def summary(situation: Situation, first: str = "initialises the cluster", heading: str = "", further: Iterable[tuple[list[str], str]] = ()) -> list[str]:
+    """The plan as it is printed: one line for each thing that hosts do, and one alone where they do nothing.
+
+    `restore` has its own words for what the first control plane does, its own heading, and further rows.
+    """
+    inputs, course = situation.inputs, situation.course
+    cluster = f"the cluster {inputs.name} (Kubernetes {inputs.kubernetes_version})"
+    if not course.initialise and not course.joining and not course.registering:
+        return [f"Plan: every host of this run belongs to {cluster} already; none has to join."]
+    restored = situation.request.restoration
+    control_planes, workers = situation.joining_as(control_plane=True), situation.joining_as(control_plane=False)
+    left = grouped((situation.hosts[host] for host in course.registering), lambda host: what_is_left(host, situation.request.cluster, restored is not None))
+    replacing = [host.host for host in situation.replacing if host.host not in course.reset]
+    proxies = [proxy.host for proxy in situation.proxies if proxy.in_run]
+    rows = [
+        ([course.primary] if course.initialise else [], first),
+        (course.reset, f"{verb(course.reset, 'has', 'have')} an unfinished kubeadm, which is cleaned first"),
+        (replacing, f"{verb(replacing, 'takes', 'take')} the place of {verb(replacing, 'a node that is dead', 'nodes that are dead')}"),
+        (control_planes, verb(control_planes, "joins as a control plane", "join as control planes, one after the other")),
+        (workers, verb(workers, "joins as a worker", "join as workers")),
+        *((hosts, text) for text, hosts in left.items()),
+        (proxies, verb(proxies, "runs HAProxy", "run HAProxy")),
+    ]
+    address = f" ({inputs.endpoint_address})" if inputs.endpoint_address else ""
+    endpoint = f"{inputs.endpoint_name}{address}, port {situation.endpoint_port}: {situation.endpoint_type.meaning}"
+    grows = "hosts join" if course.joining else "complete"
+    usual = f"Plan: build {cluster}." if course.initialise else f"Plan: {grows} {cluster}, which {course.primary} serves."
+    return [heading or usual, *aligned([*rows, *further, *new_nodes.summary_rows(situation), (["endpoint"], endpoint)])]

@@ -1,0 +1,29 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What keeps a snapshot from being taken."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from pathlib import Path
+
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import kubeconfig
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import NO
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+
+
+def check_archiving(situation: Situation) -> Iterator[Problem]:
+    if not situation.inputs.snapshot_directory and "cluster_snapshot_directory" not in situation.refused_inputs:
+        yield Problem("cluster_snapshot_directory", "is not set", 'write a directory on the controller, such as "{{ inventory_dir }}/snapshots"')
+    directory = Path(situation.inputs.snapshot_directory or "/")
+    wrong = f"{directory} is not a directory" if directory.is_file() else kubeconfig.unwritable(directory)
+    if wrong and situation.inputs.snapshot_directory:
+        yield Problem("cluster_snapshot_directory", wrong, "write another directory on the controller")
+    if not situation.request.vault and situation.request.words.get("snapshot_encrypt") not in NO:
+        yield Problem(
+            "this run",
+            "has no vault password, by which the archive is encrypted: it has the cluster's keys and all its Secrets",
+            "add --ask-vault-pass or --vault-id, or add -e snapshot_encrypt=no and keep the archive where nobody else reads it",
+        )

@@ -1,0 +1,56 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The part of the plan that belongs to an upgrade, and what is printed of it."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.upgrade import Upgrade
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade.steps import next_upgrade
+
+
+def next_step(situation: Situation) -> Upgrade | None:
+    if situation.configured_version is None:
+        return None
+    order = [*situation.order["control_planes"], *situation.order["workers"]]
+    # A worker that is down does not hold the others at its next version.
+    down = [host.host for host in situation.left_behind if not host.control_plane]
+    walked = sorted((one for one in situation.versions if one.host not in down), key=lambda versions: order.index(versions.host))
+    return next_upgrade(walked, situation.configured_version, situation.inputs.kubernetes_version, situation.inputs.upgrade_path, situation.etcd_tag)
+
+
+def todo(situation: Situation) -> list[str]:
+    return [*(situation.upgrade["nodes"] if situation.upgrade else []), *situation.containerd_todo]
+
+
+def needs_drain(situation: Situation) -> bool:
+    """Whether the new kubelet or containerd wants it."""
+    following = situation.upgrade
+    return following is None or any(visit["drain"] for visit in following["nodes"].values()) or bool(situation.containerd_todo)
+
+
+def planned(situation: Situation) -> dict[str, Any]:
+    """An upgrade writes the files of a node from the cluster's ConfigMaps, so they are compared with these first."""
+    return {"compared": [host.host for host in situation.members if situation.upgrade and host.host in situation.upgrade["nodes"]]}
+
+
+def notes(situation: Situation) -> dict[str, str]:
+    return dict.fromkeys(situation.containerd_todo, f"containerd {situation.containerd_version}")
+
+
+def left_behind_notice(_situation: Situation, notice: str) -> str:
+    return f"{notice} Until then, rolling updates of DaemonSets such as kube-proxy can wait, since a node that is down counts against maxUnavailable."
+
+
+def summary(situation: Situation) -> list[str]:
+    following = situation.upgrade
+    if not following or not following["nodes"]:
+        return []
+    further = f", and then to {', '.join(following['further'])}" if following["further"] else ""
+    begun = "goes on with the upgrade of" if situation.upgrade_under_way else "upgrades"
+    there = situation.configured_version
+    way = f"to Kubernetes {following['version']}" if there == following["version"] else f"from Kubernetes {there} to {following['version']}"
+    return [f"Plan: {begun} the cluster {situation.inputs.name} {way}{further}."]

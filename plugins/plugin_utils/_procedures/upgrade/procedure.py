@@ -1,0 +1,50 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The procedure `upgrade`: bring the cluster to another version of Kubernetes."""
+
+from __future__ import annotations
+
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.kubelet_checks import check_removed_flags
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines.machine_checks import APART
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import DESPITE_BUDGETS, DISCARD_SETTINGS, DRAIN_WORDS, TAKEOVER, WALKS, Procedure
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade import checks, losses, plan
+
+UPGRADE = Procedure(
+    name="upgrade",
+    playbook="quorum.kubeadm.upgrade",
+    aspects=WALKS | {"machines"},
+    walks=True,
+    drains=True,
+    words=(TAKEOVER, DESPITE_BUDGETS, *DRAIN_WORDS, DISCARD_SETTINGS),
+    writes=("/etc", "/usr/bin", "/var/lib"),
+    replaces_packages=True,
+    can_wait=True,
+    left_behind_notice=plan.left_behind_notice,
+    checks=(
+        checks.check_upgrade_path,
+        checks.check_upgrade_hosts,
+        checks.check_upgrade_health,
+        checks.check_upgrade_budgets,
+        checks.check_upgrade_etcd,
+        checks.check_upgrade_settings,
+        checks.check_upgrade_gates,
+        check_removed_flags,
+        checks.check_upgrade_apis,
+        checks.check_upgrade_calico,
+        checks.check_upgrade_room,
+    ),
+    obstacles=(checks.check_skew,),
+    refuses_clock=lambda _host, ahead: abs(ahead) > APART,
+    needs_stacked_etcd=lambda _situation, visited: "upgrade takes a snapshot of etcd on a control plane" if any(host.control_plane for host in visited) else "",
+    without_stacked_etcd="upgrade with `kubeadm upgrade`",
+    needs_containerd=lambda _situation, visited: visited,
+    losses=losses.losses,
+    questions=lambda _host, _words: {"upgrade": True},
+    next_upgrade=plan.next_step,
+    todo=plan.todo,
+    needs_drain=plan.needs_drain,
+    planned=plan.planned,
+    notes=plan.notes,
+    summary=plan.summary,
+)

@@ -1,0 +1,17 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The procedure `verify`: check a cluster, and change nothing."""
+
+from __future__ import annotations
+
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import Procedure
+
+VERIFY = Procedure(
+    name="verify",
+    playbook="quorum.kubeadm.verify",
+    aspects=frozenset({"description", "one cluster", "unchanged"}),
+    needs_hosts=False,
+    words=("verify_image",),
+    tests_all_ports=True,
+)
