@@ -26,7 +26,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.other_varia
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import ControllerFiles, Procedure
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure_run import judge, this_run
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Request
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import Refused, make_plan
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import RefusedPlan, make_plan
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.registry import PROCEDURES
 
 HOSTS = {"type": "list", "elements": "str"}
@@ -94,7 +94,7 @@ class ActionModule(ControllerAction):
         request = procedure.prepare(request, ControllerFiles(self._loader.path_dwim, self._text, lambda text: vault.decrypt(self._loader, text)))
         try:
             plan = make_plan(request)
-        except Refused as refused:
+        except RefusedPlan as refused:
             # Printed, since Ansible shows the message of a failure twice, the second time as one line of JSON.
             Display().display(str(refused), color=constants.COLOR_ERROR)
             count = len(refused.problems)

@@ -15,7 +15,8 @@ from ansible.errors import AnsibleActionFail
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.restored_node import SNAPSHOT, STAGED
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import vault
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.secret_modules import SecretAction
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.snapshot_archive import Archive, ArchiveError
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import RefusedValue
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.snapshot_archive import Archive
 
 
 class ActionModule(SecretAction):
@@ -37,7 +38,7 @@ class ActionModule(SecretAction):
                     self.secretly("kubeadm_restore", {**arguments, "_size": archive.description["size"]}, task_vars)
                     self._bring(archive, task_vars)
                     arguments["_files"] = archive.contents["files"]
-            except ArchiveError as error:
+            except RefusedValue as error:
                 raise AnsibleActionFail(str(error)) from error
         return {**result, **self.secretly("kubeadm_restore", arguments, task_vars)}
 

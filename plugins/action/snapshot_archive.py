@@ -15,10 +15,11 @@ from ansible.errors import AnsibleActionFail
 from ansible.utils.display import Display
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.file_parts import PART
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import snapshot_archive as archive
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import vault
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.ansible_values import plain
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.secret_modules import SecretAction
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import RefusedValue
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import snapshot_archive as archive
 
 
 class ActionModule(SecretAction):
@@ -58,7 +59,7 @@ class ActionModule(SecretAction):
             removed = archive.surplus(directory, description["cluster"], given["keep"])
             for old in removed:
                 old.unlink()
-        except (archive.ArchiveError, OSError) as error:
+        except (RefusedValue, OSError) as error:
             raise AnsibleActionFail(f"{path} cannot be written on the controller: {error}") from error
         size = path.stat().st_size
         for line in archive.written(path, description, size, removed):

@@ -71,8 +71,8 @@ from typing import Any, Callable, Sequence
 
 from ansible.errors import AnsibleFilterError
 from ansible.utils.display import Display
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import RefusedValue
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.calico_manifest import (
-    CalicoManifestError,
     CalicoSettings,
     calico_version,
     edit_calico,
@@ -87,7 +87,7 @@ def calico_manifest(documents: Sequence[dict[str, Any]], kubernetes_version: str
     try:
         edited = edit_calico(documents, CalicoSettings(**settings))
         warning = untested(calico_version(documents), kubernetes_version)
-    except (CalicoManifestError, TypeError) as error:
+    except (RefusedValue, TypeError) as error:
         raise AnsibleFilterError(f"quorum.kubeadm.calico_manifest: {error}") from error
     if warning:
         Display().warning(warning)

@@ -11,7 +11,8 @@ from typing import Any
 from ansible.errors import AnsibleFilterError
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._compat.drill_names import current_fault
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_scene import UnknownFault, rounds_of
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import RefusedValue
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_scene import rounds_of
 
 DOCUMENTATION = r"""
 name: drill_rounds
@@ -52,7 +53,7 @@ def drill_rounds(faults: Sequence[str], repeats: int = 1) -> list[tuple[int, str
     asked = {current_fault(fault): fault for fault in faults}
     try:
         return [(repeat, asked.get(fault, fault)) for repeat, fault in rounds_of([current_fault(fault) for fault in faults], int(repeats))]
-    except UnknownFault as error:
+    except RefusedValue as error:
         raise AnsibleFilterError(str(error)) from error
 
 

@@ -11,9 +11,10 @@ from ansible import constants
 from ansible.errors import AnsibleError
 from ansible.parsing.vault import VaultLib, match_encrypt_secret
 
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import RefusedValue
 
-class VaultError(ValueError):
-    """There is no password for it."""
+# Kept for importers.
+VaultError = RefusedValue
 
 
 def has_identity(loader: Any) -> bool:
@@ -31,10 +32,10 @@ def encrypt(loader: Any, plain: bytes) -> bytes:
 
 
 def decrypt(loader: Any, encrypted: bytes) -> bytes:
-    """Decrypt with the first password that fits; raise VaultError where none does."""
+    """Decrypt with the first password that fits; raise RefusedValue where none does."""
     if not has_identity(loader):
-        raise VaultError("this run has no vault password: add --ask-vault-pass, or the --vault-id that it was written with")
+        raise RefusedValue("this run has no vault password: add --ask-vault-pass, or the --vault-id that it was written with")
     try:
         return bytes(loader._vault.decrypt(encrypted))
     except AnsibleError as error:
-        raise VaultError("no vault password of this run is the one that it was written with") from error
+        raise RefusedValue("no vault password of this run is the one that it was written with") from error

@@ -7,6 +7,8 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+
 
 class Problem(NamedTuple):
     """One thing that is wrong: the variable or host, what is wrong with it, and what to write or do."""
@@ -17,3 +19,7 @@ class Problem(NamedTuple):
 
     def __str__(self) -> str:
         return f"{self.subject}: {self.wrong}; {self.write}"
+
+
+class RefusedValue(Refused, ValueError):
+    """The refusal of something that the user has given: an inventory, a manifest, an archive, a password. Callers also catch it as a ValueError."""

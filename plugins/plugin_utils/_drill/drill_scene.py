@@ -9,20 +9,20 @@ from typing import Any, Mapping, Sequence, TypedDict
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_faults import FAULTS, Fault
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.state_file import Worth
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import RefusedValue
 
-
-class UnknownFault(ValueError):
-    """There is no such fault."""
+# Kept for importers.
+UnknownFault = RefusedValue
 
 
 def rounds_of(faults: Sequence[str], repeats: int) -> list[tuple[int, str]]:
     """Each fault once, and then all of them again, each round with its number; without faults, all that need no load.
 
-    Raises UnknownFault for a name that none of them has.
+    Raises RefusedValue for a name that none of them has.
     """
     unknown = [fault for fault in faults if fault not in FAULTS]
     if unknown:
-        raise UnknownFault(f"drill_faults: there is no fault {', '.join(unknown)}; there are {', '.join(FAULTS)}")
+        raise RefusedValue(f"drill_faults: there is no fault {', '.join(unknown)}; there are {', '.join(FAULTS)}")
     chosen = faults or [fault.name for fault in FAULTS.values() if fault.load is None]
     return [(repeat, fault) for repeat in range(1, repeats + 1) for fault in chosen]
 

@@ -12,6 +12,8 @@ import json
 import re
 from typing import Any, Dict, List, NamedTuple, Sequence, Tuple
 
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import RefusedValue
+
 NAMESPACE = "kube-system"
 CONFIG = ("ConfigMap", "calico-config")
 NODE = ("DaemonSet", "calico-node")
@@ -48,9 +50,8 @@ MTU = "__CNI_MTU__"
 # Kubernetes minors that upstream tests a Calico release with.
 TESTED: Dict[Tuple[int, int], Tuple[int, int]] = {(3, 30): (31, 35), (3, 31): (32, 35), (3, 32): (34, 36), (3, 33): (35, 37)}
 
-
-class CalicoManifestError(ValueError):
-    """The manifest or the settings are not what they should be; the text names the object and field, or the setting."""
+# Kept for importers.
+CalicoManifestError = RefusedValue
 
 
 class CalicoSettings(NamedTuple):
@@ -148,10 +149,10 @@ class _Field:
         self._path = path
         self._value = value
 
-    def missing(self, path: str) -> CalicoManifestError:
+    def missing(self, path: str) -> RefusedValue:
         """The error that names the object and the field."""
         where = ".".join(part for part in (self._path, path) if part)
-        return CalicoManifestError(
+        return RefusedValue(
             f"{self._owner} has no {where}: this is not a Calico manifest of a shape that is known (3.26 to 3.33 are); " "use a manifest of such a release"
         )
 
@@ -194,7 +195,7 @@ class _Field:
         """Take arguments out of a command."""
         kept = [argument for argument in self.get(*path) if not pattern.match(argument)]
         if any("bird" in argument for argument in kept):
-            raise CalicoManifestError(
+            raise RefusedValue(
                 f"{self._owner}: {self._path}.{'.'.join(path)} checks BIRD in a way that is not known ({' '.join(kept)}), "
                 "and BIRD does not run with this backend; use the manifest of a release from 3.26 to 3.33"
             )
@@ -205,24 +206,24 @@ def _checked(settings: CalicoSettings) -> Tuple[Encapsulation, str, str, str]:
     """The encapsulation, the backend, and one pod network of each family or an empty text."""
     encapsulation = ENCAPSULATIONS.get(settings.encapsulation)
     if encapsulation is None:
-        raise CalicoManifestError(f"encapsulation is {settings.encapsulation!r}: write one of {', '.join(ENCAPSULATIONS)}")
+        raise RefusedValue(f"encapsulation is {settings.encapsulation!r}: write one of {', '.join(ENCAPSULATIONS)}")
     if settings.backend not in BACKENDS:
-        raise CalicoManifestError(f"backend is {settings.backend!r}: write one of {', '.join(BACKENDS)}")
+        raise RefusedValue(f"backend is {settings.backend!r}: write one of {', '.join(BACKENDS)}")
     backend = encapsulation.backends[0] if settings.backend == "auto" else settings.backend
     if backend not in encapsulation.backends:
-        raise CalicoManifestError(
+        raise RefusedValue(
             f"backend {backend} makes no routes for encapsulation {settings.encapsulation}: write auto or {' or '.join(encapsulation.backends)}"
         )
     subnets: Dict[int, str] = {}
     for subnet in settings.pod_subnets:
         if "/" not in subnet:
-            raise CalicoManifestError(f"pod subnet {subnet!r} has no prefix length: write it like 10.244.0.0/16")
+            raise RefusedValue(f"pod subnet {subnet!r} has no prefix length: write it like 10.244.0.0/16")
         try:
             network = ipaddress.ip_network(subnet)
         except ValueError as error:
-            raise CalicoManifestError(f"pod subnet {subnet!r} is no network: {error}") from error
+            raise RefusedValue(f"pod subnet {subnet!r} is no network: {error}") from error
         if network.version in subnets:
-            raise CalicoManifestError(
+            raise RefusedValue(
                 f"pod subnets {subnets[network.version]} and {subnet} are both IPv{network.version}: Calico's manifest makes one pool of a family; "
                 "write one, and add further IPPools to the cluster afterwards"
             )
@@ -235,7 +236,7 @@ def _find(documents: Sequence[Dict[str, Any]], kind: str, name: str) -> _Field:
         metadata = document.get("metadata", {})
         if (document.get("kind"), metadata.get("namespace"), metadata.get("name")) == (kind, NAMESPACE, name):
             return _Field(f"{kind} {NAMESPACE}/{name}", "", document)
-    raise CalicoManifestError(
+    raise RefusedValue(
         f"The manifest has no {kind} {NAMESPACE}/{name}: it is not Calico's calico.yaml (3.26 to 3.33), "
         "which alone is edited here; apply any other as it is, by the role manifests (cluster_pod_network: manifests)"
     )
@@ -248,7 +249,7 @@ OTHER_KINDS = {"ETCD_ENDPOINTS": "an etcd of its own (calico-etcd.yaml)", "FELIX
 def _check_kind(container: _Field) -> None:
     for entry in container.get("env"):
         if entry.get("name") in OTHER_KINDS and str(entry.get("value", "true")).lower() == "true":
-            raise CalicoManifestError(
+            raise RefusedValue(
                 f"This manifest sets {entry['name']}: it wants {OTHER_KINDS[entry['name']]}; use upstream's calico.yaml or calico-typha.yaml, "
                 "or edit this one yourself, and apply it by the role manifests (cluster_pod_network: manifests)"
             )

@@ -33,6 +33,7 @@ from pathlib import Path
 from typing import Any, TypedDict, cast
 from urllib.parse import urlsplit
 
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import RefusedValue
 
 FORMAT = 1
 DESCRIPTION, SECRETS, FILES, SUMS = "snapshot.json", "secrets.json", "files", "SHA256SUMS"
@@ -42,9 +43,8 @@ TIME = "%Y-%m-%dT%H:%M:%SZ"
 
 Cipher = Callable[[bytes], bytes]
 
-
-class ArchiveError(ValueError):
-    """An archive cannot be read, written or trusted; the text says why, and what to do."""
+# Kept for importers.
+ArchiveError = RefusedValue
 
 
 class EtcdMember(TypedDict):
@@ -118,19 +118,19 @@ def part_count(description: Description) -> int:
 
 
 def checked(parts: Iterable[bytes], description: Description) -> Iterator[bytes]:
-    """Pass the compressed parts of a snapshot on; raise ArchiveError at the end when they are not the one that is described."""
+    """Pass the compressed parts of a snapshot on; raise RefusedValue at the end when they are not the one that is described."""
     digest, tail, length = hashlib.sha256(), b"", 0
     for part in parts:
         try:
             content = tail + zlib.decompress(part, GZIP)
         except zlib.error as error:
-            raise ArchiveError(f"a part of the database is damaged: {error}") from None
+            raise RefusedValue(f"a part of the database is damaged: {error}") from None
         digest.update(content[:-HASH])
         length += len(content) - len(tail)
         tail = content[-HASH:]
         yield part
     if (length, digest.digest(), tail.hex()) != (description["size"], tail, description["sha256"]):
-        raise ArchiveError("the database does not match the hash that etcd gave it")
+        raise RefusedValue("the database does not match the hash that etcd gave it")
 
 
 def _part_name(number: int, encrypted: bool) -> str:
@@ -197,7 +197,7 @@ class Archive:
     """An archive that is read. Whatever it returns was checked before."""
 
     def __init__(self, path: Path, decrypt: Cipher) -> None:
-        """Read the small part; raise ArchiveError when it is no archive, or `decrypt` does not know its password.
+        """Read the small part; raise RefusedValue when it is no archive, or `decrypt` does not know its password.
 
         decrypt: raises ValueError with a reason where it cannot.
         """
@@ -207,13 +207,13 @@ class Archive:
             self._described = self._read(tar, DESCRIPTION)
             self.description = cast(Description, self._json(self._described))
             if self.description.get("format") != FORMAT:
-                raise ArchiveError(
+                raise RefusedValue(
                     f"{path} is of format {self.description.get('format')}, and this collection reads {FORMAT}: use the one that wrote it, or later"
                 )
             secret = self._json(self._small(tar, SECRETS, decrypt))
             files = {name: self._small(tar, FILES + name, decrypt) for name in secret["files"]}
         if any(_digest(content) != secret["files"][name] for name, content in files.items()):
-            raise ArchiveError(f"{path} is damaged: its files are not those that were written")
+            raise RefusedValue(f"{path} is damaged: its files are not those that were written")
         self.contents = cast(Contents, {**secret, "files": {name: content.decode() for name, content in files.items()}})
 
     def _small(self, tar: tarfile.TarFile, name: str, decrypt: Cipher) -> bytes:
@@ -223,7 +223,7 @@ class Archive:
         try:
             return decrypt(content)
         except ValueError as error:
-            raise ArchiveError(f"{self.path} cannot be decrypted: {error}") from None
+            raise RefusedValue(f"{self.path} cannot be decrypted: {error}") from None
 
     @contextlib.contextmanager
     def _opened(self) -> Iterator[tarfile.TarFile]:
@@ -231,22 +231,22 @@ class Archive:
             with tarfile.open(self.path, "r:") as tar:
                 yield tar
         except FileNotFoundError:
-            raise ArchiveError(f"there is no {self.path} on the controller") from None
+            raise RefusedValue(f"there is no {self.path} on the controller") from None
         except (tarfile.TarError, OSError, EOFError) as error:
-            raise ArchiveError(f"{self.path} is no whole archive of a snapshot ({error})") from None
+            raise RefusedValue(f"{self.path} is no whole archive of a snapshot ({error})") from None
 
     def _json(self, content: bytes) -> dict[str, Any]:
         try:
             found = json.loads(content)
         except ValueError as error:
-            raise ArchiveError(f"{self.path} is damaged: {error}") from None
+            raise RefusedValue(f"{self.path} is damaged: {error}") from None
         return cast(dict[str, Any], found)
 
     def _content(self, tar: tarfile.TarFile, name: str) -> bytes:
         try:
             file = tar.extractfile(name)
         except KeyError:
-            raise ArchiveError(f"{self.path} is no whole archive of a snapshot: it has no {name}") from None
+            raise RefusedValue(f"{self.path} is no whole archive of a snapshot: it has no {name}") from None
         return file.read() if file else b""
 
     def _read_sums(self, tar: tarfile.TarFile) -> Mapping[str, str]:
@@ -256,11 +256,11 @@ class Archive:
     def _read(self, tar: tarfile.TarFile, name: str) -> bytes:
         content = self._content(tar, name)
         if _digest(content) != self._sums.get(name):
-            raise ArchiveError(f"{self.path} is damaged: {name} does not match {SUMS}")
+            raise RefusedValue(f"{self.path} is damaged: {name} does not match {SUMS}")
         return content
 
     def parts(self) -> Iterator[bytes]:
-        """Return the compressed parts of the database, one after the other; raise ArchiveError at the first that is not what was written."""
+        """Return the compressed parts of the database, one after the other; raise RefusedValue at the first that is not what was written."""
         # As above.
         from cryptography.exceptions import InvalidTag
         from cryptography.hazmat.primitives.ciphers.aead import AESGCM
@@ -273,15 +273,15 @@ class Archive:
                 try:
                     yield sealer.decrypt(_nonce(number), part, _bound(self._described)) if sealer else part
                 except InvalidTag:
-                    raise ArchiveError(f"{self.path} is damaged: part {number} of the database is not the one that was written") from None
+                    raise RefusedValue(f"{self.path} is damaged: part {number} of the database is not the one that was written") from None
 
     def verify(self) -> None:
-        """Read the whole database; raise ArchiveError unless it is what was archived."""
+        """Read the whole database; raise RefusedValue unless it is what was archived."""
         try:
             for _part in checked(self.parts(), self.description):
                 pass
-        except ArchiveError as error:
-            raise ArchiveError(str(error) if str(self.path) in str(error) else f"{self.path} is damaged: {error}") from None
+        except RefusedValue as error:
+            raise RefusedValue(str(error) if str(self.path) in str(error) else f"{self.path} is damaged: {error}") from None
 
 
 def archive_name(cluster: str, taken: datetime) -> str:

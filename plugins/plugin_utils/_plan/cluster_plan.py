@@ -14,7 +14,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kub
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.bootstrap_tokens import revocable
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import MEMBER_STATES, url_host
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem, RefusedValue
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster import expired_nodes
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines import network_tests
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.visits import left_behind, obstacles
@@ -55,7 +55,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import clu
 PAUSE_TAGS = {number: row.pause for number, row in MINORS.items()}
 
 
-class Refused(ValueError):
+class RefusedPlan(RefusedValue):
     """The plan cannot be made; `problems` are all the reasons."""
 
     def __init__(self, problems: Sequence[Problem], procedure: Procedure) -> None:
@@ -192,15 +192,15 @@ def _ca_certificate(situation: Situation) -> str:
 
 
 def make_plan(request: Request) -> Plan:
-    """Make the plan, or raise Refused with everything that is wrong."""
+    """Make the plan, or raise RefusedPlan with everything that is wrong."""
     read = read_inputs(request.variables)
     if not request.groups.control_planes:
         empty = Problem("control_planes", "there is no control plane in the inventory", "put an odd number of hosts into this group, usually three")
-        raise Refused([empty, *read.problems], request.procedure)
+        raise RefusedPlan([empty, *read.problems], request.procedure)
     situation = look(request, read)
     problems = [*read.problems, *problems_of(situation)] or obstacles.problems(situation, _todo(situation), _drains(situation))
     if problems:
-        raise Refused(problems, request.procedure)
+        raise RefusedPlan(problems, request.procedure)
 
     inputs, course = situation.inputs, situation.course
     primary = situation.hosts[course.primary]
@@ -216,7 +216,7 @@ def make_plan(request: Request) -> Plan:
     balancer, places = _balancer(situation), plan_places(situation)
     refusal = _refusal_of_kubeadm(situation, kubeadm, nodes[course.primary]["init_configuration"])
     if refusal:
-        raise Refused([refusal], request.procedure)
+        raise RefusedPlan([refusal], request.procedure)
     shared = Plan(
         inputs=without_secrets(inputs),
         endpoint=Endpoint(

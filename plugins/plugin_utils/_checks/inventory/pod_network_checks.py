@@ -12,7 +12,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.manifests import ManifestError
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem, RefusedValue
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.address_checks import _contains
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import calico_manifest
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.calico_manifest import ENCAPSULATIONS
@@ -77,7 +77,7 @@ def check_pod_network(situation: Situation) -> Iterator[Problem]:
                 yield Problem(name, wrong, f"write the path or URL of a manifest that the controller can read{into}")
             except ManifestError as error:
                 yield Problem(name, " ".join(str(error).split()), "correct it, or write another one")
-            except calico_manifest.CalicoManifestError as error:
+            except RefusedValue as error:
                 wrong, _semicolon, write = str(error).partition("; ")
                 yield Problem(name, f"{source}: {wrong}", write)
 

@@ -11,8 +11,7 @@ from dataclasses import replace
 from typing import Any, cast
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import Cluster
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.snapshot_archive import ArchiveError
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem, RefusedValue
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import ControllerFiles
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Node, Request
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.restoration import PlannedRestore, Restoration, Snapshot
@@ -100,7 +99,7 @@ def _snapshot(request: Request, controller: ControllerFiles) -> tuple[Snapshot |
         if host:
             return from_host(host, request.found[host]["snapshot"] if host in request.groups.control_planes and host in request.found else None), None
         snapshot = from_archive(controller.locate(path), controller.decrypt)
-    except ArchiveError as error:
+    except RefusedValue as error:
         return None, Problem("-e restore", str(error), write)
     if any(values.get("cluster_encryption_keys") or values.get("cluster_encryption_kms_socket") for values in request.variables.values()):
         return snapshot, None  # check_encryption_keys looks for the keys, whatever file they were in

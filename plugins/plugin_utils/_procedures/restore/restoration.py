@@ -20,8 +20,8 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates i
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state import encryption_at_rest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import CA_CERTIFICATE
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.shared_keys import SHARED, missing
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.snapshot_archive import Archive, ArchiveError, Cipher, taken_at
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem, RefusedValue
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.snapshot_archive import Archive, Cipher, taken_at
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.restoration import Snapshot
 
 TIME = "%Y-%m-%d %H:%M UTC"
@@ -42,12 +42,12 @@ OF_NO_CLUSTER: Mapping[str, Any] = {
 
 
 def from_archive(path: str, decrypt: Cipher) -> Snapshot:
-    """Read an archive and check all of it; raise ArchiveError with the reason why no cluster can be restored from it."""
+    """Read an archive and check all of it; raise RefusedValue with the reason why no cluster can be restored from it."""
     archive = Archive(Path(path), decrypt)
     files = archive.contents["files"]
     lacking = missing(files)
     if lacking:
-        raise ArchiveError(f"{path} has no {', '.join(lacking)}, which a control plane needs")
+        raise RefusedValue(f"{path} has no {', '.join(lacking)}, which a control plane needs")
     archive.verify()
     return Snapshot(
         path=path,
@@ -68,11 +68,11 @@ def place(restore: str) -> tuple[str, str]:
 
 
 def from_host(host: str, found: FoundSnapshot | None) -> Snapshot:
-    """A file that a control plane has, as module node_info told of it; raise ArchiveError with the reason why no cluster can be restored from it."""
+    """A file that a control plane has, as module node_info told of it; raise RefusedValue with the reason why no cluster can be restored from it."""
     if found is None:
-        raise ArchiveError(f"{host} is no control plane of this run that answers")
+        raise RefusedValue(f"{host} is no control plane of this run that answers")
     if found["problem"] or not (found["ca_hash"] and found["ca_certificate"] and found["taken"]):
-        raise ArchiveError(f"{host}: {found['problem'] or 'it has no CA'}")
+        raise RefusedValue(f"{host}: {found['problem'] or 'it has no CA'}")
     return Snapshot(
         path=found["path"],
         host=host,

@@ -19,7 +19,7 @@ from ansible_collections.quorum.kubeadm.plugins.filter.containerd_config import 
 from ansible_collections.quorum.kubeadm.plugins.filter.containerd_restarts import containerd_restarts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.containerd_facts import redacted
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import containerd_config as config
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.drift import Seen
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.preservation import judge
 

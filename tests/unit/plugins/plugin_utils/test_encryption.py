@@ -15,7 +15,8 @@ import pytest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import FILE, Layout, Provider, layout, mark
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import read_inputs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import look
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import Refused, make_plan
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import make_plan
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.plan_types import Plan
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.encryption import files, planned
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.restoration import Snapshot

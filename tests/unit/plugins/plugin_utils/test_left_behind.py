@@ -8,7 +8,7 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 
 from .test_cluster_plan import ADDRESSES, CONTROL_PLANES, SIX, WORKERS, at, control_plane, plan
 

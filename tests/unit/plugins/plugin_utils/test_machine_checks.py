@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 
 from ...samples import condition
 from .test_cluster_plan import ADDRESSES, CLUSTER, CONTROL_PLANES, SIX, control_plane, living, node, plan, worker

@@ -13,7 +13,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import inv
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import read_inputs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore.plan import restoring
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import look
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.plan_types import Plan
 
 from .test_cluster_plan import ADDRESSES, CLUSTER, CONTROL_PLANES, SIX, living, node, plan, request

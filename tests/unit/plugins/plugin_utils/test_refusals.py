@@ -18,7 +18,8 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import cal
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import cluster_bundle, manifest_source, package_repository
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import Untemplated
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Request
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import Refused, make_plan
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import make_plan
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.inventory_groups import Started
 
 from ...samples import condition
