@@ -27,7 +27,26 @@ LAYERS = [
     "module_utils._node",
     "module_utils._drill",
     "module_utils._compat",
+    "plugin_utils._base",
+    "plugin_utils._schemas",
+    "plugin_utils._formats",
+    "plugin_utils._inputs",
+    "plugin_utils._sources",
+    "plugin_utils._model",
+    "plugin_utils._render",
+    "plugin_utils._drift",
+    "plugin_utils._checks",
+    "plugin_utils._drill",
+    "plugin_utils._procedures",
+    "plugin_utils._plan",
+    "plugin_utils._ansible",
+    "plugin_utils._compat",
 ]
+# Only `python -m` runs it, which follows no redirect.
+OUTSIDE_PACKAGES = {"plugin_utils.cluster_inputs.py"}
+# The definitions of all inputs: a table without logic.
+TABLES = {"plugins/plugin_utils/_inputs/cluster_inputs.py"}
+PAGES = {"DOCUMENTATION", "EXAMPLES", "RETURN"}
 
 
 def imported_by(path):
@@ -51,7 +70,7 @@ def test_a_package_imports_only_from_those_below_it(layer):
 
 
 def test_every_file_is_in_a_package():
-    assert {".".join(path.relative_to(PLUGINS).parts[:2]) for path in PLUGINS.glob("module_utils/**/*.py")} == set(LAYERS)
+    assert {".".join(path.relative_to(PLUGINS).parts[:2]) for path in PLUGINS.glob("*_utils/**/*.py")} == {*LAYERS, *OUTSIDE_PACKAGES}
 
 
 def test_modules_import_nothing_of_the_controller():
@@ -59,10 +78,24 @@ def test_modules_import_nothing_of_the_controller():
 
 
 def test_a_folder_has_at_most_15_files():
-    sizes = {str(folder.relative_to(PLUGINS)): len(list(folder.glob("*.py"))) for folder in PLUGINS.glob("module_utils/**/")}
+    """Utility folders, that is: Ansible takes the name of a module or an action from its place, so those folders are flat."""
+    folders = [*PLUGINS.glob("*_utils/**/"), *PLUGINS.parent.glob("roles/*/files/")]
+    sizes = {str(folder.relative_to(PLUGINS.parent)): len(list(folder.glob("*.py"))) for folder in folders}
     assert {folder: size for folder, size in sizes.items() if size > 15} == {}
 
 
-def test_a_file_has_at_most_500_lines():
-    sizes = {str(path.relative_to(PLUGINS)): path.read_text(encoding="utf-8").count("\n") for path in PLUGINS.glob("module_utils/**/*.py")}
-    assert {path: size for path, size in sizes.items() if size > 500} == {}
+def lines_of_logic(path):
+    """Count the lines of a file without the documentation of a plugin, which Ansible wants in it."""
+    text = path.read_text(encoding="utf-8")
+    pages = [node for node in ast.parse(text).body if isinstance(node, ast.Assign) and getattr(node.targets[0], "id", None) in PAGES]
+    return text.count("\n") - sum(page.end_lineno - page.lineno + 1 for page in pages)
+
+
+def test_a_file_has_at_most_500_lines_of_logic():
+    sizes = {str(path.relative_to(PLUGINS.parent)): lines_of_logic(path) for path in (*PLUGINS.rglob("*.py"), *PLUGINS.parent.glob("roles/*/files/*.py"))}
+    assert {path: size for path, size in sizes.items() if size > 500 and path not in TABLES} == {}
+
+
+@pytest.mark.parametrize("table", sorted(TABLES))
+def test_a_table_has_no_function(table):
+    assert [node.name for node in ast.walk(ast.parse((PLUGINS.parent / table).read_text(encoding="utf-8"))) if isinstance(node, ast.FunctionDef)] == []
