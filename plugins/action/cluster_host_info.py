@@ -61,7 +61,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]  # the base class is untyp
         busy = told.get("node", {}).get("busy")
         if busy:
             host = self._task.delegate_to or variables["inventory_hostname"]
-            Display().display(f"{host}: a kubeadm of an earlier run is still at work. Waiting for its end, at most {PATIENCE:g} seconds: {', '.join(busy)}")
+            Display().display(f"{host}: kubeadm from an earlier run is still running. Waiting at most {PATIENCE:g} seconds: {', '.join(busy)}")
             told = self._execute_module(module_name=MODULE, module_args={**asked, "patience": PATIENCE}, task_vars=task_vars)
         node = told.get("node")
         if node:

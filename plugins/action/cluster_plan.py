@@ -98,7 +98,7 @@ class ActionModule(ControllerAction):
             # Printed, since Ansible shows the message of a failure twice, the second time as one line of JSON.
             Display().display(str(refused), color=constants.COLOR_ERROR)
             count = len(refused.problems)
-            failure = {"failed": True, "msg": f"{count} problem{'s' if count > 1 else ''}; the lines above say what to write or do"}
+            failure = {"failed": True, "msg": f"{count} problem{'s' if count > 1 else ''}; see the messages above"}
             return plan_keys.failed(self._task.args, failure, refused.problems)
         if procedure.gives_steps:
             plan["summary"] += inventory_groups.outside(task_vars["groups"], set(hosts))

@@ -31,5 +31,5 @@ class ActionModule(ControllerAction):
         if verdict.refusal:
             # Printed, since Ansible would show a failure's message as one line of JSON.
             Display().display("\n".join(verdict.refusal), color=constants.COLOR_ERROR)
-            return {"failed": True, "msg": "settings would be lost; the lines above say what to write or do"}
+            return {"failed": True, "msg": "settings would be lost; see the messages above"}
         return hidden({"changed": False, "documents": verdict.documents})

@@ -214,7 +214,7 @@ plan:
     notes:
       description: What sets hosts apart when they are visited, in words for the user.
       type: dict
-      sample: {cp2: has the endpoint's address}
+      sample: {cp2: holds the virtual IP}
     left_behind:
       description: The nodes that are not Ready and that C(--limit) excludes, as C(hosts) of the inventory and C(nodes) of the cluster, and a C(notice) of them.
       type: dict

@@ -37,5 +37,5 @@ summary:
   returned: always
   type: list
   elements: str
-  sample: ["Done: the cluster kubernetes (Kubernetes 1.37.2) is as the inventory says; no host had to join."]
+  sample: ["Done: the cluster kubernetes (Kubernetes 1.37.2) matches the inventory; no host had to join."]
 """

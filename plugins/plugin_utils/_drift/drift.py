@@ -23,6 +23,8 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_co
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import taint_kind, taint_text
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import MEMBER_STATES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import aligned
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift import wording
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.wording import SERVED_NAME
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import kubeadm_patches
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.node_marks import CONTROL_PLANE_TAINT, is_passing
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render import api_server_files, encryption
@@ -39,7 +41,6 @@ LOADER: Any = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
 SYSTEMD_RESOLVED = "/run/systemd/resolve/resolv.conf"
 # A control plane mounts those of them that were there when kubeadm wrote its manifest (caCertsExtraVolumePaths in phases/controlplane/volumes.go).
 CA_VOLUMES = frozenset({"etc-pki-ca-trust", "etc-pki-tls-certs", "etc-ca-certificates", "usr-share-ca-certificates", "usr-local-share-ca-certificates"})
-SERVED_NAME = "a name in the API server's certificate"
 MANIFESTS = "/etc/kubernetes/manifests/"
 PATCH_OF_THIS_NODE = kubeadm_patches.of_kubelet({})["path"]
 # The ConfigMaps of kube-system that kubeadm writes its documents to.
@@ -61,8 +62,7 @@ class Difference(NamedTuple):
     """The procedure that applies it."""
 
     def __str__(self) -> str:
-        is_there = f"is {self.there}" if self.there else "is not there"
-        return f"{self.subject} {is_there}; described: {self.wanted or 'nothing'}"
+        return wording.instruction(self.subject, self.there, self.wanted)
 
 
 class Seen(NamedTuple):
@@ -104,14 +104,14 @@ class Drift(NamedTuple):
         for procedure in PROCEDURES:
             found = [one for one in self.differences if one.procedure == procedure]
             if found:
-                told.append(f"ansible-playbook quorum.kubeadm.{procedure} applies this:")
+                told.append(f"ansible-playbook quorum.kubeadm.{procedure} applies these changes:")
                 told += aligned((having, text) for text, having in _together(found).items())
         return told + [f"{host} could not be compared: {why}" for host, why in self.not_compared.items()]
 
     @property
     def lines(self) -> list[str]:
         """The rows with a heading; nothing where there is no difference."""
-        return ["Drift: the cluster is not what the inventory describes.", *(f"  {row}" for row in self.rows)] if self.rows else []
+        return ["Drift: the cluster differs from the inventory.", *(f"  {row}" for row in self.rows)] if self.rows else []
 
 
 def _together(found: Sequence[Difference]) -> dict[str, list[str]]:
@@ -125,7 +125,7 @@ def _together(found: Sequence[Difference]) -> dict[str, list[str]]:
             fields.setdefault(document, []).append(path)
         else:
             having.setdefault(str(one), []).append(one.host or "the cluster")
-    return {**having, **{f"{document} differs in {', '.join(paths)}": ["the cluster"] for document, paths in fields.items()}}
+    return {**having, **{f"update {', '.join(paths)} in {document}": ["the cluster"] for document, paths in fields.items()}}
 
 
 def compare(seen: Seen) -> Drift:
@@ -187,7 +187,7 @@ def _files(host: str, seen: Seen) -> Iterator[Difference]:
         if is_mixed[is_manifest]:
             continue
         if file["there"] is None:
-            yield Difference(file["path"], host, "", "a file of kubeadm's", "reconfigure")
+            yield Difference(file["path"], host, "", wording.KUBEADMS_FILE, "reconfigure")
         elif is_manifest:
             yield from _each(component, host, changes(_pod(file["there"], component), _pod(file["wanted"], component)))
         elif component == "kubeadm-flags":
@@ -199,17 +199,17 @@ def _files(host: str, seen: Seen) -> Iterator[Difference]:
 def _own_files(host: str, seen: Seen) -> Iterator[Difference]:
     for result in seen.written.get(host, {}).get("results", []):
         if result.get("changed"):
-            yield Difference(result["item"]["path"], host, "missing or out of date", "the inventory's", "reconfigure")
+            yield Difference(result["item"]["path"], host, "missing or out of date", wording.INVENTORYS, "reconfigure")
 
 
 def _documents(host: str, file: Mapping[str, Any]) -> Iterator[Difference]:
     """What differs in a document that an API server reads; of its fields, which can be long, the names alone."""
     if file["there"] is None:
-        yield Difference(file["path"], host, "", "the inventory's", "reconfigure")
+        yield Difference(file["path"], host, "", wording.INVENTORYS, "reconfigure")
         return
     for field in dict.fromkeys(change.path.partition(".")[0] for change in changes(parse(file["there"]), parse(file["wanted"]))):
         how = ", which API servers read without a restart" if api_server_files.is_reloaded(file["path"], field) else ""
-        yield Difference(f"{os.path.basename(file['path'])} {field}".strip(), host, "out of date", f"the inventory's{how}", "reconfigure")
+        yield Difference(f"{os.path.basename(file['path'])} {field}".strip(), host, "out of date", f"{wording.INVENTORYS}{how}", "reconfigure")
 
 
 def _each(component: str, host: str, found: Iterable[Change]) -> Iterator[Difference]:
@@ -265,7 +265,7 @@ def changes(there: Any, wanted: Any, path: str = "") -> Iterator[Change]:
             yield from changes(there.get(name), wanted.get(name), f"{path}.{name}" if path else name)
     elif there != wanted and not (_is_empty(there) and _is_empty(wanted)):
         # No document is said in whole.
-        yield Change(path, _said(there, path), _said(wanted, path)) if path else Change(path, "something else", "a document of kubeadm's")
+        yield Change(path, _said(there, path), _said(wanted, path)) if path else Change(path, "something else", wording.KUBEADMS_DOCUMENT)
 
 
 def _names_alone(value: Any, path: str) -> Any:
@@ -332,7 +332,7 @@ def _processes(host: str, seen: Seen) -> Iterator[Difference]:
     if left:
         yield Difference("the kubelet's API server", host, left[0], left[1], "reconfigure")
     for component in seen.found[host].get("outdated_components", []):
-        yield Difference(f"{component} process", host, "older than the files that it reads", "started anew", "reconfigure")
+        yield Difference(f"{component} process", host, "older than the files that it reads", wording.RESTARTED, "reconfigure")
 
 
 # What the cluster keeps for all nodes.

@@ -64,7 +64,7 @@ def what_is_left(host: Host, cluster: Cluster | None, restored: bool = False) ->
         return f"registered again: {lost}"
     # Whoever looks at it while its API server does not answer would take it for half of a join, and have it join anew.
     done = host.state in MEMBER_STATES and host.found is not None and host.found["unfinished"]
-    return "complete: its kubeadm had done its work when it was killed" if done else ""
+    return "complete: kubeadm had finished when it was interrupted" if done else ""
 
 
 def _step(host: Host, initialises: bool, left: str) -> Step:

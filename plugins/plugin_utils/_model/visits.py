@@ -70,7 +70,7 @@ def lines(made: Visits, procedure: str, drained: Collection[str], notes: Mapping
     """
     nodes = [*made["control_planes"], *made["workers"]]
     if not nodes:
-        return [f"Plan: no node of this run has anything to be done by {procedure}."]
+        return [f"Plan: no node of this run needs {procedure}."]
     if not in_turn:
         return [f"Plan: {procedure} works on {', '.join(nodes)} at the same time, and takes none of them out of service."]
 
@@ -97,7 +97,7 @@ def failures(hosts: Sequence[str], hostvars: Mapping[str, Mapping[str, Any]], at
         if facts.get("visit_failed"):
             told[host] = str(facts["visit_failed"])
         elif facts.get("visit_ended") and facts.get("visit_stage") != "done":
-            told[host] = "its visit was not seen to come to its end"
+            told[host] = "its visit was not confirmed as finished"
     if at_end and not told:
         # Only of a node that no inventory has, the plan does not see that.
         told = {host: "it was not visited, since --limit excludes it" for host in hosts if not hostvars[host].get("visit_ended")}

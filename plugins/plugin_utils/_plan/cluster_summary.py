@@ -39,11 +39,11 @@ def summary(plan: Mapping[str, Any], check_mode: bool, verify: str, is_as_descri
     if plan["closing"]:
         return list(plan["closing"])
     if not plan["initialise"] and not plan["joining"] and not plan["registering"]:
-        return [f"Done: {cluster} is as the inventory says; no host had to join." if is_as_described else f"Done: no host had to join {cluster}."]
+        return [f"Done: {cluster} matches the inventory; no host had to join." if is_as_described else f"Done: no host had to join {cluster}."]
     control_planes, workers = plan["joining_control_planes"], plan["joining_workers"]
     serving = [host for host, node in plan["nodes"].items() if node["control_plane"]]
     rows = [
-        ([plan["primary"]] if plan["initialise"] else [], "began with the snapshot" if plan["restore"] else "initialised the cluster"),
+        ([plan["primary"]] if plan["initialise"] else [], "restored the snapshot" if plan["restore"] else "initialised the cluster"),
         (control_planes, "joined as a control plane" if len(control_planes) == 1 else "joined as control planes"),
         (workers, "joined as a worker" if len(workers) == 1 else "joined as workers"),
         (plan["registering"], "registered again"),

@@ -28,12 +28,12 @@ def check_lease(situation: Situation) -> Iterator[Problem]:
     elif situation.said(TAKEOVER) or TAKEOVER not in procedure.words:
         return
     elif situation.request.lease_verdict == "unknown" and lease["run"]:
-        yield Problem("this cluster", f"{what}, {by}, and from here it cannot be seen whether that run lives", f"wait until it has ended; {dead}")
+        yield Problem("this cluster", f"{what}, {by}, and this controller cannot tell whether that run is alive", f"wait until it has ended; {dead}")
     elif lease["procedure"] != procedure.name and not _only_forgets(situation):
         ended = lease["failed"] or f"its run, {by}, is dead"
         known = PROCEDURES.get(lease["procedure"])
-        command = f"run `ansible-playbook {known.playbook}` to its end first, with the same options as then" if known else "end it first"
-        yield Problem("this cluster", f"{lease['procedure']} did not come to its end ({ended})", f"{command}, or add -e {TAKEOVER}=yes to leave it as it is")
+        command = f"run `ansible-playbook {known.playbook}` again first, with the same options" if known else "end it first"
+        yield Problem("this cluster", f"{lease['procedure']} did not finish ({ended})", f"{command}, or add -e {TAKEOVER}=yes to leave it as it is")
 
 
 def warn_of_nodes_left(situation: Situation) -> Iterator[str]:

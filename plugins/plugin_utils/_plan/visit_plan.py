@@ -51,8 +51,8 @@ def _drains(situation: Situation) -> bool:
 def _notes(situation: Situation) -> dict[str, str]:
     """What sets a node apart when nodes are visited one after the other."""
     said = [
-        (situation.etcd_leader, "leads etcd"),
-        (situation.active_router, "has the endpoint's address"),
+        (situation.etcd_leader, "etcd leader"),
+        (situation.active_router, "holds the virtual IP"),
         *((host, "an earlier run has not put it back into service") for host in situation.left_in_maintenance),
         *situation.request.procedure.notes(situation).items(),
     ]

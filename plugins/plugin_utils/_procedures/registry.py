@@ -64,10 +64,10 @@ def refused_words(procedure: Procedure, said: Iterable[str]) -> Iterator[Problem
             # -e goes before what a playbook gives its roles, so the plan would say one thing and a role do another.
             yield Problem(f"-e {word}", "is a variable of a role, which gets it from the plan", f"write -e {GIVEN_TO_ROLES[word]}")
         elif word == CHOSEN_BY:
-            yield Problem(f"-e {word}", "a playbook says itself which procedure it is", "start the playbook of the one that you want")
+            yield Problem(f"-e {word}", "is set by each playbook", "start the playbook of the one that you want")
         elif word in ("node", "nodes", "host", "hosts", "limit") and (procedure.walks or procedure.gives_steps) and not procedure.removes_by:
             # Kubespray's users write node=w1, and would get all of them.
-            yield Problem(f"-e {word}", "chooses no hosts", "write --limit in its place, such as --limit w1")
+            yield Problem(f"-e {word}", "does not select hosts", "write --limit in its place, such as --limit w1")
         elif word in procedure.words or not owners:
             continue
         elif procedure in owners:

@@ -82,7 +82,7 @@ def check_outside_etcd(situation: Situation) -> Iterator[Problem]:
             listed(hosts),
             f"etcd on {situation.course.primary} knows no member there: the cluster was restored, or the member was removed, while the machine was away",
             f"if nobody needs the data that are left there, run `{remove_command(hosts)}`, and then `ansible-playbook quorum.kubeadm.site`, "
-            "which lets it join anew",
+            "which joins it again",
         )
 
 
@@ -174,6 +174,6 @@ def check_members(situation: Situation) -> Iterator[Problem]:
     for name in dead_members(situation) if situation.joining_as(control_plane=True) else ():
         yield Problem(
             f"etcd member {name}",
-            f"does not answer, and meanwhile etcd does not take in {listed(situation.joining_as(control_plane=True))}",
+            f"does not answer, and meanwhile etcd cannot add {listed(situation.joining_as(control_plane=True))}",
             f"if its machine is gone, run `{remove_command([name])}`; else repair it",
         )

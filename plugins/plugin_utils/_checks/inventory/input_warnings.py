@@ -28,10 +28,10 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render import encr
 def check_variables(situation: Situation) -> Iterator[Problem]:
     for name, meant in situation.unread.items():
         if name in situation.request.said:
-            yield Problem(f"-e {name}", "is no input, and has no effect here", f"write -e {meant}")
+            yield Problem(f"-e {name}", "is not an input, and has no effect", f"write -e {meant}")
             continue
         known = name in MEANT
-        yield Problem(name, "is no input, and has no effect here", f"write {meant}; if another tool needs {name}, set both" if known else f"write {meant}")
+        yield Problem(name, "is not an input, and has no effect", f"write {meant}; if another tool needs {name}, set both" if known else f"write {meant}")
 
 
 # Inputs that have an effect beside a value of another one alone.

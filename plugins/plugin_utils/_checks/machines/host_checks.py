@@ -43,7 +43,7 @@ def check_reached(situation: Situation) -> Iterator[Problem]:
         if host.in_run and host.found and host.found["busy"]:
             yield Problem(
                 host.host,
-                f"a kubeadm that an earlier run has started is still at work ({listed(host.found['busy'])})",
+                f"kubeadm from an earlier run is still running ({listed(host.found['busy'])})",
                 "wait for it or end it, and run again",
             )
 
@@ -57,8 +57,8 @@ def check_systems(situation: Situation) -> Iterator[Problem]:
                 runs = system["name"] or f"{system['id']} {system['version_id']}"
                 yield Problem(host.host, f"runs {runs}, which is not supported", f"install {SYSTEMS}")
             elif system["architecture"] not in ARCHITECTURES:
-                wrong = f"has a processor or a system of {system['architecture']}, for which there is no Kubernetes"
-                yield Problem(host.host, wrong, f"take a machine of {' or '.join(ARCHITECTURES)}")
+                wrong = f"has the architecture {system['architecture']}, which Kubernetes does not support"
+                yield Problem(host.host, wrong, f"use a machine with {' or '.join(ARCHITECTURES)}")
 
 
 def check_names(situation: Situation) -> Iterator[Problem]:

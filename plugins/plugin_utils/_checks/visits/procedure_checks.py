@@ -28,7 +28,7 @@ def check_words(situation: Situation) -> Iterator[Problem]:
         if name in procedure.numbers and not re.fullmatch(r"\d+", str(value)):
             yield Problem(f"-e {name}", f"is {value!r}", "write a whole number")
         elif name.endswith("_timeout") and not int(value):
-            yield Problem(f"-e {name}", "is 0, and nothing is done within no time", "write seconds, or leave it out")
+            yield Problem(f"-e {name}", "must be greater than 0", "write seconds, or leave it out")
 
 
 def check_nodes_serve(situation: Situation) -> Iterator[Problem]:

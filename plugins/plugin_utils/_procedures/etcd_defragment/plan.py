@@ -37,7 +37,7 @@ def todo(situation: Situation) -> list[str]:
 
 
 def notes(situation: Situation) -> dict[str, str]:
-    return {host: f"etcd gives back {size} MiB" for host, size in gives_back(situation).items()}
+    return {host: f"etcd can free {size} MiB" for host, size in gives_back(situation).items()}
 
 
 def left_behind_notice(situation: Situation, notice: str) -> str:

@@ -11,7 +11,8 @@ from typing import Any, TypedDict
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import MANIFESTS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.reconfiguration import component_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import KUBELET_FILES
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.drift import SERVED_NAME, Difference, Drift
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.drift import Difference, Drift
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.wording import SERVED_NAME
 
 COMPONENTS = ("etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler", "kubelet")
 SHARED = ("kubeadm-config", "kubelet-config", "kube-proxy", "coredns")
@@ -86,5 +87,6 @@ def reconfiguration(drift: Drift, plan: Mapping[str, Any]) -> Reconfiguration:
 def obstacles(drift: Drift) -> list[str]:
     """What has to be done before the settings of a cluster can be changed: while versions are mixed, its documents are the upgrade's."""
     mixed = [one for one in drift.differences if one.procedure == "upgrade" and one.subject != "containerd"]
-    versions = [f"{one.host or 'the cluster'}: {one}; run `ansible-playbook quorum.kubeadm.upgrade` first" for one in mixed]
+    first = "run `ansible-playbook quorum.kubeadm.upgrade` first"
+    versions = [f"{one.host or 'the cluster'}: {one.subject} is {one.there}, and the inventory has {one.wanted}; {first}" for one in mixed]
     return [*versions, *(f"{host} could not be compared: {why}" for host, why in drift.not_compared.items())]

@@ -56,7 +56,7 @@ def check_last_control_plane(situation: Situation) -> Iterator[Problem]:
     if leaving and not staying and not situation.course.initialise:
         yield Problem(
             listed(leaving),
-            f"{'is' if len(leaving) == 1 else 'are'} all that the cluster has of control planes, and it would be gone",
+            f"{'is the last control plane' if len(leaving) == 1 else 'are the last control planes'}, and the cluster needs one",
             "add another one first, by `ansible-playbook quorum.kubeadm.site`; "
             "the whole cluster is taken off its machines by `ansible-playbook quorum.kubeadm.reset`",
         )
@@ -77,10 +77,10 @@ def check_quorum(situation: Situation) -> Iterator[Problem]:
 def check_endpoint_without(situation: Situation) -> Iterator[Problem]:
     """Whether the others go on serving the endpoint, and all of them learn that somebody has left."""
     if situation.inventory.proxies and not situation.request.groups.proxies:
-        yield Problem(listed(situation.inventory.proxies), "would leave nobody in the group proxies", "add another proxy first")
+        yield Problem(listed(situation.inventory.proxies), "would leave the group proxies empty", "add another proxy first")
     left_out = [proxy for proxy, answers in situation.proxies_left_out.items() if answers]
     if left_out and removal.changes_endpoint(situation):
-        yield Problem(listed(left_out), "has to forget who leaves, but this run excludes it", "add it to --limit, or run without")
+        yield Problem(listed(left_out), "has to be updated when a node leaves, but this run excludes it", "add it to --limit, or run without")
 
 
 def needs_stacked_etcd(situation: Situation, _visited: Sequence[Host]) -> str:

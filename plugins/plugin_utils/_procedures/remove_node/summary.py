@@ -26,7 +26,7 @@ def note(host: Host) -> str:
         return "is dead"
     if not host.node:
         return "is only a proxy"
-    return {"clean": "nothing of the cluster is on it any more", "half_joined": "has joined by half"}.get(host.state or "", "")
+    return {"clean": "nothing of the cluster is on it any more", "half_joined": "is partly joined"}.get(host.state or "", "")
 
 
 def notes(situation: Situation) -> dict[str, str]:

@@ -19,7 +19,7 @@ def check_authorities(situation: Situation) -> Iterator[Problem]:
     for host in situation.control_planes:
         expired = [name for name in host.expired(situation.request.now) if name in AUTHORITIES] if host.state == "control_plane" else []
         if expired:
-            yield Problem(host.host, f"{listed(expired)} has expired", "no procedure makes a CA anew yet: build a new cluster")
+            yield Problem(host.host, f"{listed(expired)} has expired", "CA rotation is not supported: build a new cluster")
 
 
 # Seconds. CertificateBackdate in cmd/kubeadm/app/constants/constants.go: what a clock further ahead signs is not yet valid for the others.

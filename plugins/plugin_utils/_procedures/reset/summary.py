@@ -15,8 +15,8 @@ def closing(situation: Situation) -> list[str]:
     left = [host.host for host in situation.hosts.values() if not host.in_run]
     rows = [
         (["kept"], kept),
-        (["build it anew by"], "ansible-playbook quorum.kubeadm.site"),
+        (["rebuild it with"], "ansible-playbook quorum.kubeadm.site"),
         (["keep switched off"] if left else [], f"{', '.join(left)}, which this run excluded. To clean it later, run this again with --limit"),
-        (["of no use any more"] if inputs.fetch_kubeconfig_to else [], inputs.fetch_kubeconfig_to),
+        (["no longer valid"] if inputs.fetch_kubeconfig_to else [], inputs.fetch_kubeconfig_to),
     ]
     return [f"Done: the cluster {inputs.name} is off {', '.join(host.host for host in situation.hosts.values() if host.in_run)}.", *aligned(rows)]

@@ -24,7 +24,7 @@ def summary(situation: Situation) -> list[str]:
         (["lost"], lost(restored.snapshot, situation.request.now)),
     ]
     heading = f"Plan: restore the cluster {inputs.name} (Kubernetes {inputs.kubernetes_version}) from {restored.snapshot['path']}."
-    return site_summary(situation, "begins with the snapshot", heading, rows)
+    return site_summary(situation, "restores the snapshot", heading, rows)
 
 
 def warnings(situation: Situation) -> Iterator[str]:

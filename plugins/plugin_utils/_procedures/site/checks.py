@@ -39,5 +39,5 @@ def warnings(situation: Situation) -> list[str]:
             f"cluster by `{remove_command(left_out)}`."
         )
     if dead:
-        warnings.append(f"etcd counts on {listed(dead)}, which does not answer: if the machine is gone, run `{remove_command(dead)}`.")
+        warnings.append(f"etcd has the member {listed(dead)}, which does not answer: if the machine is gone, run `{remove_command(dead)}`.")
     return warnings

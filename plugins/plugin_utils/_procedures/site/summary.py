@@ -30,7 +30,7 @@ def summary(situation: Situation, first: str = "initialises the cluster", headin
     proxies = [proxy.host for proxy in situation.proxies if proxy.in_run]
     rows = [
         ([course.primary] if course.initialise else [], first),
-        (course.reset, f"{verb(course.reset, 'has', 'have')} an unfinished kubeadm, which is cleaned first"),
+        (course.reset, f"{verb(course.reset, 'has', 'have')} an unfinished kubeadm run, which is reset first"),
         (replacing, f"{verb(replacing, 'takes', 'take')} the place of {verb(replacing, 'a node that is dead', 'nodes that are dead')}"),
         (control_planes, verb(control_planes, "joins as a control plane", "join as control planes, one after the other")),
         (workers, verb(workers, "joins as a worker", "join as workers")),

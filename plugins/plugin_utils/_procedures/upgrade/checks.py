@@ -45,7 +45,7 @@ def check_upgrade_hosts(situation: Situation) -> Iterator[Problem]:
         return
     unfinished = [host.host for host in situation.nodes if host.state in UNFINISHED_STATES]
     if unfinished:
-        yield Problem(listed(unfinished), "has an unfinished kubeadm", "run `ansible-playbook quorum.kubeadm.site` first, which ends it")
+        yield Problem(listed(unfinished), "has an unfinished kubeadm run", "run `ansible-playbook quorum.kubeadm.site` first, which ends it")
     known = {host.name for host in situation.nodes}.union(*situation.inventory)
     strangers = [node["name"] for node in living["nodes"] if node["control_plane"] and node["name"] not in known]
     if strangers:
@@ -86,7 +86,7 @@ def check_upgrade_budgets(situation: Situation) -> Iterator[Problem]:
         counts = f"{budget['healthy']} are healthy, {budget['required']} have to be"
         yield Problem(
             f"PodDisruptionBudget {budget['namespace']}/{budget['name']}",
-            f"lets none of its {budget['pods']} pods go ({counts}), so no node that has one can be emptied",
+            f"lets none of its {budget['pods']} pods go ({counts}), so no node that has one can be drained",
             f"repair its pods, run more of them, or allow one to be missing; or add -e {DESPITE_BUDGETS}=yes, if an operator moves them at a cordon",
         )
 
@@ -134,15 +134,15 @@ def check_upgrade_apis(situation: Situation) -> Iterator[Problem]:
     for host in situation.control_planes:
         facts = host.found["upgrade"] if host.found else None
         if facts and facts["metrics_problem"]:
-            yield Problem(host.host, f"does not tell which deprecated APIs are in use ({facts['metrics_problem']})", "repair its API server, and run again")
+            yield Problem(host.host, f"does not report which deprecated APIs are in use ({facts['metrics_problem']})", "repair its API server, and run again")
         for group, version, resource, removed in facts["deprecated_apis"] if facts else ():
             if (release(f"{removed}.0") or ()) <= (1, upgrade.minor(last), 0):
                 used.setdefault(f"{resource} of {group or 'core'}/{version} (removed in {removed})", []).append(host.host)
     for api, hosts in used.items():
         yield Problem(
             listed(hosts),
-            f"somebody uses {api}, which Kubernetes {last} does not have",
-            "find who asks for it (an audit log tells), move them to a later API, and restart that API server, which counts since its start",
+            f"a client uses {api}, which Kubernetes {last} does not have",
+            "find the client in the audit log, migrate it to a newer API, and restart that API server, which counts since its start",
         )
 
 

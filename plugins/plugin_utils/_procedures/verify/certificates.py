@@ -22,7 +22,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.
 # In place of the days that a certificate is still valid.
 UNREADABLE, EXPIRED = -2, -1
 # By whether it is about a CA.
-ADVICE = {"run quorum.kubeadm.renew_certificates": False, "no procedure makes a CA anew yet: build a new cluster in time": True}
+ADVICE = {"run quorum.kubeadm.renew_certificates": False, "CA rotation is not supported: build a new cluster in time": True}
 
 APPROVER_TELLS = "see `journalctl -u quorum-kubelet-certificates` on control planes, where requests are approved"
 

@@ -47,7 +47,7 @@ def _room(evidence: Evidence) -> Iterator[Check]:
     full = [member for member in told if member["quota"] and member["db_size"] >= NEARLY_FULL * member["quota"]]
     nearly = [
         f"{_member(member)} has {_mebibytes(member['db_size'])} of {_mebibytes(member['quota'])}, "
-        f"of which quorum.kubeadm.etcd_defragment would give back {_mebibytes(member['db_size'] - member['db_in_use'])}"
+        f"of which quorum.kubeadm.etcd_defragment would free {_mebibytes(member['db_size'] - member['db_in_use'])}"
         for member in full
     ]
     largest = max(told, key=lambda member: int(member["db_size"]))

@@ -119,7 +119,7 @@ def _encryption(evidence: Evidence) -> Iterator[Check]:
 def _drift(evidence: Evidence) -> Check:
     name = "The cluster is what the inventory describes"
     detail = "".join(f"{BELOW}{row}" for row in evidence.drift.rows)
-    return Check(name, True, detail or "no other procedure has anything to apply", warning=bool(detail))
+    return Check(name, True, detail or "no drift", warning=bool(detail))
 
 
 def _said(state: str) -> str:

@@ -27,7 +27,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.
 def verify(evidence: Evidence) -> list[Check]:
     """All checks that make sense for this cluster, in the order a person would look."""
     if evidence.found and all(found["state"] == "clean" for found in evidence.found.values()) and len(evidence.found) >= len(evidence.plan["nodes"]):
-        return [Check("There is a cluster", False, "no host has anything of Kubernetes: run `ansible-playbook quorum.kubeadm.site`")]
+        return [Check("There is a cluster", False, "no host belongs to a cluster: run `ansible-playbook quorum.kubeadm.site`")]
     judges = (
         *(_hosts, _nodes, _workers, _control_planes, _etcd, _room, _snapshots, _proxies, _vip, _backends, _ports, _balancer, _name, _endpoint, _pods, _tokens),
         *(_encryption, _drift, _kubelets, _certificates),

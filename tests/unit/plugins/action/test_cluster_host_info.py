@@ -72,5 +72,5 @@ def test_a_kubeadm_that_an_earlier_run_has_left_is_named_and_waited_for(host: st
     answer = run_action(cluster_host_info, {}, {"inventory_hostname": "cp1"}, _execute_module=execute, _task=MagicMock(args={}, delegate_to=host, async_val=0))
     assert answer["node"]["busy"] == [] and sent == [0, 600]
     assert printed == [
-        f"{host}: a kubeadm of an earlier run is still at work. Waiting for its end, at most 600 seconds: 4711 (kubeadm join --config /dev/stdin)"
+        f"{host}: kubeadm from an earlier run is still running. Waiting at most 600 seconds: 4711 (kubeadm join --config /dev/stdin)"
     ]

@@ -153,7 +153,7 @@ def test_refused(site: Site) -> None:
     described = inventory(cluster_endpoint_adress="198.18.64.10")
     del described["workers"]["hosts"]["w1"]["found"]
     result = site.plan(described, "-e", "cluster_proxy_maxconn=many")
-    assert (result["failed"], result["msg"]) == (True, "4 problems; the lines above say what to write or do")
+    assert (result["failed"], result["msg"]) == (True, "4 problems; see the messages above")
     assert site.refused() == ["cluster_endpoint_adress", "cluster_statistics_password", "cluster_proxy_maxconn", "w1"]
     assert "'vaulted_password' is undefined" in site.output and 'is the text "many"; write a whole number' in site.output
     assert site.output.count("cluster_endpoint_adress") == 1

@@ -14,7 +14,7 @@ from .conftest import run_action
 PLAN: dict[str, Any] = {
     "order": {"control_planes": ["cp3", "cp1", "cp2"], "workers": ["w1", "w2", "w3"]},
     "inputs": {"workers_at_once": "67%"},
-    "notes": {"cp2": "has the endpoint's address"},
+    "notes": {"cp2": "holds the virtual IP"},
     "drains": True,
     "visits": {host: {"enters": host != "w2"} for host in ("cp1", "cp2", "cp3", "w1", "w2", "w3")},
 }
@@ -25,7 +25,7 @@ def test_the_visits_are_printed_and_returned(printed: list[str]) -> None:
     assert result["visits"] == {"control_planes": ["cp2"], "workers": ["w1", "w3"], "nodes": ["cp2", "w1", "w3"], "at_once": 2}
     assert printed == result["lines"] == [
         "Plan: reboot visits 3 nodes, in this order.",
-        "  cp2     control plane, drained; has the endpoint's address",
+        "  cp2     control plane, drained; holds the virtual IP",
         "  w1, w3  workers, at the same time, drained",
     ]
 
@@ -42,7 +42,7 @@ def test_who_is_not_in_service_is_not_drained(printed: list[str]) -> None:
 
 def test_where_nothing_is_to_be_done_that_is_one_line(printed: list[str]) -> None:
     assert run_action(cluster_visits, {"plan": PLAN, "procedure": "reboot", "todo": []})["visits"]["nodes"] == []
-    assert printed == ["Plan: no node of this run has anything to be done by reboot."]
+    assert printed == ["Plan: no node of this run needs reboot."]
 
 
 def test_control_planes_that_get_another_key_do_not_take_turns(printed: list[str]) -> None:

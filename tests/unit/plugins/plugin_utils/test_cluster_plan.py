@@ -305,7 +305,7 @@ def test_members_with_enough_to_give_back_are_defragmented(words: dict[str, Any]
     ]
     made = plan(found=living(), cluster={**CLUSTER, "etcd_members": members}, procedure="etcd_defragment", words=words)
     assert (made["todo"], made["drains"]) == (todo, False)
-    assert made["notes"]["cp2"] == "leads etcd, etcd gives back 120 MiB" and "cp3" not in made["notes"]
+    assert made["notes"]["cp2"] == "etcd leader, etcd can free 120 MiB" and "cp3" not in made["notes"]
 
 
 def test_a_threshold_is_a_number() -> None:
@@ -316,7 +316,7 @@ def test_a_threshold_is_a_number() -> None:
 
 
 def test_a_reboot_takes_time() -> None:
-    with pytest.raises(Refused, match="- -e reboot_timeout: is 0, and nothing is done within no time; write seconds"):
+    with pytest.raises(Refused, match="- -e reboot_timeout: must be greater than 0; write seconds"):
         plan(found=living(), cluster=CLUSTER, procedure="reboot", words={"reboot_timeout": "0"})
 
 
@@ -873,7 +873,7 @@ def test_the_summary_says_who_does_what() -> None:
     ]
     assert plan(found={**living("w3"), "cp3": node("cp3", state="half_joined", ca_hash=OURS)}, cluster=CLUSTER, proxies=("lb1",))["summary"][:-1] == [
         "Plan: hosts join the cluster kubernetes (Kubernetes 1.37.2), which cp1 serves.",
-        "  cp3        has an unfinished kubeadm, which is cleaned first",
+        "  cp3        has an unfinished kubeadm run, which is reset first",
         "  w3         takes the place of a node that is dead",
         "  cp3        joins as a control plane",
         "  w3         joins as a worker",
@@ -907,7 +907,7 @@ def test_a_join_that_was_killed_when_it_had_done_its_work_is_noted() -> None:
     """Else the node would be taken for half of a join whenever its API server does not answer, and reset."""
     made = plan(found={**living(), "w2": worker("w2", unfinished=True)}, cluster=CLUSTER)
     assert made["registering"] == ["w2"]
-    assert "  w2             complete: its kubeadm had done its work when it was killed" in made["summary"]
+    assert "  w2             complete: kubeadm had finished when it was interrupted" in made["summary"]
     assert plan(found={**living(), "w2": worker("w2", unfinished=True)}, cluster=CLUSTER, procedure="reboot")["registering"] == []
 
 
@@ -1137,7 +1137,7 @@ REFUSED = [
     ("no control plane", {"control_planes": ()}, "control_planes", "odd number"),
     ("two control planes", {"control_planes": ("cp1", "cp2")}, "control_planes", "begin with 1 or 3"),
     ("unreachable", {"found": {"w2": None}, "hosts": {"w2": {"ansible_host": "198.18.64.22"}}}, "w2", "could not be reached"),
-    ("busy", {"found": {"w2": node("w2", busy=["4711 (kubeadm join)"])}}, "w2", "is still at work (4711 (kubeadm join)); wait for it or end it"),
+    ("busy", {"found": {"w2": node("w2", busy=["4711 (kubeadm join)"])}}, "w2", "is still running (4711 (kubeadm join)); wait for it or end it"),
     ("Debian 11", {"found": systems("debian", "11")}, "w1", "Debian 12 or 13"),
     ("Ubuntu 20.04", {"found": systems("ubuntu", "20.04")}, "w1", "Ubuntu 22.04"),
     ("Ubuntu 25.10", {"found": systems("ubuntu", "25.10")}, "w1", "Ubuntu 22.04"),
@@ -1873,11 +1873,11 @@ def test_what_stands_in_the_way_of_an_upgrade_is_told_all_at_once() -> None:
     said = refusals(cluster)
     for expected in (
         "w2: is not Ready",
-        "PodDisruptionBudget shop/web: lets none of its 2 pods go (0 are healthy, 1 have to be), so no node that has one can be emptied; repair its pods",
+        "PodDisruptionBudget shop/web: lets none of its 2 pods go (0 are healthy, 1 have to be), so no node that has one can be drained; repair its pods",
         "cp2: its API server is not ready (refused)",
         "etcd member cp3: is not healthy",
         "cp1, cp2, cp3: etcd 3.6.8 stands in the way of Kubernetes 1.37.2",
-        "cp1: somebody uses ipaddresses of networking.k8s.io/v1beta1 (removed in 1.37), which Kubernetes 1.37.2 does not have",
+        "cp1: a client uses ipaddresses of networking.k8s.io/v1beta1 (removed in 1.37), which Kubernetes 1.37.2 does not have",
         "cluster_calico_version: the cluster has Calico 3.32.1, which is not tested with Kubernetes 1.37.2; raise it to 3.33 first",
         "w1: /var/lib/containerd has 120 MB left, and the upgrade takes up to 300 MB",
         "kubeadm-config in kube-system: the feature gate ControlPlaneKubeletLocalMode",
@@ -1919,7 +1919,7 @@ def test_what_a_minor_version_takes_away_is_no_reason_to_stop(cluster: dict[str,
         (
             {**at("1.36.5"), "found": {**at("1.36.5")["found"], "w3": worker("w3", state="half_joined")}},
             {},
-            "w3: has an unfinished kubeadm; run `ansible-playbook quorum.kubeadm.site` first",
+            "w3: has an unfinished kubeadm run; run `ansible-playbook quorum.kubeadm.site` first",
         ),
         (
             {**at("1.36.5"), "found": {**at("1.36.5")["found"], "w3": worker("w3", containerd={"version": "1.7.24", "candidate": None})}},
@@ -1929,7 +1929,7 @@ def test_what_a_minor_version_takes_away_is_no_reason_to_stop(cluster: dict[str,
         (
             {**at("1.36.5"), "found": {**at("1.36.5")["found"], "cp3": control_plane("cp3", upgrade={**FACTS, "deprecated_apis": ASKED_FOR})}},
             {},
-            "cp3: somebody uses flowschemas of flowcontrol.apiserver.k8s.io/v1beta3 (removed in 1.32), which Kubernetes 1.37.2 does not have",
+            "cp3: a client uses flowschemas of flowcontrol.apiserver.k8s.io/v1beta3 (removed in 1.32), which Kubernetes 1.37.2 does not have",
         ),
         (
             {**at("1.36.5"), "cluster": {**at("1.36.5")["cluster"], "lease": LEASE}},
@@ -2014,7 +2014,7 @@ STAYS = {"enters": True, "returns": True}
 def test_the_walk_and_what_each_visit_is_told() -> None:
     made = walked(found=with_vip("cp2", living()), cluster=led_by("cp1"))
     assert made["order"] == {"control_planes": ["cp3", "cp1", "cp2"], "workers": ["w1", "w2", "w3"]}
-    assert made["notes"] == {"cp1": "leads etcd", "cp2": "has the endpoint's address"} and made["drains"]
+    assert made["notes"] == {"cp1": "etcd leader", "cp2": "holds the virtual IP"} and made["drains"]
     assert made["visits"]["cp1"] == {
         "name": "cp1",
         "control_plane": True,
@@ -2111,7 +2111,7 @@ def test_a_node_that_nobody_puts_back_is_not_forgotten(differs: dict[str, Any], 
             "unknown",
             "reboot",
             {},
-            f"this cluster: reboot is at work, begun at 2026-11-28T16:53:28Z by {RUN}, and from here it cannot be seen whether that run lives; "
+            f"this cluster: reboot is at work, begun at 2026-11-28T16:53:28Z by {RUN}, and this controller cannot tell whether that run is alive; "
             "wait until it has "
             "ended; if that run is dead, add -e procedure_takeover=yes",
         ),
@@ -2121,8 +2121,8 @@ def test_a_node_that_nobody_puts_back_is_not_forgotten(differs: dict[str, Any], 
             "dead",
             "reboot",
             {},
-            f"this cluster: drill did not come to its end (its run, begun at 2026-11-28T16:53:28Z by {RUN}, is dead); "
-            "run `ansible-playbook quorum.kubeadm.drill` to its end first, with the same options as then, or add -e procedure_takeover=yes "
+            f"this cluster: drill did not finish (its run, begun at 2026-11-28T16:53:28Z by {RUN}, is dead); "
+            "run `ansible-playbook quorum.kubeadm.drill` again first, with the same options, or add -e procedure_takeover=yes "
             "to leave it as it is",
         ),
         (
@@ -2130,8 +2130,8 @@ def test_a_node_that_nobody_puts_back_is_not_forgotten(differs: dict[str, Any], 
             "unknown",
             "reboot",
             {},
-            "this cluster: drill did not come to its end (cp1: it does not boot); "
-            "run `ansible-playbook quorum.kubeadm.drill` to its end first, with the same options as then, or add -e procedure_takeover=yes "
+            "this cluster: drill did not finish (cp1: it does not boot); "
+            "run `ansible-playbook quorum.kubeadm.drill` again first, with the same options, or add -e procedure_takeover=yes "
             "to leave it as it is",
         ),
         ({**LEASE, "run": "", "failed": "cp1: it does not boot"}, "unknown", "reboot", {}, None),

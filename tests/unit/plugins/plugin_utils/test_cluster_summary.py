@@ -65,7 +65,7 @@ def test_a_cluster_that_had_lost_nodes() -> None:
 
 
 def test_where_no_host_had_to_join_it_is_one_line() -> None:
-    assert summary(plan(), False, COMMAND) == ["Done: the cluster kubernetes (Kubernetes 1.37.2) is as the inventory says; no host had to join."]
+    assert summary(plan(), False, COMMAND) == ["Done: the cluster kubernetes (Kubernetes 1.37.2) matches the inventory; no host had to join."]
 
 
 def test_a_check_claims_nothing() -> None:

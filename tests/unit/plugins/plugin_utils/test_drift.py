@@ -58,16 +58,16 @@ def test_a_cluster_as_it_is_described_has_no_drift() -> None:
 @pytest.mark.parametrize(
     ("name", "there", "wanted", "rows"),
     [
-        ("audit-policy", "rules: [{level: None}]", "rules: [{level: Metadata}]", ["audit-policy.yaml rules is out of date; described: the inventory's"]),
-        ("admission", None, "plugins: []", ["/etc/kubernetes/api-server/admission.yaml is not there; described: the inventory's"]),
+        ("audit-policy", "rules: [{level: None}]", "rules: [{level: Metadata}]", ["update audit-policy.yaml rules"]),
+        ("admission", None, "plugins: []", ["create /etc/kubernetes/api-server/admission.yaml"]),
         # Some of it is read anew while an API server runs, and of some it keeps what it began with.
         (
             "authentication",
             "anonymous: {enabled: true}",
             "jwt: [{issuer: {url: https://a}}]\nanonymous: {enabled: true, conditions: [{path: /livez}]}",
             [
-                "authentication.yaml anonymous is out of date; described: the inventory's",
-                "authentication.yaml jwt is out of date; described: the inventory's, which API servers read without a restart",
+                "update authentication.yaml anonymous",
+                "update authentication.yaml jwt, which API servers read without a restart",
             ],
         ),
         ("authentication", "jwt: [ ]", "jwt: []", []),
@@ -120,26 +120,26 @@ def test_everything_that_another_description_changes() -> None:
 
 
 SAID = [
-    "a name in the API server's certificate is not there; described: k8s.lab.test",
-    "etcd --election-timeout is 500; described: 2000",
-    "kube-apiserver --audit-policy-file is not there; described: /etc/kubernetes/audit/policy.yaml",
-    "kube-apiserver --service-account-issuer is https://kubernetes.default.svc.cluster.local; "
-    "described: https://issuer.lab.test, https://kubernetes.default.svc.cluster.local",
-    "kube-apiserver volumes.audit is not there; described: {hostPath: {path: /etc/kubernetes/audit, type: DirectoryOrCreate}}",
-    "kube-controller-manager livenessProbe.httpGet.host is 127.0.0.1; described: nothing",
-    "kube-scheduler env is not there; described: {GOGC: '********'}",
-    "kube-scheduler metadata.annotations is not there; described: {example.org/team: platform}",
-    "kubelet maxPods is not there; described: 60",
-    "label example.org/rack is not there; described: a",
-    'label example.org/empty is not there; described: ""',
-    "taint example.org/gpu:NoSchedule is not there; described: example.org/gpu=a100:NoSchedule",
-    "taint node-role.kubernetes.io/control-plane:NoSchedule is node-role.kubernetes.io/control-plane:NoSchedule; described: nothing",
-    "kubeadm-config apiServer.extraArgs.shutdown-delay-duration is 5s; described: 10s",
-    "kubeadm-config controllerManager is not there; described: {extraArgs: {bind-address: '::'}}",
-    "kubeadm-config apiServer.certSANs is [198.18.64.10, api.lab.test]; described: [198.18.64.10, api.lab.test, k8s.lab.test]",
-    "kubelet-config maxPods is not there; described: 60",
-    "kube-proxy mode is iptables; described: nftables",
-    "coredns image is registry.k8s.io/coredns/coredns:v1.14.6; described: registry.lab.test/k8s/coredns:v1.14.6",
+    "add k8s.lab.test to the API server's certificate",
+    "change etcd --election-timeout from 500 to 2000",
+    "set kube-apiserver --audit-policy-file to /etc/kubernetes/audit/policy.yaml",
+    "change kube-apiserver --service-account-issuer from https://kubernetes.default.svc.cluster.local "
+    "to https://issuer.lab.test, https://kubernetes.default.svc.cluster.local",
+    "set kube-apiserver volumes.audit to {hostPath: {path: /etc/kubernetes/audit, type: DirectoryOrCreate}}",
+    "remove kube-controller-manager livenessProbe.httpGet.host (now 127.0.0.1)",
+    "set kube-scheduler env to {GOGC: '********'}",
+    "set kube-scheduler metadata.annotations to {example.org/team: platform}",
+    "set kubelet maxPods to 60",
+    "set label example.org/rack to a",
+    'set label example.org/empty to ""',
+    "add taint example.org/gpu=a100:NoSchedule",
+    "remove taint node-role.kubernetes.io/control-plane:NoSchedule",
+    "change kubeadm-config apiServer.extraArgs.shutdown-delay-duration from 5s to 10s",
+    "set kubeadm-config controllerManager to {extraArgs: {bind-address: '::'}}",
+    "change kubeadm-config apiServer.certSANs from [198.18.64.10, api.lab.test] to [198.18.64.10, api.lab.test, k8s.lab.test]",
+    "set kubelet-config maxPods to 60",
+    "change kube-proxy mode from iptables to nftables",
+    "change coredns image from registry.k8s.io/coredns/coredns:v1.14.6 to registry.lab.test/k8s/coredns:v1.14.6",
 ]
 
 
@@ -165,16 +165,16 @@ def test_what_is_printed() -> None:
     kept = [Difference(f"kubeadm-config apiServer.extraArgs.{name}", "", "", "4", "reconfigure") for name in ("v", "w")]
     version = Difference("kubelet version", "w1", "1.36.5", "1.37.2", "upgrade")
     assert Drift([version, *shutdown, *kept], {"w2": "kubeadm version failed"}).lines == [
-        "Drift: the cluster is not what the inventory describes.",
-        "  ansible-playbook quorum.kubeadm.upgrade applies this:",
-        "    w1  kubelet version is 1.36.5; described: 1.37.2",
-        "  ansible-playbook quorum.kubeadm.reconfigure applies this:",
-        "    cp1, cp2     kube-apiserver --v is 2; described: 4",
-        "    the cluster  kubeadm-config differs in apiServer.extraArgs.v, apiServer.extraArgs.w",
+        "Drift: the cluster differs from the inventory.",
+        "  ansible-playbook quorum.kubeadm.upgrade applies these changes:",
+        "    w1  change kubelet version from 1.36.5 to 1.37.2",
+        "  ansible-playbook quorum.kubeadm.reconfigure applies these changes:",
+        "    cp1, cp2     change kube-apiserver --v from 2 to 4",
+        "    the cluster  update apiServer.extraArgs.v, apiServer.extraArgs.w in kubeadm-config",
         "  w2 could not be compared: kubeadm version failed",
     ]
     # A run that was killed before it wrote the cluster's document: nothing else says what is in it.
-    assert Drift(kept[:1], {}).rows[1] == "  the cluster  kubeadm-config apiServer.extraArgs.v is not there; described: 4"
+    assert Drift(kept[:1], {}).rows[1] == "  the cluster  set kubeadm-config apiServer.extraArgs.v to 4"
 
 
 # Files.
@@ -281,20 +281,20 @@ def test_another_version() -> None:
 def test_a_component_that_has_not_read_its_files() -> None:
     found = {host: {**node, "outdated_components": ["kube-apiserver"] if host == "cp2" else []} for host, node in LIVING["found"].items()}
     world = seen(found=found)
-    assert compare(world).rows[1] == "  cp2  kube-apiserver process is older than the files that it reads; described: started anew"
+    assert compare(world).rows[1] == "  cp2  restart kube-apiserver, which is older than the files that it reads"
 
 
 def test_a_kubelet_that_a_killed_run_has_left_with_another_api_server() -> None:
     left = ["https://198.18.64.11:6443", "https://198.18.64.12:6443"]
     found = {host: {**node, "kubelet_elsewhere": left if host == "cp2" else []} for host, node in LIVING["found"].items()}
-    assert compare(seen(found=found)).rows[1] == "  cp2  the kubelet's API server is https://198.18.64.11:6443; described: https://198.18.64.12:6443"
+    assert compare(seen(found=found)).rows[1] == "  cp2  change the kubelet's API server from https://198.18.64.11:6443 to https://198.18.64.12:6443"
 
 
 def test_another_containerd() -> None:
     world = seen()
     world.plan["containerd"]["version"] = "2.4.0"
     assert {(one.procedure, one.host) for one in compare(world).differences if one.host} == {("upgrade", host) for host in ("cp1", "cp2", "w1")}
-    assert compare(world).rows[1] == "  cp1, cp2, w1  containerd is 2.3.7; described: 2.4.0"
+    assert compare(world).rows[1] == "  cp1, cp2, w1  change containerd from 2.3.7 to 2.4.0"
 
 
 def test_an_upgrade_that_was_killed_between_kubeadm_and_the_static_pods() -> None:
@@ -416,7 +416,7 @@ def test_by_what_objects_are_encrypted() -> None:
         there = {host: {**found, "encryption": {"flag": None, "layout": layout if host == "cp1" else by("new")}} for host, found in world.found.items()}
         return compare(world._replace(found=there)).rows
 
-    heading = "ansible-playbook quorum.kubeadm.rotate_encryption_key applies this:"
-    assert rows(by("old")) == [heading, "  cp1  encryption of secrets is secretbox old; described: secretbox new"]
-    assert rows(None) == [heading, "  cp1  encryption of secrets is not there; described: secretbox new"]
+    heading = "ansible-playbook quorum.kubeadm.rotate_encryption_key applies these changes:"
+    assert rows(by("old")) == [heading, "  cp1  change encryption of secrets from secretbox old to secretbox new"]
+    assert rows(None) == [heading, "  cp1  set encryption of secrets to secretbox new"]
     assert rows(by("new")) == []

@@ -108,7 +108,7 @@ def test_ones_own_words_and_the_users_are_nobodys_business(procedure: Any) -> No
         (RESET, "remove_package", "reset has no such variable; did you mean remove_packages?"),
         (RENEW_CERTIFICATES, "renew_al", "renew_certificates has no such variable; did you mean renew_all?"),
         (SITE, "remov", "is a variable of remove_node, not of site; leave it out, or run `ansible-playbook quorum.kubeadm.remove_node`"),
-        (SITE, "procedure", "a playbook says itself which procedure it is; start the playbook of the one that you want"),
+        (SITE, "procedure", "is set by each playbook; start the playbook of the one that you want"),
     ],
 )
 def test_a_word_that_does_not_belong_is_refused(procedure: Any, word: str, refusal: str) -> None:

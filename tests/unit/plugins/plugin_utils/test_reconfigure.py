@@ -74,6 +74,6 @@ def test_what_is_in_the_way() -> None:
         {"cp1": "kubeadm init phase failed"},
     )
     assert obstacles(drift) == [
-        "w1: kubelet version is 1.36.5; described: 1.37.2; run `ansible-playbook quorum.kubeadm.upgrade` first",
+        "w1: kubelet version is 1.36.5, and the inventory has 1.37.2; run `ansible-playbook quorum.kubeadm.upgrade` first",
         "cp1 could not be compared: kubeadm init phase failed",
     ]

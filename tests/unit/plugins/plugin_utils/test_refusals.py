@@ -756,7 +756,7 @@ STATES: list[tuple[str, dict[str, Any], str, str]] = [
     ),
     ("one statistics address for all", {"inputs": {"cluster_statistics_address": ADDRESSES["cp1"]}}, "cp2 and cp3", "one of its own for each host"),
     # What all machines have in common is said once.
-    ("a processor without Kubernetes", {"found": {"w1": node("w1", system={**DEBIAN, "architecture": "armv7l"})}}, "w1", "take a machine of x86_64 or aarch64"),
+    ("an unsupported architecture", {"found": {"w1": node("w1", system={**DEBIAN, "architecture": "armv7l"})}}, "w1", "use a machine with x86_64 or aarch64"),
     ("an address of another family", {"hosts": {"cp1": {"cluster_node_address": "2001:db8::1"}}}, "cluster_node_address of cp1", "is on none of its networks"),
     ("clocks of another century", {"found": {host: node(host, clock_ahead=[-1.7e9, -1.7e9]) for host in SIX}}, "all new hosts", "see `timedatectl` there"),
     (
@@ -1248,7 +1248,7 @@ def test_hosts_are_chosen_by_an_option(procedure: str) -> None:
     """Kubespray's users write -e node=w1; here that would reboot all."""
     state = at("1.36.5") if procedure == "upgrade" else {"found": living(), "cluster": CLUSTER}
     (said,) = told(request(procedure=procedure, said=["node"], **state))
-    assert said.startswith("-e node: chooses no hosts; write --limit")
+    assert said.startswith("-e node: does not select hosts; write --limit")
 
 
 def test_calico_that_is_not_tested_with_this_kubernetes_is_a_warning() -> None:

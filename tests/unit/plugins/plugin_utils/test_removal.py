@@ -130,7 +130,7 @@ def test_an_address_that_another_machine_has_by_now_is_not_the_dead_ones() -> No
     assert removing("cp9", cluster=there)["leaving"]["cp9"] == {"dead": True, "addresses": [], "address": ""}
 
 
-@pytest.mark.parametrize(("state", "note"), [("clean", "nothing of the cluster is on it any more"), ("half_joined", "has joined by half")])
+@pytest.mark.parametrize(("state", "note"), [("clean", "nothing of the cluster is on it any more"), ("half_joined", "is partly joined")])
 def test_a_machine_that_is_out_of_service_already_is_not_drained(state: str, note: str) -> None:
     found = {**living(), "cp3": node("cp3", state=state, ca_hash=OURS if state != "clean" else None)}
     made = removing("cp3", found=found, cluster=cluster(nodes=nodes("cp3")))
@@ -189,7 +189,7 @@ def test_another_machine_that_is_down_and_excluded_keeps_nobody_from_leaving() -
     # Nobody has looked at it, and it is Ready.
     unseen = dead("cp3")
     unseen["found"]["w2"] = None
-    assert refused("cp3", **unseen, **without_w2) == ["w2: has to forget who leaves, but this run excludes it; add it to --limit, or run without"]
+    assert refused("cp3", **unseen, **without_w2) == ["w2: has to be updated when a node leaves, but this run excludes it; add it to --limit, or run without"]
 
 
 def test_a_machine_that_was_lost_in_an_upgrade_leaves_before_that_has_ended() -> None:
@@ -198,7 +198,7 @@ def test_a_machine_that_was_lost_in_an_upgrade_leaves_before_that_has_ended() ->
     there = dead("w3")
     there["cluster"]["lease"] = lease
     assert removing("w3", **there)["todo"] == ["w3"]
-    assert refused("w2", cluster=cluster(lease=lease))[0].startswith("this cluster: upgrade did not come to its end (w3: does not answer)")
+    assert refused("w2", cluster=cluster(lease=lease))[0].startswith("this cluster: upgrade did not finish (w3: does not answer)")
 
 
 def test_firewalls_that_still_let_in_who_has_left_are_named() -> None:
@@ -217,7 +217,7 @@ REFUSED: list[tuple[str, Any, dict[str, Any], str]] = [
         "cp1",
         {"control_planes": ("cp1",), "found": living(), "cluster": cluster(etcd_members=members("cp1"))},
         (
-            "cp1: is all that the cluster has of control planes, and it would be gone; add another one first, by `ansible-playbook quorum.kubeadm.site`; the"
+            "cp1: is the last control plane, and the cluster needs one; add another one first, by `ansible-playbook quorum.kubeadm.site`; the"
             " whole cluster is taken off its machines by `ansible-playbook quorum.kubeadm.reset`"
         ),
     ),
@@ -225,7 +225,7 @@ REFUSED: list[tuple[str, Any, dict[str, Any], str]] = [
         "the last one that belongs to the cluster",
         "cp1",
         {"control_planes": ("cp1", "cp4"), "found": {**living(), "cp4": node("cp4")}, "cluster": cluster(etcd_members=members("cp1"))},
-        "cp1: is all that the cluster has of control planes",
+        "cp1: is the last control plane",
     ),
     (
         "quorum",
@@ -257,12 +257,12 @@ REFUSED: list[tuple[str, Any, dict[str, Any], str]] = [
         {**dead("w3"), "run": ("w3",)},
         "w3: does not answer, and this run excludes all who could tell whether it is dead; run without --limit",
     ),
-    ("a proxy beside the limit", "cp2", {"run": ("cp1", "cp2", "w1")}, "cp3: has to forget who leaves, but this run excludes it"),
+    ("a proxy beside the limit", "cp2", {"run": ("cp1", "cp2", "w1")}, "cp3: has to be updated when a node leaves, but this run excludes it"),
     (
         "the last proxy",
         "lb1",
         {"proxies": ("lb1",), "found": {**living(), "lb1": node("lb1")}},
-        "lb1: would leave nobody in the group proxies; add another proxy first",
+        "lb1: would leave the group proxies empty; add another proxy first",
     ),
     (
         "another cluster",
@@ -343,7 +343,7 @@ def test_a_dead_member_that_nobody_replaces_lets_no_control_plane_join(name: str
     known = name or "198.18.64.19"
     assert (
         only
-        == f"etcd member {known}: does not answer, and meanwhile etcd does not take in cp4; if its machine is gone, run "
+        == f"etcd member {known}: does not answer, and meanwhile etcd cannot add cp4; if its machine is gone, run "
         f"`ansible-playbook quorum.kubeadm.remove_node -e remove={known}`; else repair it"
     )
     # Others are not kept away; it is a warning for them.
@@ -367,8 +367,8 @@ def test_a_control_plane_that_comes_back_to_an_etcd_without_its_member_does_not_
     for procedure in ("site", "reboot", "restore"):
         assert refused(None, procedure=procedure, **returned) == [
             "cp3: etcd on cp1 knows no member there: the cluster was restored, or the member was removed, while the machine was away; if nobody needs the data "
-            "that are left there, run `ansible-playbook quorum.kubeadm.remove_node -e remove=cp3`, and then `ansible-playbook quorum.kubeadm.site`, which lets "
-            "it join anew"
+            "that are left there, run `ansible-playbook quorum.kubeadm.remove_node -e remove=cp3`, and then `ansible-playbook quorum.kubeadm.site`, which "
+            "joins it again"
         ]
     assert removing("cp3", **returned)["todo"] == ["cp3"]
     # Others are not kept waiting for it; and of an etcd that did not answer, nobody knows the members.
@@ -394,9 +394,9 @@ def test_the_whole_cluster_goes_where_its_name_is_said() -> None:
     made = resetting("kubernetes", inputs={"cluster_fetch_kubeconfig_to": "/home/me/kubeconfig"})
     assert made["closing"] == [
         "Done: the cluster kubernetes is off cp1, cp2, cp3, w1, w2, w3.",
-        "  kept                containerd with its images, the programs of Kubernetes, logs in /var/log/pods, snapshots of etcd",
-        "  build it anew by    ansible-playbook quorum.kubeadm.site",
-        "  of no use any more  /home/me/kubeconfig",
+        "  kept             containerd with its images, the programs of Kubernetes, logs in /var/log/pods, snapshots of etcd",
+        "  rebuild it with  ansible-playbook quorum.kubeadm.site",
+        "  no longer valid  /home/me/kubeconfig",
     ]
 
 

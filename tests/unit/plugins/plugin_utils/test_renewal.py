@@ -121,5 +121,5 @@ def test_a_worker_that_has_left_keeps_other_procedures_from_beginning() -> None:
 
 def test_a_ca_that_has_expired() -> None:
     days = {host: {"ca": -1, "apiserver": -1} for host in CONTROL_PLANES}
-    with pytest.raises(Refused, match="cp1: ca has expired; no procedure makes a CA anew yet"):
+    with pytest.raises(Refused, match="cp1: ca has expired; CA rotation is not supported"):
         plan(found(days, ready=False))

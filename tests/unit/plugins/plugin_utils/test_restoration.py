@@ -58,7 +58,7 @@ def test_new_machines_in_the_place_of_all_control_planes() -> None:
     assert plan["restore"] == {"path": SNAPSHOT["path"], "host": "", "replaced": [], "bump": 1_025_800_000}
     assert plan["ca_certificate"] == "the CA"
     assert plan["summary"][0] == "Plan: restore the cluster kubernetes (Kubernetes 1.37.2) from /srv/kubernetes-20261128T170000Z.tar."
-    assert "  cp1            begins with the snapshot" in plan["summary"]
+    assert "  cp1            restores the snapshot" in plan["summary"]
     assert "  lost           what was written since 2026-11-28 17:00 UTC, 43 minutes ago" in plan["summary"]
 
 

@@ -176,7 +176,7 @@ def test_a_healthy_cluster() -> None:
         "✓ Pod addresses are inside the pod network: 6 in 10.244.0.0/16",
         "✓ DNS and Services work in a pod: the API server's Service is found by name and answers in 6 pods",
         "✓ No bootstrap token of this collection remains: 1 of others",
-        "✓ The cluster is what the inventory describes: no other procedure has anything to apply",
+        "✓ The cluster is what the inventory describes: no drift",
         (
             "✓ No certificate expires within 7 days:"
             "\n    300 days left: kubelet-client on cp1, cp2, cp3, w1, w2, w3"
@@ -306,7 +306,7 @@ def no_connection_to_w3(world: World) -> None:
             lambda w: [connection(w, "w1", "w2").update(ok=False, error="TIMEOUT"), w.found["w2"].update(network_driver="vmxnet3", default_interface="ens192")],
             NAMES[13],
             "\n    w1 to w2 (10.244.4.2:8080): TIMEOUT\n    see the pod network's pods on these nodes\n"
-            "    w2: the driver vmxnet3 may spoil the checksums of packets in VXLAN; try `ethtool -K ens192 tx-udp_tnl-segmentation off "
+            "    w2: the driver vmxnet3 may corrupt the checksums of VXLAN packets; try `ethtool -K ens192 tx-udp_tnl-segmentation off "
             "tx-udp_tnl-csum-segmentation off` there, and if it helps, let it be run at each boot",
         ),
         (
@@ -372,7 +372,7 @@ def test_a_certificate_that_has_expired_or_cannot_be_read() -> None:
         NAMES[18],
         False,
         "\n    cannot be read: etcd-server on cp1 (run quorum.kubeadm.renew_certificates)"
-        "\n    expired: apiserver on cp1; ca on w1 (run quorum.kubeadm.renew_certificates; no procedure makes a CA anew yet: build a new cluster in time)"
+        "\n    expired: apiserver on cp1; ca on w1 (run quorum.kubeadm.renew_certificates; CA rotation is not supported: build a new cluster in time)"
         "\n    1 day left: etcd-peer on cp1 (run quorum.kubeadm.renew_certificates)",
     )
 
@@ -427,7 +427,7 @@ def test_a_certificate_that_expires_within_a_month_is_a_warning() -> None:
     [
         (
             {"db_size": 1717986919, "db_in_use": 1048576000},
-            "! etcd has room, and has raised no alarm: cp2 has 1638 MiB of 2048 MiB, of which quorum.kubeadm.etcd_defragment would give back 638 MiB",
+            "! etcd has room, and has raised no alarm: cp2 has 1638 MiB of 2048 MiB, of which quorum.kubeadm.etcd_defragment would free 638 MiB",
         ),
         ({"db_size": 1717986918}, "✓ etcd has room, and has raised no alarm: the largest database has 1638 MiB of 2048 MiB, 2 MiB in use"),
         ({"db_size": 1717986919, "quota": None}, "✓ etcd has room, and has raised no alarm: the largest database has 1638 MiB, 2 MiB in use"),
@@ -487,10 +487,10 @@ def test_drift_is_a_warning_that_names_what_to_run() -> None:
     assert (check.passed, check.warning) == (True, True)
     assert lines([check]) == [
         "! The cluster is what the inventory describes:"
-        "\n    ansible-playbook quorum.kubeadm.upgrade applies this:"
-        "\n      w1  kubelet version is 1.36.5; described: 1.37.2"
-        "\n    ansible-playbook quorum.kubeadm.reconfigure applies this:"
-        "\n      cp1, cp2, cp3  kube-apiserver --audit-log-path is not there; described: /var/log/audit.log"
+        "\n    ansible-playbook quorum.kubeadm.upgrade applies these changes:"
+        "\n      w1  change kubelet version from 1.36.5 to 1.37.2"
+        "\n    ansible-playbook quorum.kubeadm.reconfigure applies these changes:"
+        "\n      cp1, cp2, cp3  set kube-apiserver --audit-log-path to /var/log/audit.log"
         "\n    w2 could not be compared: kubeadm version failed"
     ]
 

@@ -55,15 +55,15 @@ def test_those_that_have_something_to_be_done_keep_their_order() -> None:
 
 def test_the_visits_as_they_are_printed() -> None:
     made = visits(ORDER, {"cp1", "cp2", "w1", "w2", "w3"}, 2)
-    assert lines(made, "reboot", {*CONTROL_PLANES, *WORKERS}, {"cp2": "leads etcd", "w2": "an earlier run has not put it back into service"}) == [
+    assert lines(made, "reboot", {*CONTROL_PLANES, *WORKERS}, {"cp2": "etcd leader", "w2": "an earlier run has not put it back into service"}) == [
         "Plan: reboot visits 5 nodes, in this order.",
         "  cp1     control plane, drained",
-        "  cp2     control plane, drained; leads etcd",
+        "  cp2     control plane, drained; etcd leader",
         "  w1, w2  workers, at the same time, drained; w2 an earlier run has not put it back into service",
         "  w3      worker, drained",
     ]
     assert lines(visits(ORDER, {"w1"}, 1), "renew_certificates", [], {})[1:] == ["  w1  worker, not drained"]
-    assert lines(visits(ORDER, [], 1), "reboot", [], {}) == ["Plan: no node of this run has anything to be done by reboot."]
+    assert lines(visits(ORDER, [], 1), "reboot", [], {}) == ["Plan: no node of this run needs reboot."]
 
 
 DONE: dict[str, Any] = {"visit_began": 1.0, "visit_stage": "done", "visit_ended": 2.0}
@@ -78,7 +78,7 @@ DONE: dict[str, Any] = {"visit_began": 1.0, "visit_stage": "done", "visit_ended"
         ({**DONE, "visit_stage": "work", "visit_failed": "no answer"}, "no answer"),
         # What fails after the last stage has failed all the same.
         ({**DONE, "visit_failed": "no answer"}, "no answer"),
-        ({**DONE, "visit_stage": "work"}, "its visit was not seen to come to its end"),
+        ({**DONE, "visit_stage": "work"}, "its visit was not confirmed as finished"),
     ],
 )
 def test_how_a_visit_has_ended(facts: dict[str, Any], failure: str | None) -> None:
