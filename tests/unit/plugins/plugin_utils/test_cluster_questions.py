@@ -84,4 +84,4 @@ def test_what_is_refused_stands_at_its_default(name: str, bad: Any) -> None:
 
 def test_node_info_understands_it() -> None:
     # What it is to wait for, the action says; kernel parameters and files are asked for only where there are some.
-    assert {*NOTHING, "patience", "sysctls", "files"} == set(yaml.safe_load(node_info.DOCUMENTATION)["options"])
+    assert {*NOTHING, "patience", "sysctls", "files", "ports"} == set(yaml.safe_load(node_info.DOCUMENTATION)["options"])
