@@ -26,68 +26,68 @@ releases:
     fragments:
     - 0.1.0.yml
     modules:
-    - description: Apply Kubernetes objects server\-side, and tell which of them changed
+    - description: Apply Kubernetes objects with server\-side apply, and report which
+        changed
       name: apply_manifests
       namespace: ''
-    - description: Listen for a moment where an API server will
+    - description: Run a temporary listener on the API server's port
       name: balancer_listener
       namespace: ''
-    - description: Connect through a load balancer until every backend has answered
+    - description: Test which backends answer through a load balancer
       name: balancer_probe
       namespace: ''
-    - description: Say which backends a load balancer reaches
+    - description: Report which backends a load balancer reaches
       name: balancer_verdict
       namespace: ''
-    - description: Install files of a bundle on a node
+    - description: Install files from a bundle on a node
       name: bundle_files
       namespace: ''
-    - description: Load the images of a bundle into a node's containerd
+    - description: Import the images of a bundle into containerd
       name: bundle_images
       namespace: ''
-    - description: Tell what a cluster is, asked of one of its control planes
+    - description: Gather facts about a cluster from one of its control planes
       name: cluster_info
       namespace: ''
-    - description: Check the inputs of a cluster and plan what each host has to do
+    - description: Validate the inputs of a cluster and plan the steps for each host
       name: cluster_plan
       namespace: ''
-    - description: Say of a cluster what is right and what is wrong
+    - description: Report the results of a cluster's verification
       name: cluster_verdict
       namespace: ''
-    - description: Write the configuration files of a daemon together
+    - description: Write the configuration files of a service, and reload it
       name: config_files
       namespace: ''
-    - description: Let a drill's probes into the cluster for a short time
+    - description: Create or delete temporary credentials for the clients of a drill
       name: drill_access
       namespace: ''
-    - description: Break something on this host for a while
+    - description: Inject a temporary fault on a host
       name: drill_fault
       namespace: ''
-    - description: Wait until a cluster is well enough to break something in it
+    - description: Wait until a cluster is healthy enough for a drill
       name: drill_health
       namespace: ''
-    - description: Measure a cluster's endpoint from this host, in the background
+    - description: Measure the availability of a cluster's endpoint in the background
       name: drill_probe
       namespace: ''
-    - description: Keep what a round of a drill recorded, and say what it cost
+    - description: Save the records of one round of a drill, and print its outage
       name: drill_record
       namespace: ''
-    - description: Report what a drill measured
+    - description: Report the results of a drill
       name: drill_report
       namespace: ''
-    - description: Set the scene of one round of a drill
+    - description: Choose the target and the observers for one round of a drill
       name: drill_scene
       namespace: ''
-    - description: Tell how quickly this host's HAProxy, keepalived and etcd are configured
-        to notice things
+    - description: Read the failure detection timings of HAProxy, keepalived and etcd
       name: drill_timings
       namespace: ''
-    - description: Take the member of a machine out of etcd
+    - description: Remove a member from etcd
       name: etcd_member
       namespace: ''
-    - description: Give names their lines in /etc/hosts
+    - description: Manage entries in /etc/hosts
       name: hosts_entries
       namespace: ''
-    - description: Mint what nodes need to join a cluster, and take it back
+    - description: Create or revoke the credentials with which nodes join a cluster
       name: join_credentials
       namespace: ''
     - description: Initialise the first control plane of a cluster
@@ -96,32 +96,31 @@ releases:
     - description: Join a control plane or a worker to a cluster
       name: kubeadm_join
       namespace: ''
-    - description: Take the Node of a dead machine out of the cluster
+    - description: Delete the Node object of a failed machine
       name: lost_node
       namespace: ''
-    - description: Tell what a node is by itself
+    - description: Gather facts about a node
       name: node_info
       namespace: ''
-    - description: Set names, kernel modules, kernel parameters and swap for a Kubernetes
-        node
+    - description: Configure host names, kernel modules, kernel parameters and swap
+        for a Kubernetes node
       name: node_settings
       namespace: ''
-    - description: Try a cluster's pod network and DNS with pods of its own
+    - description: Test a cluster's pod network and DNS with temporary pods
       name: pod_probe
       namespace: ''
-    - description: Tell what HAProxy and keepalived on this host do
+    - description: Gather the status of HAProxy and keepalived on a host
       name: proxy_info
       namespace: ''
-    - description: Ask a TLS server for a page, and who it is
+    - description: Request a page from a TLS server and verify its certificate
       name: tls_probe
       namespace: ''
-    - description: Wait until workloads and nodes are ready, and say why when they
-        are not
+    - description: Wait until workloads and nodes are ready
       name: wait_for_cluster
       namespace: ''
     plugins:
       callback:
-      - description: How long each phase of a run took
+      - description: Print the duration of each play
         name: phases
         namespace: null
       filter:
@@ -217,6 +216,8 @@ releases:
       - Kubernetes settings - new inputs ``cluster_kubeadm_config``, ``cluster_kubeadm_node_config``,
         ``cluster_kubeadm_patches``, ``cluster_files``, ``cluster_node_labels`` and
         ``cluster_node_taints``.
+      - Modules that only serve the playbooks are marked as internal, and keep working
+        (``docs/reference/interfaces.md``).
       - Network - ``cluster_firewall`` opens the cluster's ports in firewalld, ufw
         or nftables, ``cluster_http_proxy`` sets a proxy for containerd and package
         managers, and ``cluster_pod_network_timeout`` allows a slow pod network more
@@ -275,52 +276,50 @@ releases:
     fragments:
     - 0.2.0.yml
     modules:
-    - description: Hand the virtual IP of this host over before the host is worked
-        on, and let it take part again afterwards
+    - description: Move the virtual IP off a host before maintenance, and rejoin VRRP
+        afterwards
       name: address_handover
       namespace: ''
-    - description: Have apt know a repository, beside whatever it knows already
+    - description: Add an APT repository
       name: apt_source
       namespace: ''
-    - description: Find ports of other hosts that a firewall closes
+    - description: Find TCP ports of other hosts that a firewall blocks
       name: closed_ports
       namespace: ''
-    - description: Tell what a host of the cluster is, as far as a plan has to know
+    - description: Gather the facts about a host that the plan needs
       name: cluster_host_info
       namespace: ''
-    - description: Refuse a procedure that would lose settings of the nodes
+    - description: Fail if a procedure would discard settings on the nodes
       name: cluster_preservation
       namespace: ''
-    - description: Determine what a reconfiguration has to do on each node
+    - description: Determine the changes that a reconfiguration makes on each node
       name: cluster_reconfiguration
       namespace: ''
-    - description: Say at the end of a run what was done
+    - description: Print a summary at the end of a run
       name: cluster_summary
       namespace: ''
-    - description: Say which nodes a procedure visits, and in which order
+    - description: Determine which nodes a procedure works on, and in which order
       name: cluster_visits
       namespace: ''
-    - description: Tell containerd where to pull the images of registries from
+    - description: Configure the registries from which containerd pulls images
       name: containerd_registries
       namespace: ''
-    - description: Require that a machine is dead
+    - description: Verify that a machine is down
       name: dead_machine
       namespace: ''
     - description: Put load on the API servers during a drill
       name: drill_load
       namespace: ''
-    - description: Wait until the API server of this host encrypts by the file that
-        it has
+    - description: Wait until the local API server has loaded its encryption configuration
       name: encryption_in_force
       namespace: ''
-    - description: Let the etcd member of this host give back the space that its database
-        does not use
+    - description: Defragment the local etcd member
       name: etcd_defragment
       namespace: ''
-    - description: Let another member lead etcd
+    - description: Move etcd's leadership to another member
       name: etcd_leader
       namespace: ''
-    - description: Take a snapshot of etcd on a control plane, and verify it
+    - description: Take and verify an etcd snapshot on a control plane
       name: etcd_snapshot
       namespace: ''
     - description: Copy the administrator's kubeconfig to the controller
@@ -329,10 +328,10 @@ releases:
     - description: Read or write a part of a large file
       name: file_part
       namespace: ''
-    - description: Open ports of a host in its firewall
+    - description: Open ports in a host's firewall
       name: host_firewall
       namespace: ''
-    - description: Complete packages whose installation was killed
+    - description: Complete an interrupted package installation
       name: interrupted_packages
       namespace: ''
     - description: Renew the certificates of a node
@@ -341,89 +340,83 @@ releases:
     - description: Replace the documents in kubeadm's ConfigMaps
       name: kubeadm_config_maps
       namespace: ''
-    - description: Compare the files of kubeadm on a node with what it would write
+    - description: Compare a node's files with those that kubeadm would write
       name: kubeadm_files
       namespace: ''
-    - description: Pull the images of a version of Kubernetes before they are needed
+    - description: Pull the images of a Kubernetes version in advance
       name: kubeadm_images
       namespace: ''
-    - description: Bring a node of a living cluster to other settings
+    - description: Apply new settings to a node of a running cluster
       name: kubeadm_reconfigure
       namespace: ''
-    - description: Make the first control plane of a cluster that is restored
+    - description: Restore the first control plane of a cluster from a snapshot
       name: kubeadm_restore
       namespace: ''
-    - description: Upgrade what kubeadm manages on a node
+    - description: Upgrade a node with kubeadm
       name: kubeadm_upgrade
       namespace: ''
-    - description: Write what a living cluster keeps of kubeadm's documents
+    - description: Update kubeadm's ConfigMaps and addons in a running cluster
       name: kubeadm_upload
       namespace: ''
-    - description: Let a kubelet whose client certificate has expired request a new
-        one
+    - description: Replace a kubelet's expired client certificate
       name: kubelet_bootstrap
       namespace: ''
-    - description: Reboot a machine, by itself or by a command on the controller
+    - description: Reboot a machine, optionally with a command on the controller
       name: machine_reboot
       namespace: ''
-    - description: Require that a cluster goes on without one of its nodes
+    - description: Verify that a cluster stays available without one of its nodes
       name: maintenance_gate
       namespace: ''
-    - description: Report what hosts cannot reach, once for all of them
+    - description: Report the failed network tests of all hosts
       name: network_report
       namespace: ''
-    - description: Move the pods of a node away before it is worked on, and let pods
-        back afterwards
+    - description: Cordon and drain a node, or uncordon it
       name: node_drain
       namespace: ''
-    - description: Set labels and taints of a node
+    - description: Set the labels and taints of a node
       name: node_marks
       namespace: ''
-    - description: Let a node register again with a cluster that has lost it
+    - description: Register a node again after its Node object was deleted
       name: node_registration
       namespace: ''
-    - description: Take Kubernetes off a host
+    - description: Remove Kubernetes from a host
       name: node_reset
       namespace: ''
-    - description: Wait until a node serves again after it was worked on
+    - description: Wait until a node is ready after maintenance
       name: node_serving
       namespace: ''
-    - description: Write all objects of some resources anew, so that they are encrypted
-        by the present key
+    - description: Rewrite all objects of some resources, to encrypt them with the
+        current key
       name: object_rewrite
       namespace: ''
-    - description: Let the package manager of a host go through an HTTP proxy
+    - description: Configure an HTTP proxy for the package manager
       name: package_proxy
       namespace: ''
-    - description: Let one procedure at a time work on a cluster
+    - description: Hold the Lease that allows one procedure at a time on a cluster
       name: procedure_lease
       namespace: ''
-    - description: Print what a procedure cost those who used the cluster meanwhile
+    - description: Report the effect of a procedure on the cluster's clients
       name: procedure_report
       namespace: ''
-    - description: Take a server out of the HAProxy on this host for a while, and
-        put it back
+    - description: Drain or enable an API server in the local HAProxy
       name: proxy_server
       namespace: ''
-    - description: Stop a control plane that is replaced, and keep what it had
+    - description: Reset a control plane before a restore, and keep its data
       name: replaced_control_plane
       namespace: ''
     - description: Test whether a host reaches its package repositories
       name: repository_probe
       namespace: ''
-    - description: Wait until nothing of a run that died is at work on this host any
-        more
+    - description: Wait for the processes of an interrupted run to exit
       name: run_processes
       namespace: ''
     - description: Read the keys that all control planes of a cluster share
       name: shared_keys
       namespace: ''
-    - description: Write an archive on the controller that a cluster can be restored
-        from
+    - description: Write a backup archive of a cluster on the controller
       name: snapshot_archive
       namespace: ''
-    - description: Let the components of a control plane run with the files that they
-        read
+    - description: Restart control plane components whose files have changed
       name: static_pods
       namespace: ''
     - description: Test whether VRRP packets pass between hosts
@@ -461,5 +454,8 @@ releases:
       lookup:
       - description: The hosts of the cluster as the pattern of a play
         name: cluster_hosts
+        namespace: null
+      - description: List the connection errors in a host's registered results
+        name: lost_connections
         namespace: null
     release_date: '2026-12-26'
