@@ -4,8 +4,8 @@ repos:
   - repo: local
     hooks:
       - id: check
-        name: make unit
-        entry: make unit
+        name: make check
+        entry: make check
         language: system
         pass_filenames: false
         always_run: true

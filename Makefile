@@ -5,7 +5,7 @@ export ANSIBLE_COLLECTIONS_PATH := $(CURDIR)/collections
 export MOLECULE_GLOB := molecule/*/molecule.yml
 
 .DEFAULT_GOAL := help
-.PHONY: help demo drill audit clean test test-long lint unit molecule bench setup build files compat docs tables minor
+.PHONY: help check demo drill audit clean test test-long lint linters sanity unit molecule bench setup build files compat docs tables minor
 
 help: ## List these commands
 	@awk -F ':.*## ' '/^[a-z-]+:.*## /{ printf "  make %-10s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -25,19 +25,29 @@ clean: ## Take the demo's containers and network away; the cache stays
 setup: ## Install what the lab and the tests need (the other commands do it themselves; quick when it is done)
 	@lab/setup
 
-test: setup ## Everything that CI runs
-	@$(MAKE) --no-print-directory --jobs=2 --output-sync=target lint docs unit
-	@$(MAKE) --no-print-directory molecule
+check: setup ## Before a commit: ruff, shellcheck, mypy and the Python tests
+	tests/run_linters
+	mypy
+	pytest --numprocesses=logical
+
+test: setup ## Everything that CI runs: lint, docs, unit, and the scenarios of the endpoint and of a cluster's life
+	@$(MAKE) --no-print-directory --jobs=2 --output-sync=target sanity linters unit docs
+	tests/run_molecule haproxy keepalived life
 
 test-long: setup ## What takes hours: upgrades, restores, removals, overload, killed runs and more; TESTS="restore owner" chooses some
 	tests/long/run $(TESTS)
 
-lint: setup ## yamllint, ansible-lint, ruff, shellcheck, mypy, the changelog, ansible-test sanity, galaxy-importer
+lint: linters sanity ## yamllint, ansible-lint, ruff, shellcheck, mypy, the changelog, ansible-test sanity, galaxy-importer
+
+# The two halves of lint, which `make test` runs side by side.
+linters: setup
 	yamllint --strict .
 	ansible-lint
 	tests/run_linters
 	mypy
 	antsibull-changelog lint
+
+sanity: setup
 	tests/run_sanity
 	tests/import_to_galaxy
 

@@ -25,6 +25,6 @@ jobs:
           fetch-depth: 0
           persist-credentials: false
       - name: Run the quick checks
-        run: make unit
+        run: make check
       - name: Run all tests
         run: make test

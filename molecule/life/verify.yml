@@ -49,35 +49,6 @@
           - living.cluster.etcd_members | map(attribute='version') | unique == ['3.7.0']
           - living.cluster.etcd_members | rejectattr('learner') | selectattr('healthy') | length == 3
 
-- name: Take the first control plane and a worker out of it, while others use it
-  hosts: localhost
-  gather_facts: false
-  tasks:
-    - name: Remove them
-      ansible.builtin.include_tasks: run_playbook.yml
-      vars:
-        playbook: remove_node.yml
-        age: upgraded
-        words: ["--extra-vars=remove=life-cp1,life-w1"]
-        expect:
-          - output is search('\nPlan. without life-cp1, etcd has 2 healthy of 2 voters, and tolerates no failure')
-          - output is search('\n0 requests failed twice, [0-8] once, of [0-9]{3,};')
-          - output is search('no acknowledged write is lost of [0-9]{2,};')
-          - output is search('Of [0-9]{3,} requests to the Service, 0 failed twice')
-          - output is search('\nDone. life-cp1, life-w1 left the cluster')
-
-- name: Let them join again, without a reboot
-  hosts: localhost
-  gather_facts: false
-  tasks:
-    - name: Run site.yml
-      ansible.builtin.include_tasks: run_playbook.yml
-      vars:
-        playbook: site.yml
-        age: upgraded
-        expect:
-          - output is search('\n  life-cp1  +joined as a control plane\n')
-
 - name: Reconfigure it
   hosts: localhost
   gather_facts: false
@@ -210,18 +181,6 @@
           - report.faults[0].moves >= 1
       vars:
         report: "{{ lookup('ansible.builtin.file', (reports.files | sort(attribute='mtime') | last).path) | from_json }}"
-
-- name: Lose all control planes, and restore the cluster
-  hosts: localhost
-  gather_facts: false
-  vars:
-    restored_here: "{{ lookup('env', 'MOLECULE_EPHEMERAL_DIRECTORY') }}"
-    archived:
-      - --vault-password-file={{ restored_here }}/password
-      - --extra-vars=cluster_snapshot_directory={{ restored_here }}
-  tasks:
-    - name: Restore it
-      ansible.builtin.include_tasks: run_restore.yml
 
 - name: Look at what is left
   hosts: localhost

@@ -13,9 +13,13 @@ SCENARIOS = {
     "endpoints-external": "external",
     "cloud": "cloud",
     "balancer_test": "balancer_test",
+    "release_0_1": "release_0_1",
+    "roles-of-a-machine": "node firewall containerd kubernetes endpoint",
+    "roles-of-a-cluster": "reboot control_plane_files kubeadm_patches kubeadm_init control_plane_join worker_join manifests node_maintenance etcd_snapshots"
+    " kubelet_certificates measured calico",
 }
 
 
-@pytest.mark.parametrize("scenario", SCENARIOS.values(), ids=SCENARIOS)
-def test_molecule(cluster, scenario):
-    cluster.start_command(scenario, "tests/run_molecule", scenario).succeeds()
+@pytest.mark.parametrize("name", SCENARIOS)
+def test_molecule(cluster, name):
+    cluster.start_command(name, "tests/run_molecule", *SCENARIOS[name].split()).succeeds()
