@@ -319,7 +319,7 @@ class ClusterInputs:
     )
     proxy_dead_interval: int | None = option(
         None,
-        "Milliseconds between two checks whether an API server is usable. Not set: three times `cluster_proxy_check_interval`, at least 1000.",
+        "Milliseconds between two checks whether an API server is usable. Not set: at least 1000, and three times the check interval that you set.",
         check=_check_interval,
     )
     proxy_dead_timeout: int = option(250, "Milliseconds within which it must answer such a check.", check=_answer_time)

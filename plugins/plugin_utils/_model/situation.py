@@ -168,7 +168,7 @@ class Situation:
         return ProxyTimings(
             check_interval=check_interval,
             check_timeout=inputs.proxy_check_timeout,
-            dead_interval=max(1000, 3 * check_interval) if inputs.proxy_dead_interval is None else inputs.proxy_dead_interval,
+            dead_interval=max(1000, 3 * (inputs.proxy_check_interval or 0)) if inputs.proxy_dead_interval is None else inputs.proxy_dead_interval,
             dead_timeout=inputs.proxy_dead_timeout,
             dead_fall=inputs.proxy_dead_fall,
             connect_timeout=inputs.proxy_connect_timeout,

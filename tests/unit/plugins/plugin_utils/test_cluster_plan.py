@@ -697,7 +697,7 @@ def test_timings() -> None:
     assert plan()["inputs"]["vrrp_advert_interval"] == 100
     # A proxy on every node: each of them asks every API server.
     local = {"cluster_endpoint_type": "node_local", "cluster_endpoint_address": ""}
-    assert plan(inputs=local)["proxy_timings"] == {**timings, "check_interval": 1000, "dead_interval": 3000}
+    assert plan(inputs=local)["proxy_timings"] == {**timings, "check_interval": 1000}
     assert plan(inputs={**local, "cluster_proxy_check_interval": 400})["proxy_timings"]["dead_interval"] == 1200
     assert plan(inputs={**local, "cluster_proxy_dead_interval": 700})["proxy_timings"]["dead_interval"] == 700
     # Without a virtual IP there is no such budget; and whoever raises it may have slower ones.
