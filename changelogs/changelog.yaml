@@ -211,6 +211,9 @@ releases:
         without the taint.
       - Files that the collection has no record of writing are copied to ``/var/lib/quorum.kubeadm/backups``
         before they are replaced.
+      - Flags and feature gates are checked against tables generated from each Kubernetes
+        release. A flag that the target minor has removed is refused before a build
+        or an upgrade.
       - Inputs are converted like module options, so INI inventories and ``-e name=value``
         work.
       - Kubernetes settings - new inputs ``cluster_kubeadm_config``, ``cluster_kubeadm_node_config``,

@@ -110,7 +110,8 @@ def test_a_cluster_of_release_0_1_0_is_taken_over_without_a_restart(cluster, tmp
     # HAProxy's backends have other names, and keepalived's address has no network any more: both daemons read that while they run.
     # What kubeadm would write otherwise into static pods is drift, which reconfigure applies.
     assert wording.configure_task("haproxy") in changed
-    assert set(changed) - {wording.configure_task("haproxy"), wording.configure_task("keepalived")} == set()
+    # 0.1.0 had no health reporter.
+    assert set(changed) - wording.health_reporter_tasks() - {wording.configure_task("haproxy"), wording.configure_task("keepalived")} == set()
 
 
 @pytest.mark.needs(PREVIOUS, reusable=True)

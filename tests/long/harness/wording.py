@@ -38,5 +38,9 @@ def rewrite_task():
     return name_of(lambda task: "quorum.kubeadm.object_rewrite" in task)
 
 
+def health_reporter_tasks():
+    return {f"quorum.kubeadm.haproxy : {task['name']}" for task in _named(yaml.safe_load((ROOT / "roles/haproxy/tasks/health.yml").read_text()))}
+
+
 def configure_task(role):
     return f"quorum.kubeadm.{role} : " + name_of(lambda task: "quorum.kubeadm.config_files" in task, f"roles/{role}/tasks/main.yml")
