@@ -282,11 +282,11 @@ class Health:
         left = 0.0
         while True:
             asking = [check for check in (self._api, self._etcd, self._metrics, self._ping) if check.is_asking]
-            readable = select.select([self._listener, *asking], [], [], left)[0]
+            readable = select.select([self._listener.fileno(), *(check.fileno() for check in asking)], [], [], left)[0]
             for check in asking:
-                if check in readable:
+                if check.fileno() in readable:
                     check.advance()
-            if self._listener in readable:
+            if self._listener.fileno() in readable:
                 self._accept()
             left = max((self._timeout - check.state().waiting for check in (self._api, self._etcd) if check.is_asking), default=0.0)
             if left <= 0:
