@@ -131,7 +131,7 @@ releases:
       - description: Read what a node needs to join a cluster from kubeadm's output
         name: join_facts
         namespace: null
-      - description: Which hosts have an API server that answers
+      - description: Select the hosts whose API server is ready
         name: serving
         namespace: null
       lookup:
@@ -433,29 +433,29 @@ releases:
       - description: Find the nodes on which a restart of containerd was deferred
         name: containerd_restarts
         namespace: null
-      - description: The rounds of a drill
+      - description: List the rounds of a drill
         name: drill_rounds
         namespace: null
-      - description: Make the file by which an API server encrypts
+      - description: Render an API server's encryption configuration
         name: encryption_files
         namespace: null
-      - description: Which visits of nodes did not end as they should
+      - description: List the nodes on which a procedure failed
         name: failed_visits
         namespace: null
-      - description: The hosts for which a play has work
+      - description: Select the hosts of a play from the plan
         name: planned_hosts
         namespace: null
-      - description: Which nodes stand after a procedure
+      - description: Select the hosts on which a procedure has not failed
         name: standing
         namespace: null
-      - description: How many workers a procedure visits at the same time
+      - description: Return how many workers are maintained at the same time
         name: visited_at_once
         namespace: null
-      - description: Why a task has failed
+      - description: Return the error message of a failed task
         name: why_failed
         namespace: null
       lookup:
-      - description: The hosts of the cluster as the pattern of a play
+      - description: Return the host pattern of the cluster
         name: cluster_hosts
         namespace: null
       - description: List the connection errors in a host's registered results

@@ -10,6 +10,7 @@ short_description: Find the nodes on which a restart of containerd was deferred
 version_added: 0.2.0
 author: Quorum contributors (@quorum)
 description:
+  - Internal to this collection's playbooks and roles.
   - Sorts the members of a cluster by what the role P(quorum.kubeadm.containerd#role) registered with C(containerd_defer_restart).
 options:
   _input:

@@ -16,10 +16,11 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_scene 
 
 DOCUMENTATION = r"""
 name: drill_rounds
-short_description: The rounds of a drill
+short_description: List the rounds of a drill
 version_added: 0.2.0
 author: Quorum contributors (@quorum)
 description:
+  - Internal to this collection's playbooks and roles.
   - Each fault once, and then all of them again. Fails when it does not know one of them.
 options:
   _input:

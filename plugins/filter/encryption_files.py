@@ -6,10 +6,11 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: encryption_files
-short_description: Make the file by which an API server encrypts
+short_description: Render an API server's encryption configuration
 version_added: 0.2.0
 author: Quorum contributors (@quorum)
 description:
+  - Internal to this collection's playbooks and roles.
   - Adds the secrets of keys to what M(quorum.kubeadm.cluster_plan) says of the providers, which has none.
 positional: _input, keys
 options:

@@ -5,10 +5,11 @@
 
 DOCUMENTATION:
   name: failed_visits
-  short_description: Which visits of nodes did not end as they should
+  short_description: List the nodes on which a procedure failed
   version_added: 0.2.0
   author: Quorum contributors (@quorum)
   description:
+    - Internal to this collection's playbooks and roles.
     - Of the nodes that a procedure visits, those whose visit has begun and failed, or was not seen to come to its end, each with the reason.
     - A visit leaves the facts C(visit_began), C(visit_stage), C(visit_failed) and C(visit_ended).
   options:

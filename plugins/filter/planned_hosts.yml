@@ -5,10 +5,11 @@
 
 DOCUMENTATION:
   name: planned_hosts
-  short_description: The hosts for which a play has work
+  short_description: Select the hosts of a play from the plan
   version_added: 0.2.0
   author: Quorum contributors (@quorum)
   description:
+    - Internal to this collection's playbooks and roles.
     - For the C(hosts) of a play, which sees no variable of a host by itself. A play without hosts costs nothing, where each task that is skipped costs every
       host some time and a line.
   options:

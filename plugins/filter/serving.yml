@@ -5,10 +5,11 @@
 
 DOCUMENTATION:
   name: serving
-  short_description: Which hosts have an API server that answers
+  short_description: Select the hosts whose API server is ready
   version_added: 0.1.0
   author: Quorum contributors (@quorum)
   description:
+    - Internal to this collection's playbooks and roles.
     - Of some hosts those whose API server was ready when M(quorum.kubeadm.cluster_host_info) looked, in the order given.
   options:
     _input:

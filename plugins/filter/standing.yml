@@ -5,10 +5,11 @@
 
 DOCUMENTATION:
   name: standing
-  short_description: Which nodes stand after a procedure
+  short_description: Select the hosts on which a procedure has not failed
   version_added: 0.2.0
   author: Quorum contributors (@quorum)
   description:
+    - Internal to this collection's playbooks and roles.
     - Of some hosts those of which no visit has failed (see P(quorum.kubeadm.failed_visits#filter)), in the order given, for something to be asked. All of
       them where none is left.
   options:

@@ -5,10 +5,11 @@
 
 DOCUMENTATION:
   name: visited_at_once
-  short_description: How many workers a procedure visits at the same time
+  short_description: Return how many workers are maintained at the same time
   version_added: 0.2.0
   author: Quorum contributors (@quorum)
   description:
+    - Internal to this collection's playbooks and roles.
     - For the C(serial) of a play, which sees no variable of a host by itself.
   options:
     _input:

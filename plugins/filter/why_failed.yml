@@ -5,10 +5,11 @@
 
 DOCUMENTATION:
   name: why_failed
-  short_description: Why a task has failed
+  short_description: Return the error message of a failed task
   version_added: 0.2.0
   author: Quorum contributors (@quorum)
   description:
+    - Internal to this collection's playbooks and roles.
     - The message in the result of a task that failed. Of a loop, it is those of the items that failed.
   options:
     _input:

@@ -6,10 +6,11 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: cluster_hosts
-short_description: The hosts of the cluster as the pattern of a play
+short_description: Return the host pattern of the cluster
 version_added: 0.2.0
 author: Quorum contributors (@quorum)
 description:
+  - Internal to this collection's playbooks and roles.
   - Returns the groups that this collection's playbooks work on, for C(hosts) of a play.
   - Fails where the run would end well because it does nothing - without an inventory, with hosts in other groups only, or with options that pass over the plan.
     Ansible itself skips a play without hosts.
