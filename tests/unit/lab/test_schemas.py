@@ -107,14 +107,14 @@ LIFECYCLE = """
 """
 GO = """
 var gates = map[Feature]VersionedSpecs{
-	// Commented: {Default: true},
-	Graduating: {
-		{Version: version.MustParse("1.9"), Default: false, PreRelease: Beta},
-		{Version: version.MustParse("1.36"), Default: true, PreRelease: GA, LockToDefault: true},
-	},
-	Retired: {
-		{Version: version.MustParse("1.37"), Default: false, LockToDefault: true},
-	},
+\t// Commented: {Default: true},
+\tGraduating: {
+\t\t{Version: version.MustParse("1.9"), Default: false, PreRelease: Beta},
+\t\t{Version: version.MustParse("1.36"), Default: true, PreRelease: GA, LockToDefault: true},
+\t},
+\tRetired: {
+\t\t{Version: version.MustParse("1.37"), Default: false, LockToDefault: true},
+\t},
 }
 """
 

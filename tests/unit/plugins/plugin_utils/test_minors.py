@@ -142,7 +142,12 @@ def test_what_a_minor_removes_is_refused_from_that_minor_on(program, flag, wrong
 
 
 def test_lazy_tables_work_as_lists_and_dictionaries():
-    names, fields = (lambda: tables.LazyList(lambda: "ab")), (lambda: tables.LazyDict(lambda: {"a": 1}))
+    def names():
+        return tables.LazyList(lambda: "ab")
+
+    def fields():
+        return tables.LazyDict(lambda: {"a": 1})
+
     assert (names() + ["c"], names()[1:], names().copy(), copy.copy(names())) == (["a", "b", "c"], ["b"], ["a", "b"], ["a", "b"])
     assert (fields() | {"b": 2}, fields().copy(), copy.copy(fields())) == ({"a": 1, "b": 2}, {"a": 1}, {"a": 1})
 
