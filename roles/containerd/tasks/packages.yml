@@ -9,6 +9,13 @@
     file: "{{ (__containerd_node.system.packages == 'deb') | ternary('deb', 'rpm') }}.yml"
   when: not __containerd_keeps
 
+# For a user's own play that ignores unreachable hosts.
+- name: Packages | Check that no connection was lost
+  ansible.builtin.assert:
+    that: not query('quorum.kubeadm.lost_connections', '__containerd_installed')
+    fail_msg: "The connection to {{ inventory_hostname }} was lost while containerd was installed; run again."
+    quiet: true
+
 - name: Packages | Configure the new version of containerd
   ansible.builtin.include_tasks: configure.yml
   when: __containerd_outgrows_configuration

@@ -41,7 +41,8 @@ argument_specs:
         default: /run/quorum-kubeadm/proxy
       drill_timings:
         description: >-
-          Timings that override those read from the proxies' configuration files, by the field names of the class C(Timings) in the module_utils C(failover).
+          Timings that override those read from the proxies' configuration files, by the field names of the class C(Timings) in
+          C(plugin_utils/_model/failover.py).
         type: dict
         default: {}
       drill_faults:

@@ -19,3 +19,10 @@
     state: absent
   loop: "{{ kubeadm_patches_found.files | default([]) | map(attribute='path') }}"
   register: kubeadm_patches_removed
+
+# For a user's own play that ignores unreachable hosts.
+- name: Check that no connection was lost
+  ansible.builtin.assert:
+    that: not query('quorum.kubeadm.lost_connections', 'kubeadm_patches_(written|found|removed)')
+    fail_msg: "The connection to {{ inventory_hostname }} was lost while its patches were written; run again."
+    quiet: true

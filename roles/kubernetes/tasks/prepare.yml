@@ -22,3 +22,10 @@
   # In check mode the new kubeadm, which knows them, is not there.
   when: kubernetes_source == 'packages' and not ansible_check_mode
   register: __kubernetes_pulled
+
+# For a user's own play that ignores unreachable hosts.
+- name: Check that no connection was lost
+  ansible.builtin.assert:
+    that: not query('quorum.kubeadm.lost_connections', '__kubernetes_(loaded|pulled)')
+    fail_msg: "The connection to {{ inventory_hostname }} was lost while it received its images; run again."
+    quiet: true
