@@ -15,7 +15,7 @@ description:
   - Installs files from a bundle, which is a directory on the controller with a C(SHA256SUMS) file.
   - Transfers only the files that are missing on the node or have another checksum. A node that is up to date needs one round trip.
   - Verifies each file against C(SHA256SUMS) on the node, and installs it atomically, owned by root.
-extends_documentation_fragment: [quorum.kubeadm.bundle, quorum.kubeadm.attributes.changes]
+extends_documentation_fragment: [quorum.kubeadm.bundle, quorum.kubeadm.units, quorum.kubeadm.attributes.changes]
 attributes:
   diff_mode:
     description: Shows the difference of the text files, and only names those of the bundle.
@@ -71,18 +71,6 @@ options:
     description:
       - The systemd units that run these files, now and at boot. They are started when they do not run, and restarted when something changed or when a
         killed run left them with an older file.
-    type: list
-    elements: str
-    default: []
-  units:
-    description:
-      - Units that are only inspected. The task reports a change when one of them runs with older files, so that it can notify a handler of your own.
-    type: list
-    elements: str
-    default: []
-  boot_units:
-    description:
-      - Units that have to start at boot, and are enabled when they do not.
     type: list
     elements: str
     default: []

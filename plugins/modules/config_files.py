@@ -17,7 +17,7 @@ description:
   - Creates missing parent directories, so it works before the service is installed, also in check mode.
   - Reloads or restarts the units that read the files if one was written. It also does so if a running unit has not loaded its files since they were written,
     or failed to, so that the next run completes an interrupted one.
-extends_documentation_fragment: quorum.kubeadm.attributes.changes
+extends_documentation_fragment: [quorum.kubeadm.units, quorum.kubeadm.attributes.changes]
 attributes: {diff_mode: {support: full}}
 options:
   files:
@@ -62,18 +62,6 @@ options:
     default: []
   restart_units:
     description: Those that have to be restarted for it.
-    type: list
-    elements: str
-    default: []
-  units:
-    description:
-      - Units that are only inspected. The task reports a change when one of them runs with older files, so that it can notify a handler of your own.
-    type: list
-    elements: str
-    default: []
-  boot_units:
-    description:
-      - Units that have to start at boot, and are enabled when they do not.
     type: list
     elements: str
     default: []
