@@ -131,8 +131,11 @@ def taint_kind(text: str) -> str:
 
 def keeping_birth(wanted: str, there: str | None) -> str:
     """Return etcd's manifest with the flags of a member's birth as they are on this node."""
-    birth = [_as_written(there or "", entry) for entry in yaml_reader.scalars(there or "") if entry.name == yaml_reader.ITEM and entry.value.startswith(_BIRTH)]
-    places = [entry.node for entry in yaml_reader.scalars(wanted) if birth and entry.name == yaml_reader.ITEM and entry.value.startswith(_FIRST_BIRTH)]
+    flags = [entry for entry in yaml_reader.scalars(wanted) if entry.name == yaml_reader.ITEM]
+    # A flag from extraArgs is in the new manifest already.
+    kept = tuple(name for name in _BIRTH if name == _FIRST_BIRTH or not any(entry.value.startswith(name) for entry in flags))
+    birth = [_as_written(there or "", entry) for entry in yaml_reader.scalars(there or "") if entry.name == yaml_reader.ITEM and entry.value.startswith(kept)]
+    places = [entry.node for entry in flags if birth and entry.value.startswith(_FIRST_BIRTH)]
     # kubeadm writes one flag a line. Each gets the indentation and the dash of the one that it replaces.
     changes = [(node.start, node.end, ("\n" + wanted[yaml_reader.line_start(wanted, node.start) : node.start]).join(birth)) for node in places]
     return yaml_reader.replace(wanted, changes)

@@ -131,6 +131,18 @@ def test_a_members_birth_is_kept(there: str | None, kept: str) -> None:
     assert kubeadm_render.keeping_birth(FIRST, there) == kept
 
 
+@pytest.mark.parametrize("manifest", [FIRST, JOINED], ids=["first", "joined"])
+@pytest.mark.parametrize("times", [1, 2])
+def test_a_token_from_the_inventory_is_written_once(manifest: str, times: int) -> None:
+    token = "    - --initial-cluster-token=ours\n"
+    assert kubeadm_render.keeping_birth(FIRST + token, manifest + token * times) == manifest + token
+
+
+def test_a_token_that_only_the_node_has_is_kept() -> None:
+    there = FIRST.replace("    - --key-file", "    - --initial-cluster-token=ours\n    - --key-file")
+    assert kubeadm_render.keeping_birth(FIRST, there) == there
+
+
 def test_compare(tmp_path: Path) -> None:
     (tmp_path / "etc/kubernetes/manifests").mkdir(parents=True)
     (tmp_path / "etc/kubernetes/manifests/etcd.yaml").write_text(JOINED)
