@@ -15,6 +15,8 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command impor
 PROPERTIES = "Id,LoadState,ActiveState,UnitFileState,NeedDaemonReload,ReloadResult,StateChangeTimestampMonotonic,MainPID"
 # What the kernel writes behind the program of a process whose file has been replaced (proc_pid_exe(5)).
 REPLACED = " (deleted)"
+# System updates replace the programs of these units (HAProxy, keepalived, Python) on all hosts at once. That is no interrupted run, and `reboot` restarts them.
+UPDATED_WITH_THE_SYSTEM = ("haproxy.service", "keepalived.service", "quorum-")
 
 
 class Units(NamedTuple):
@@ -53,9 +55,23 @@ def is_stale(properties: Mapping[str, str], written: float, boot: float) -> bool
     if properties.get("ActiveState") != "active":
         return False
     loaded = boot + int(properties.get("StateChangeTimestampMonotonic") or 0) / 1e6
-    if properties.get("NeedDaemonReload") == "yes" or properties.get("ReloadResult", "success") != "success":
+    if written > loaded or properties.get("ReloadResult", "success") != "success":
         return True
-    return written > loaded or runs_replaced_program(properties)
+    return not properties.get("Id", "").startswith(UPDATED_WITH_THE_SYSTEM) and runs_replaced_program(properties)
+
+
+def has_old_definition(run: Runner, properties: Mapping[str, str], written: Mapping[str, float], boot: float) -> bool:
+    """Tell whether systemd has not read a running unit's file or drop-in among those written, even if the unit was restarted since.
+
+    NeedDaemonReload alone does not tell. It also reports other people's drop-ins, and from systemd 255 on it is set for all units after any unit was
+    enabled without a reload (unit_need_daemon_reload in src/core/unit.c).
+    """
+    own = [when for path, when in written.items() if properties["Id"] == os.path.basename(path) or f"/{properties['Id']}.d/" in path]
+    if not own or properties.get("ActiveState") != "active" or properties.get("NeedDaemonReload") != "yes":
+        return False
+    # The last reload: 0 if there was none since boot, and empty where systemd is too old to report it.
+    reloaded = run(["systemctl", "show", "--property=UnitsLoadTimestampMonotonic", "--value"]).stdout.strip()
+    return reloaded.isdigit() and max(own) > boot + int(reloaded) / 1e6
 
 
 def is_idle(properties: Mapping[str, str]) -> bool:
@@ -75,11 +91,11 @@ def look_at_units(run: Runner, units: Sequence[str], paths: Iterable[str]) -> Un
     shown = run(["systemctl", "show", f"--property={PROPERTIES}", *units])
     if shown.rc:
         raise ValueError(f"systemctl does not report the state of {', '.join(units)}: {shown.stderr.strip()}")
-    written = max((os.stat(path).st_mtime for path in paths if os.path.exists(path)), default=0.0)
+    written = {path: os.stat(path).st_mtime for path in paths if os.path.exists(path)}
     boot = time.time() - time.clock_gettime(time.CLOCK_MONOTONIC)
     found = unit_properties(shown.stdout)
     return Units(
-        stale=[unit["Id"] for unit in found if is_stale(unit, written, boot)],
+        stale=[unit["Id"] for unit in found if is_stale(unit, max(written.values(), default=0.0), boot) or has_old_definition(run, unit, written, boot)],
         missing=[unit["Id"] for unit in found if unit.get("LoadState") == "not-found"],
         idle=[unit["Id"] for unit in found if is_idle(unit)],
         disabled=[unit["Id"] for unit in found if unit.get("UnitFileState") not in ("enabled", "static")],

@@ -12,6 +12,7 @@ from pathlib import Path
 
 import pytest
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import unit_files
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.unit_files import (
     Units,
@@ -145,7 +146,8 @@ LOADED = {"ActiveState": "active", "NeedDaemonReload": "no", "ReloadResult": "su
     [
         pytest.param({}, 99.0, False, id="loaded after it was written"),
         pytest.param({}, 101.0, True, id="written after it was loaded"),
-        pytest.param({"NeedDaemonReload": "yes"}, 99.0, True, id="systemd has not seen the unit's files"),
+        pytest.param({"NeedDaemonReload": "yes"}, 99.0, False, id="another unit was enabled without a reload"),
+        pytest.param({"NeedDaemonReload": "yes"}, 101.0, True, id="killed between writing and the reload"),
         pytest.param({"ReloadResult": "exit-code"}, 99.0, True, id="it did not take them"),
         pytest.param({"ActiveState": "inactive", "StateChangeTimestampMonotonic": "0"}, 101.0, False, id="it does not run"),
         pytest.param({"ActiveState": "activating", "NeedDaemonReload": "yes"}, 101.0, False, id="it is about to read them"),
@@ -184,3 +186,36 @@ def test_a_unit_that_runs_a_replaced_program_is_stale(tmp_path: Path) -> None:
     assert runs_replaced_program({"MainPID": "7"}, str(tmp_path))
     # One that runs its own program, one that does not run, and one that has ended since.
     assert not any(runs_replaced_program({"MainPID": process}, str(tmp_path)) for process in ("8", "0", "9"))
+
+
+@pytest.mark.parametrize(
+    ("unit", "stale"), [("kubelet", True), ("containerd", True), ("haproxy", False), ("keepalived", False), ("quorum-api-health", False)]
+)
+def test_a_system_update_makes_no_unit_stale(monkeypatch: pytest.MonkeyPatch, unit: str, stale: bool) -> None:
+    monkeypatch.setattr(unit_files, "runs_replaced_program", lambda _properties: True)
+    assert is_stale({**LOADED, "Id": f"{unit}.service"}, BOOT, BOOT) is stale
+
+
+@pytest.mark.parametrize(
+    ("name", "reloaded_ago", "stale"),
+    [
+        pytest.param("containerd.service", 90, True, id="unit written after the last reload"),
+        pytest.param("containerd.service.d/own.conf", 90, True, id="drop-in written after the last reload"),
+        pytest.param("containerd.service", 45, False, id="reloaded since"),
+        pytest.param("containerd.service", None, False, id="systemd does not report its last reload"),
+        pytest.param("config.toml", 90, False, id="not a file of systemd"),
+    ],
+)
+def test_a_pending_reload_counts_only_for_a_written_unit_file(tmp_path: Path, name: str, reloaded_ago: float | None, stale: bool) -> None:
+    """The file was written 60 seconds ago, and the unit restarted by itself 30 seconds ago."""
+    path = tmp_path / name
+    path.parent.mkdir(exist_ok=True)
+    path.touch()
+    os.utime(path, (time.time() - 60, time.time() - 60))
+    unit = shown("active", 30).answer.stdout.replace("NeedDaemonReload=no", "NeedDaemonReload=yes")
+    manager = f"{(time.clock_gettime(time.CLOCK_MONOTONIC) - reloaded_ago) * 1e6:.0f}\n" if reloaded_ago else ""
+
+    def systemctl(argv: Sequence[str], stdin: str | None = None) -> Result:
+        return Result(0, unit if "containerd.service" in argv else manager, "")
+
+    assert bool(look_at_units(systemctl, ["containerd.service"], [str(path)]).stale) is stale
