@@ -22,6 +22,8 @@
       quorum.kubeadm.cluster_info:
         # The plan says what it means when it does not.
         must_answer: false
+        # The API server was ready a moment ago: if it does not answer now, it is restarting.
+        timeout: 240
         # For the procedures that drain nodes.
         drain_facts: "{{ procedure in ['reboot', 'upgrade', 'remove_node'] }}"
       delegate_to: "{{ serving | first | default(inventory_hostname) }}"

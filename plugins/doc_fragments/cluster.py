@@ -28,7 +28,7 @@ options:
     TIMEOUT = r"""
 options:
   timeout:
-    description: Seconds for everything together.
+    description: Seconds for everything together. When the API server comes back after an outage, that time is added, at most as much again.
     type: float
     default: 60
 """
@@ -37,7 +37,7 @@ options:
     WAIT = r"""
 options:
   timeout:
-    description: Seconds for everything together.
+    description: Seconds for everything together. When the API server comes back after an outage, that time is added, at most as much again.
     type: float
     default: 300
 """

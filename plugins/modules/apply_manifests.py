@@ -14,7 +14,8 @@ description:
   - Passes the objects to C(kubectl apply --server-side --force-conflicts) on standard input. The host needs C(kubectl) and a kubeconfig.
   - Applies namespaces and CustomResourceDefinitions first, and waits for the definitions before it applies objects that need them.
   - An object counts as changed if the API server records a change by this field manager. Status updates and other writers do not count.
-  - Retries a refused, lost or timed-out connection until O(timeout). Any other error fails at once, with kubectl's message.
+  - Retries a refused, lost or timed-out connection until O(timeout), and the refusals of an API server that has just started for 90 seconds. Any other error
+    fails at once, with kubectl's message.
 extends_documentation_fragment:
   - quorum.kubeadm.attributes.changes
   - quorum.kubeadm.cluster.kubeconfig

@@ -51,6 +51,8 @@ options:
     description: The container runtime's socket. kubeadm wants to know it even when it does not use it.
     type: str
     default: unix:///run/containerd/containerd.sock
+  timeout:
+    default: 240
 """
 
 EXAMPLES = r"""
@@ -120,7 +122,7 @@ from typing import Any, Mapping, TypedDict
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import bootstrap_tokens as tokens
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_config as config
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import CertificateError
@@ -128,7 +130,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command impor
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl, read_control_plane
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_output import JoinFacts, redact
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import KubeadmError, kubeadm, own_version
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import LONGEST_PAUSE, Kubectl, KubectlError, may_pass
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ApiServer
 
 ROOT = Path("/")
@@ -217,6 +219,18 @@ def mint(params: Mapping[str, Any], check_mode: bool, runner: Runner, kubectl: K
     return Outcome(changed=True, credentials=facts, deleted_tokens=purged.result(), deleted_certificates=False)
 
 
+def mint_patiently(params: Mapping[str, Any], check_mode: bool, runner: Runner, kubectl: Kubectl, root: Path = ROOT) -> Outcome:
+    """Repeat `mint` while kubeadm fails as it does when the API server restarts; each attempt deletes the token of the one before."""
+    for _attempt in attempts(kubectl.deadline, LONGEST_PAUSE):
+        try:
+            return mint(params, check_mode, runner, kubectl, root)
+        except KubeadmError as error:
+            if not may_pass(error.result.stderr):
+                raise
+            failure = error
+    raise failure
+
+
 def revoke(check_mode: bool, kubectl: Kubectl) -> Outcome:
     """Delete every token that joining needed, and the stored certificates."""
     with ThreadPoolExecutor() as side_by_side:
@@ -247,7 +261,7 @@ def main() -> None:
             "ttl": {"type": "str", "default": "30m0s"},
             "endpoint": {"type": "str"},
             "cri_socket": {"type": "str", "default": "unix:///run/containerd/containerd.sock"},
-            "timeout": {"type": "float", "default": 60},
+            "timeout": {"type": "float", "default": 240},
         },
         supports_check_mode=True,
     )
@@ -256,7 +270,7 @@ def main() -> None:
         kubectl = local_kubectl(Deadline(params["timeout"]))
         if params["state"] == "absent":
             module.exit_json(**revoke(module.check_mode, kubectl))
-        module.exit_json(**mint(params, module.check_mode, run, kubectl))
+        module.exit_json(**mint_patiently(params, module.check_mode, run, kubectl))
     except KubeadmError as error:
         module.fail_json(msg=str(error), **error.returned)
     except NoControlPlane as error:

@@ -156,7 +156,8 @@ from typing import Any, Mapping, TypedDict
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._compat import kubeadm_options
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_config as config
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import why_not_ready
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import wait_ready
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import RESTART
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import CertificateError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.config_files import SilentModule
@@ -282,7 +283,7 @@ def initialise(params: Mapping[str, Any], check_mode: bool, runner: Runner, root
         )
     server = read_api_server(root)
     if state == "control_plane" and server:
-        reason = why_not_ready(root, server, timeout=10)
+        reason = wait_ready(root, server, 0 if check_mode else RESTART)
         if reason:
             raise Refused(
                 f"this node is a control plane already, but its API server is not ready: {reason}. "

@@ -122,17 +122,10 @@ def has_stale_pods(kubectl: Kubectl) -> bool:
 
 def why_stalled(kubectl: Kubectl, down: int = 0) -> str:
     """Wait for kube-proxy's rollout as long as it reaches further nodes, and return why it does not; nothing when it has ended."""
-    # The first pod is replaced whatever becomes of it.
-    reached, seconds = 1, kubectl.deadline.seconds
-    while True:
-        kubectl.deadline = Deadline(seconds)
-        missing = daemon_rollout.wait(kubectl, DAEMON_SET, down) if down else cluster_wait.wait(kubectl, [DAEMON_SET])
-        kubectl.deadline = Deadline(seconds)
-        if not missing:
-            return ""
-        before, reached = reached, (missing[0].found or {}).get("status", {}).get("updatedNumberScheduled", 0)
-        if reached <= before:
-            return cluster_wait.report(cluster_wait.explain(kubectl, missing), seconds)
+    kubectl.deadline.renew()
+    missing = daemon_rollout.wait(kubectl, DAEMON_SET, down) if down else cluster_wait.wait(kubectl, [DAEMON_SET])
+    kubectl.deadline.renew()
+    return cluster_wait.report(cluster_wait.explain(kubectl, missing), kubectl.deadline.seconds) if missing else ""
 
 
 def roll_out(kubectl: Kubectl, restart: bool, old: list[KubernetesObject]) -> None:

@@ -123,7 +123,7 @@ class Drain:
 
     def look(self) -> KubernetesObject:
         """Return the Node."""
-        return self._kubectl.objects("get", "node", self.node)[0]
+        return self._kubectl.at_least(LAST_QUESTION).objects("get", "node", self.node)[0]
 
     def annotations(self, node: KubernetesObject) -> dict[str, str]:
         """Return the Node's annotations."""
@@ -145,7 +145,7 @@ class Drain:
 
     def pods(self) -> list[KubernetesObject]:
         """Return the pods that have to leave."""
-        found = self._kubectl.objects("get", "pods", "--all-namespaces", f"--field-selector=spec.nodeName={self.node}")
+        found = self._kubectl.at_least(LAST_QUESTION).objects("get", "pods", "--all-namespaces", f"--field-selector=spec.nodeName={self.node}")
         return [pod for pod in found if leaves(pod)]
 
     def evict(self, pod: Pod) -> str:
@@ -232,7 +232,7 @@ class Drain:
         asked = [
             {"apiVersion": versions[one["kind"]], "kind": one["kind"], "metadata": {"name": one["name"], "namespace": one["namespace"]}} for one in wanted
         ]
-        return not_again(wanted, self._kubectl.objects("get", "--ignore-not-found", "-f", "-", stdin=as_list(asked)))
+        return not_again(wanted, self._kubectl.at_least(LAST_QUESTION).objects("get", "--ignore-not-found", "-f", "-", stdin=as_list(asked)))
 
     def missing_at_last(self, annotations: dict[str, str]) -> list[str]:
         """Wait until all that was evicted runs again; say what does not."""

@@ -366,6 +366,7 @@ from typing import Any, Iterable
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import firewall, hosts_file, machine, node_settings, registries
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software import package_proxy
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state import encryption_at_rest
@@ -389,7 +390,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state i
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.pod_interfaces import is_pod_interface
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.restored_node import BEGUN, data_revision, find
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.scheduled_snapshots import read_scheduled
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import outdated
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import STARTING, is_starting, outdated, why_unhealthy
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.upgrade_facts import read_upgrade_facts
 
 ROOT = Path("/")
@@ -546,7 +547,14 @@ def patches(root: Path = ROOT) -> list[str]:
 def why_not_ready(root: Path, server: ApiServer) -> str | None:
     """Return why this node's API server is not ready, None when it is, after the time that may pass until it is."""
     problem = wait_ready(root, server, MOMENT)
-    return wait_ready(root, server, ELECTION) if problem and re.search(r" answers \d+: .*\betcd|timed out", problem) else problem
+    if problem and re.search(r" answers \d+: .*\betcd|timed out", problem):
+        problem = wait_ready(root, server, ELECTION)
+    # The kubelet may just have restarted it. One that lacks etcd is not waited for.
+    for _attempt in attempts(Deadline(STARTING), 0.0):
+        if not problem or not is_starting("kube-apiserver", root) or why_unhealthy("etcd", root):
+            break
+        problem = wait_ready(root, server, MOMENT)
+    return problem
 
 
 def node(

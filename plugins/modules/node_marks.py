@@ -40,6 +40,8 @@ options:
         so that the next caller knows what to remove. It stays as it is when not given.
     type: list
     elements: str
+  timeout:
+    default: 240
 """
 
 EXAMPLES = r"""
@@ -130,7 +132,7 @@ def main() -> None:
             "taints": {"type": "list", "elements": "str", "default": []},
             "absent_taints": {"type": "list", "elements": "str", "default": []},
             "ours": {"type": "list", "elements": "str"},
-            "timeout": {"type": "float", "default": 60},
+            "timeout": {"type": "float", "default": 240},
         },
         supports_check_mode=True,
     )

@@ -63,12 +63,13 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._software.config_fi
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import answer, kubeadm, own_version
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.membership import actual_membership, clear_stale_mark, registered_node
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import KUBELET_CERTIFICATE, read_api_server, read_node_name
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import RESTART
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import NotUp
 
 ROOT = Path("/")
 PAUSE = 0.5
 # For how many seconds the Node is waited for.
-PATIENCE = 60
+PATIENCE = RESTART
 
 
 class Outcome(TypedDict):

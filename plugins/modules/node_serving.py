@@ -45,12 +45,13 @@ seconds:
   type: float
 """
 
+import time
 from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import run
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, Progress, attempts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import (
     CLIENT_CERTIFICATE,
@@ -108,13 +109,16 @@ def main() -> None:
         ask = asker() if given["control_plane"] and (ROOT / CLIENT_CERTIFICATE).exists() else None
     except (NoControlPlane, OSError) as error:
         module.fail_json(msg=str(error))
+    progress, began = Progress(deadline), time.monotonic()
     for _attempt in attempts(deadline, PAUSE):
         try:
             problems = look(given["node"], given["version"], kubectl, ask)
         except (EtcdError, KubectlError, OSError) as error:
             problems = [str(error)]
         if not problems:
-            module.exit_json(changed=False, seconds=round(deadline.seconds - deadline.left, 1))
+            module.exit_json(changed=False, seconds=round(time.monotonic() - began, 1))
+        # After a boot the components of a control plane come up one after the other.
+        progress.note({"solved": -len(problems)})
     module.fail_json(
         msg=f"{given['node']} is not back in service after {given['timeout']:g} s: {'; '.join(problems)}. "
         "See `journalctl -u kubelet` and /var/log/pods there"

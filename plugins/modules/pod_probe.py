@@ -46,7 +46,7 @@ options:
     type: str
     default: cluster.local
   start:
-    description: Seconds for the pods to run; pulling the image is part of it.
+    description: Seconds without progress after which a pod that does not run is reported; pulling the image is part of it.
     type: float
     default: 60
   settle:
@@ -144,7 +144,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, read_control_plane
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import RESTART, Kubectl, KubectlError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ADMIN_KUBECONFIG
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.pod_probe import PREFIX, probe
 
@@ -169,13 +169,11 @@ def main() -> None:
     parameters = module.params
     for number in (signal.SIGTERM, signal.SIGHUP):
         signal.signal(number, stop)
-    # Beside starting and settling there is what the calls themselves take.
-    deadline = Deadline(parameters["start"] + parameters["settle"] + 60)
     namespace = f"{PREFIX}{secrets.token_hex(3)}"
     result: dict[str, Any] = {"pods": [], "connections": [], "dns": [], "error": ""}
     try:
         # The node's own API server: what comes through the endpoint is another check.
-        kubectl = Kubectl(f"/{ADMIN_KUBECONFIG}", deadline, server=read_control_plane().api_server.url)
+        kubectl = Kubectl(f"/{ADMIN_KUBECONFIG}", Deadline(RESTART), server=read_control_plane().api_server.url)
         nodes = parameters["nodes"] or [node["metadata"]["name"] for node in kubectl.objects("get", "nodes")]
         result.update(probe(kubectl, namespace, nodes, parameters["image"], parameters["dns_domain"], parameters["start"], parameters["settle"]))
     except (KubectlError, Refused, NoControlPlane) as error:

@@ -80,9 +80,10 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import KubectlError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import RESTART, KubectlError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.procedure_lease import work
 
+# A run that has failed does not wait for a restart of the API server to say so.
 SECONDS = 60
 
 
@@ -100,8 +101,9 @@ def main() -> None:
         required_if=[("state", "marked", ["failed"])],
         supports_check_mode=True,
     )
+    deadline = Deadline(SECONDS if module.params["state"] == "marked" else RESTART)
     try:
-        changed = work(local_kubectl(Deadline(SECONDS)), module.params, module.check_mode, datetime.now(timezone.utc))
+        changed = work(local_kubectl(deadline), module.params, module.check_mode, datetime.now(timezone.utc))
     except (KubectlError, NoControlPlane, OSError) as error:
         module.fail_json(msg=str(error))
     module.exit_json(changed=changed, held=module.params["state"] == "held")

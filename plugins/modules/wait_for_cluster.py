@@ -47,6 +47,8 @@ options:
     type: list
     elements: str
     default: []
+  timeout:
+    description: Seconds without progress after which the module fails. Progress is one more node that is Ready, or one more pod that is updated or available.
 """
 
 EXAMPLES = r"""

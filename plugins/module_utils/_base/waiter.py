@@ -11,13 +11,15 @@
             return
     raise Refused(f"not ready after {timeout:g} seconds: {problem}")
 
+A wait whose length depends on the size of the cluster tells a `Progress` what it sees, and so ends only when nothing has advanced for the whole time.
+
 Tests pass their own clock to the Deadline, and their own `sleep`.
 """
 
 from __future__ import annotations
 
 import time
-from typing import Callable, Iterator
+from typing import Any, Callable, Hashable, Iterator, Mapping
 
 
 class Deadline:
@@ -32,6 +34,33 @@ class Deadline:
     def left(self) -> float:
         """Seconds left, never less than nothing."""
         return max(0.0, self._end - self._clock())
+
+    def anew(self, seconds: float | None = None) -> Deadline:
+        """Return another deadline that begins now, by default of the same length."""
+        return Deadline(self.seconds if seconds is None else seconds, self._clock)
+
+    def extend(self, seconds: float) -> None:
+        """Move the end by that many seconds."""
+        self._end += seconds
+
+    def renew(self) -> None:
+        """Begin again."""
+        self._end = self._clock() + self.seconds
+
+
+class Progress:
+    """Renews a deadline whenever a count is higher than it has ever been, so that something which comes and goes cannot prolong a wait."""
+
+    def __init__(self, deadline: Deadline) -> None:
+        self._deadline = deadline
+        self._highest: dict[Hashable, int] = {}
+
+    def note(self, counts: Mapping[Any, int]) -> None:
+        """Take the counts of one observation."""
+        higher = {key: count for key, count in counts.items() if key not in self._highest or count > self._highest[key]}
+        if higher:
+            self._highest.update(higher)
+            self._deadline.renew()
 
 
 def attempts(deadline: Deadline, pause: float, sleep: Callable[[float], None] | None = None, *, margin: float = 0.0) -> Iterator[int]:

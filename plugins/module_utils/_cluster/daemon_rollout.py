@@ -14,9 +14,9 @@ import time
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Progress, attempts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import parse_node
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_wait import Pending, read
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_wait import LATE, Pending, counts, read
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubernetesObject, Reference
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.node_drain import is_ready
 
@@ -42,7 +42,7 @@ def passing_over(kubectl: Kubectl, target: Reference, down: int) -> Iterator[Non
         yield
     finally:
         if down:
-            kubectl.deadline = Deadline(kubectl.deadline.seconds)
+            kubectl.deadline.renew()
             _allow_unavailable(kubectl, target, 1)
 
 
@@ -54,9 +54,11 @@ def _is_done(daemon_set: KubernetesObject, down: int) -> bool:
 
 
 def wait(kubectl: Kubectl, target: Reference, down: int, sleep: Callable[[float], None] = time.sleep) -> list[Pending]:
-    """Wait until all pods but that many are updated and available, or until the deadline; return the DaemonSet if they are not."""
+    """Wait until all pods but that many are updated and available, as long as the rollout advances; return the DaemonSet if they are not."""
+    progress = Progress(kubectl.deadline)
     for _attempt in attempts(kubectl.deadline, PAUSE, sleep, margin=PAUSE):
-        missing = [one for one in read(kubectl, [target]) if one.found is None or not _is_done(one.found, down)]
+        missing = [one for one in read(kubectl.at_least(LATE), [target]) if one.found is None or not _is_done(one.found, down)]
+        progress.note(counts([target], missing))
         if not missing:
             break
     return missing

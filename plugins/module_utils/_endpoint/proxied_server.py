@@ -15,6 +15,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import
 Ask = Callable[[str], str]
 # HAProxy looks at its servers many times a second.
 PAUSE = 0.1
+LIVING = "living_api_servers"
 
 ProxyError = Refused  # its name in earlier releases
 
@@ -80,5 +81,8 @@ def put_back(ask: Ask, name: str, patience: float, sleep: Callable[[float], None
         down = [server for server in look(ask, name) if not server.up]
         if not down:
             return
+    # The other backends demand an answer within a fraction of a second, which a slow machine may never give. It gets connections when no server is quicker.
+    if any(server.backend == LIVING and server.up for server in look(ask, name)):
+        return
     said = ", ".join(f"{server.status} in {server.backend}" for server in down)
     raise Refused(f"after {patience:g} s HAProxy does not find {name} healthy: {said}. See `journalctl -u haproxy`, and /readyz of that API server")

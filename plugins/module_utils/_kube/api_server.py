@@ -107,8 +107,10 @@ def static_pods_of(root: Path, address: str, timeout: float = 2.0) -> list[str]:
 
 def wait_ready(root: Path, server: ApiServer, timeout: float) -> str | None:
     """Wait until the API server is ready, at most ``timeout`` seconds; return why it is not, or None."""
-    for _attempt in attempts(Deadline(timeout), 0.2):
-        reason = why_not_ready(root, server)
+    deadline = Deadline(timeout)
+    for attempt in attempts(deadline, 0.2):
+        # A slow one may never answer within the two seconds of the first attempt.
+        reason = why_not_ready(root, server, max(2.0, min(2.0 * attempt, 10.0, deadline.left)))
         if reason is None:
             break
     return reason

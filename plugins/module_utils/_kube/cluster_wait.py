@@ -8,8 +8,9 @@ from __future__ import annotations
 
 import re
 import time
-from typing import Any, Callable, Dict, Iterable, List, NamedTuple, Sequence
+from typing import Any, Callable, Dict, Hashable, Iterable, List, NamedTuple, Sequence
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Progress
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubernetesObject, Reference, as_list, parse_objects
 
 API_VERSIONS = {"Node": "v1", "DaemonSet": "apps/v1", "Deployment": "apps/v1"}
@@ -17,6 +18,8 @@ API_VERSIONS = {"Node": "v1", "DaemonSet": "apps/v1", "Deployment": "apps/v1"}
 WATCH = 20.0
 # Between two readings when an event came at once and yet something else is missing.
 PAUSE = 0.3
+# Seconds for a question after the deadline; on a slow machine kubectl needs several to start.
+LATE = 20
 NAMES = re.compile(r" restarting failed container=\S+ pod=\S+")
 SHOWN_EVENTS = 3
 SHOWN_LINES = 3
@@ -54,13 +57,30 @@ def read(kubectl: Kubectl, targets: Sequence[Reference]) -> List[Pending]:
     return pending(targets, kubectl.objects("get", "--ignore-not-found", "-f", "-", stdin=as_list(asked)))
 
 
+def counts(targets: Sequence[Reference], missing: Sequence[Pending]) -> Dict[Hashable, int]:
+    """What rises as a rollout advances: the targets that exist and that are ready, and of each workload the pods that are new, available and gone."""
+    found: Dict[Hashable, int] = {"ready": len(targets) - len(missing), "existing": len(targets) - sum(entry.found is None for entry in missing)}
+    for target, _reason, document in missing:
+        status = (document or {}).get("status", {})
+        # Until the controller has seen a change, the status is that of the version before.
+        if document is None or target.kind == "Node" or status.get("observedGeneration", 0) < document["metadata"].get("generation", 0):
+            continue
+        updated = status.get("updatedNumberScheduled", status.get("updatedReplicas", 0))
+        found[target, "updated"] = updated
+        found[target, "available"] = status.get("numberAvailable", status.get("availableReplicas", 0))
+        found[target, "old"] = updated - status.get("replicas", updated)
+    return found
+
+
 def wait(kubectl: Kubectl, targets: Sequence[Reference], sleep: Callable[[float], None] = time.sleep) -> List[Pending]:
-    """Wait until all are ready or the deadline has come; return what is not ready then.
+    """Wait until all are ready, or nothing has advanced for the length of the deadline; return what is not ready then.
 
     Between two looks kubectl watches one of those that are missing, so nothing is polled.
     """
+    progress = Progress(kubectl.deadline)
     while True:
-        missing = read(kubectl, targets)
+        missing = read(kubectl.at_least(LATE), targets)
+        progress.note(counts(targets, missing))
         if not missing or not kubectl.deadline.left:
             return missing
         left = kubectl.deadline.left
@@ -82,7 +102,7 @@ def watch(missing: Sequence[Pending], seconds: float) -> List[str]:
 
 
 def explain(kubectl: Kubectl, missing: Sequence[Pending]) -> List[Dict[str, Any]]:
-    """Each of them with what its pods and the last events say. Asking is bounded by a few seconds of its own."""
+    """Each of them with what its pods and the last events say. Each question has a bound of its own."""
     explained = []
     for target, reason, document in missing:
         details: List[str] = []
@@ -142,12 +162,12 @@ def _last_words(kubectl: Kubectl, pods: Sequence[KubernetesObject]) -> List[str]
         return []
     pod, container = victim
     namespace = pods[0]["metadata"]["namespace"]
-    result = kubectl.attempt("logs", pod, f"--container={container}", f"--namespace={namespace}", f"--tail={SHOWN_LINES}", seconds=6, late=True)
+    result = kubectl.attempt("logs", pod, f"--container={container}", f"--namespace={namespace}", f"--tail={SHOWN_LINES}", seconds=LATE, late=True)
     return [f"log of {pod}: {line}" for line in result.stdout.splitlines()]
 
 
 def _ask(kubectl: Kubectl, *arguments: str) -> List[KubernetesObject]:
-    result = kubectl.attempt(*arguments, "--output=json", "--request-timeout=5s", seconds=6, late=True)
+    result = kubectl.attempt(*arguments, "--output=json", f"--request-timeout={LATE - 5}s", seconds=LATE, late=True)
     return parse_objects(result.stdout) if result.rc == 0 else []
 
 

@@ -2,17 +2,18 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""kubectl with a deadline: what it says is kept, and only lost connections are tried again."""
+"""kubectl with a deadline: what it says is kept, and what a restart of the API server causes is tried again."""
 
 from __future__ import annotations
 
+import copy
 import json
 import re
 import time
 from typing import Any, Callable, Dict, List, NamedTuple, Optional, Sequence
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import TOO_SLOW, Result, run
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 
 KubernetesObject = Dict[str, Any]
 
@@ -24,10 +25,24 @@ PASSING = re.compile(
     r"connection refused|was refused|connection reset|connection lost|i/o timeout|TLS handshake timeout|no route to host"
     r"|network is unreachable|unexpected EOF|: EOF\b|context deadline exceeded|Client\.Timeout exceeded"
     r"|currently unable to handle the request|etcdserver: (?:request timed out|leader changed|no leader)|apiserver not ready"
-    r"|Too Many Requests|unable to load root certificates: empty",
+    r"|Too ?Many ?Requests|unable to load root certificates: empty|broken pipe|use of closed network connection|GOAWAY|stream error: stream ID"
+    r"|server closed idle connection|client connection force closed|apiserver is shutting down|unable to return a response in the time allotted"
+    r"|from server \((?:ServiceUnavailable|Timeout|ServerTimeout)\)|rpc error: code = Unavailable|storage is \(re\)initializing",
     re.IGNORECASE,
 )
+# An API server answers before it has read the roles, its authenticators' keys and what admission needs. The same words may also be its last ones.
+STARTING = re.compile(
+    r'User "[^"]*" cannot |\(Forbidden\): unknown|(?:API group list|download openapi): unknown|not yet ready to handle request'
+    r"|\(Unauthorized\)|You must be logged in|asked for the client to provide credentials|\(InternalError\)|an error on the server"
+    r"""|doesn't have a resource type|no matches for kind "\w+" in version "(?:apps/)?v1\""""
+)
+# Seconds for which such an answer is tried again.
+STARTUP = 90
+# Seconds that an API server may take to come back: as long as kubeadm waits for one (controlPlaneComponentHealthCheck).
+RESTART = 240
 PAUSE = 0.3
+# Each call of kubectl takes processor time from the API server that is starting beside it.
+LONGEST_PAUSE = 3.0
 # A request to an address that has just moved away is better asked again than waited for.
 ANSWER = 15
 
@@ -54,6 +69,11 @@ class KubectlError(Exception):
     """kubectl did not do what it was asked; the text is for the operator."""
 
 
+def may_pass(words: str) -> bool:
+    """Whether a client of the API server, kubectl or kubeadm, says what a restart of that server causes."""
+    return bool(PASSING.search(words) or STARTING.search(words))
+
+
 def bounded(argv: Sequence[str], stdin: str | None, seconds: float) -> Result:
     """Run a command to its end or for that many seconds."""
     return run(argv, stdin, timeout=seconds)
@@ -70,6 +90,18 @@ class Kubectl:
         self._base = ["kubectl", "--kubeconfig", kubeconfig, *([f"--server={server}"] if server else [])]
         self._runner = runner
         self._sleep = sleep
+        # Seconds that were given back for outages of the API server.
+        self.outage = 0.0
+
+    def within(self, seconds: float | None = None) -> Kubectl:
+        """The same kubectl with a deadline of its own that begins now, by default of the same length."""
+        other = copy.copy(self)
+        other.deadline, other.outage = self.deadline.anew(seconds), 0.0
+        return other
+
+    def at_least(self, seconds: float) -> Kubectl:
+        """Itself, or near the deadline one with that many seconds: a wait ends with what is missing, and not with a kubectl that was cut short."""
+        return self if self.deadline.left > seconds else self.within(seconds)
 
     def attempt(self, *arguments: str, stdin: str | None = None, seconds: float | None = None, late: bool = False) -> Result:
         """One call, whatever comes of it, for at most the seconds given; past the deadline only when `late`, for a last question."""
@@ -78,17 +110,37 @@ class Kubectl:
         return self._runner([*self._base, *arguments], stdin, max(bound, 1.0))
 
     def __call__(self, *arguments: str, stdin: str | None = None, passing: re.Pattern[str] = PASSING) -> str:
-        """What kubectl prints; a lost connection is tried again until the deadline, anything else is an error at once."""
-        for _attempt in attempts(self.deadline, PAUSE, self._sleep, margin=PAUSE):
+        """What kubectl prints. A lost connection is tried again until the deadline, a starting server's refusal for STARTUP seconds, nothing else.
+
+        The time for which the API server was away is given back, up to the deadline's length in all: nothing that is waited for could happen meanwhile.
+        """
+        shown = " ".join(argument for argument in arguments if not argument.startswith(("--output", "--request-timeout")))
+        began, away, said = self.deadline.left, 0.0, ""
+        refusing: Deadline | None = None
+        while True:
             result = self.attempt(*arguments, stdin=stdin)
             if result.rc == 0:
+                self._give_back(away)
                 return result.stdout
-            shown = " ".join(argument for argument in arguments if not argument.startswith(("--output", "--request-timeout")))
             if result.rc == TOO_SLOW:
-                raise KubectlError(f"`kubectl {shown}` did not finish within the task's timeout of {self.deadline.seconds:g} seconds")
-            if not passing.search(result.stderr):
-                break
-        raise KubectlError(f"`kubectl {shown}` failed: {(result.stderr or result.stdout).strip()}")
+                before = f". Before that: {said}" if said else ""
+                raise KubectlError(f"`kubectl {shown}` did not finish within the task's timeout of {self.deadline.seconds:g} seconds{before}")
+            said = (result.stderr or result.stdout).strip()
+            if passing.search(result.stderr):
+                refusing, again = None, True
+            else:
+                refusing = refusing or self.deadline.anew(STARTUP)
+                again = bool(STARTING.search(result.stderr) and refusing.left)
+            pause = min(max(PAUSE, away / 10), LONGEST_PAUSE)
+            if not again or self.deadline.left <= pause:
+                raise KubectlError(f"`kubectl {shown}` failed: {said}")
+            self._sleep(pause)
+            away = began - self.deadline.left
+
+    def _give_back(self, seconds: float) -> None:
+        given = max(0.0, min(seconds, self.deadline.seconds - self.outage))
+        self.outage += given
+        self.deadline.extend(given)
 
     def objects(self, *arguments: str, stdin: str | None = None, passing: re.Pattern[str] = PASSING) -> list[KubernetesObject]:
         """The objects kubectl prints, one or many or none."""

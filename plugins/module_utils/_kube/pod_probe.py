@@ -13,9 +13,9 @@ from datetime import datetime, timedelta, timezone
 from typing import Any, Callable, Dict, Iterable, List, NamedTuple, Sequence, Tuple
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, Progress, attempts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_wait import pod_troubles
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubernetesObject, as_list
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import RESTART, Kubectl, KubectlError, KubernetesObject, as_list, may_pass
 
 LABEL = "quorum.kubeadm/probe"
 PREFIX = "quorum-verify-"
@@ -24,8 +24,10 @@ PORT = 8080
 NEIGHBOURS = 5
 SIDE_BY_SIDE = 4
 CONNECT = 3
-# Name look-up (Go's resolver gives up after 10 s) and connection together.
-EXEC = 15.0
+# Name look-up (Go's resolver gives up after 10 s), the connection, and the start of kubectl and agnhost on a slow machine.
+EXEC = 40.0
+# Seconds for one watch of the pods.
+WATCH = 10.0
 # How often a command is given to a pod when it does not get there.
 TRIES = 3
 # kubectl says this of a command that ran and failed; without it, the command did not get to the pod.
@@ -135,10 +137,9 @@ def probe(kubectl: Kubectl, namespace: str, nodes: Sequence[str], image: str, dn
     if left:
         kubectl("delete", "namespace", "--ignore-not-found", "--wait=false", *left)
     try:
-        kubectl("create", "--filename=-", "--output=name", stdin=as_list(objects(namespace, nodes, image)))
-        bound = min(start, kubectl.deadline.left)
-        kubectl.attempt("wait", "pod", "--all", "--for=condition=Ready", f"--namespace={namespace}", f"--timeout={bound:.0f}s", seconds=bound + 5)
-        pods = read_pods(kubectl.objects("get", "pods", f"--namespace={namespace}"))
+        # Not `create`, which cannot be repeated after a lost answer.
+        kubectl("apply", "--server-side", "--filename=-", "--output=name", stdin=as_list(objects(namespace, nodes, image)))
+        pods = _started(kubectl, namespace, kubectl.deadline.anew(start))
         # The last dot keeps the resolver from asking for the name in every search domain first.
         dns_name = f"kubernetes.default.svc.{dns_domain}.:443"
         targets = pairs(pods) + [Target(pod, "", dns_name) for pod in pods if pod.addresses]
@@ -154,6 +155,25 @@ def probe(kubectl: Kubectl, namespace: str, nodes: Sequence[str], image: str, dn
         ],
         "dns": [{"node": target.source.node, "ok": not error, "error": error} for target, error in tried if not target.node],
     }
+
+
+def _started(kubectl: Kubectl, namespace: str, deadline: Deadline) -> List[Pod]:
+    """The pods, once all of them run, or none has come any further for the length of the deadline."""
+    progress, outages = Progress(deadline), 0
+    for _attempt in attempts(deadline, PAUSE):
+        bound = max(1.0, min(WATCH, deadline.left))
+        watched = ["wait", "pod", "--all", "--for=condition=Ready", f"--namespace={namespace}", f"--timeout={bound:.0f}s"]
+        kubectl.attempt(*watched, seconds=bound + 5, late=True)
+        reader = kubectl.within()
+        documents = reader.objects("get", "pods", f"--namespace={namespace}")
+        # After an outage of the API server the kubelets have yet to report.
+        outages += reader.outage > 0
+        pods = read_pods(documents)
+        if all(pod.addresses for pod in pods):
+            break
+        conditions = [one["status"] for document in documents for one in document.get("status", {}).get("conditions", [])]
+        progress.note({"conditions": conditions.count("True"), "outages": min(outages, TRIES)})
+    return pods
 
 
 def try_all(
@@ -178,19 +198,25 @@ def try_all(
 
 def remove(kubectl: Kubectl, namespace: str) -> None:
     """Delete the namespace and see it gone; this has time of its own."""
-    result = kubectl.attempt("delete", "namespace", namespace, "--ignore-not-found", "--timeout=60s", seconds=65, late=True)
-    if result.rc:
-        raise Refused(f"The namespace {namespace} could not be removed: {result.stderr.strip()}. Remove it with `kubectl delete namespace {namespace}`")
+    try:
+        # It takes the controller manager, which restarts after the API server has.
+        kubectl.within(RESTART + 5)("delete", "namespace", namespace, "--ignore-not-found", f"--timeout={RESTART}s")
+    except KubectlError as error:
+        why = str(error).partition("` failed: ")[2] or error
+        raise Refused(f"The namespace {namespace} could not be removed: {why}. Remove it with `kubectl delete namespace {namespace}`") from None
 
 
 def _connect(kubectl: Kubectl, namespace: str, target: Target) -> str:
     command = ["exec", f"--namespace={namespace}", target.source.name, "--", "/agnhost", "connect", f"--timeout={CONNECT}s", target.address]
     for _attempt in range(TRIES):
-        result = kubectl.attempt(*command, seconds=EXEC)
+        result = kubectl.attempt(*command, seconds=EXEC, late=True)
         if result.rc == 0:
             return ""
         if RAN in result.stderr:
             return said(result.stderr)
+        if may_pass(result.stderr):
+            # Returns when the API server answers: at once where the trouble is the kubelet's.
+            kubectl.within()("get", "namespace", namespace, "--output=name")
     return f"could not be tried: {said(result.stderr)}"
 
 

@@ -40,6 +40,8 @@ _LOG_LINE = re.compile(r"^\S+ (?:stdout|stderr) [FP] (.*)$")
 _ERROR = re.compile(r"^(?:[EF]\d{4} .*<\n(?:\t.*\n)+ >$|(?:[EF]\d{4} |Error:|error:|panic:|\{\"level\":\"(?:error|fatal)).*$)", re.MULTILINE)
 PAUSE = 0.2
 ENDED_TOO_OFTEN = 3
+# Seconds that a component may need from its start until it is ready, on a slow machine.
+STARTING = 120
 
 
 class Process(NamedTuple):
@@ -89,6 +91,11 @@ def processes(component: str, root: Path = Path("/")) -> list[Process]:
         except (OSError, ValueError, IndexError):  # it has ended meanwhile
             continue
     return found
+
+
+def is_starting(component: str, root: Path = Path("/")) -> bool:
+    """Tell whether a component runs in a process so young that it need not be ready yet."""
+    return (root / "proc").is_dir() and any(time.time() - one.started < STARTING for one in processes(component, root))
 
 
 def files_read(command: Sequence[str], root: Path = Path("/")) -> list[Path]:

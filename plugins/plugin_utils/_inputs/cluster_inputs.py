@@ -282,8 +282,8 @@ class ClusterInputs:
     )
     pod_network_timeout: int = option(
         300,
-        "Seconds that applying the pod network's manifests may take, and again as many until its workloads and the nodes are ready. In `reconfigure`, a "
-        "kube-proxy with new settings has as many on each node.",
+        "Seconds that applying the pod network's manifests may take, and that a wait for its workloads and the nodes may go without progress: no further "
+        "pod updated or available, no further node Ready. The same holds for kube-proxy in `reconfigure`.",
         check=_positive,
     )
     calico_version: str = option(

@@ -32,5 +32,5 @@ calico_nodes: []
 # The kubeconfig on the host that applies.
 calico_kubeconfig: /etc/kubernetes/admin.conf
 
-# Seconds for applying the manifest, and again as many to wait for Calico's workloads and the nodes.
+# Seconds for applying the manifest, and for which the wait for Calico's workloads and the nodes may make no progress.
 calico_timeout: 300

@@ -58,6 +58,6 @@ argument_specs:
         type: path
         default: /etc/kubernetes/admin.conf
       calico_timeout:
-        description: Timeout in seconds for applying the manifest, and again for Calico's workloads and the nodes.
+        description: Timeout in seconds for applying the manifest, and for a wait for Calico's workloads and the nodes that makes no progress.
         type: int
         default: 300

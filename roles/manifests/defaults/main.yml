@@ -11,5 +11,5 @@ manifests_nodes: []
 # The kubeconfig on the host that applies.
 manifests_kubeconfig: /etc/kubernetes/admin.conf
 
-# Seconds for applying the manifests, and again as many to wait for workloads and nodes.
+# Seconds for applying the manifests, and for which the wait for workloads and nodes may make no progress.
 manifests_timeout: 300

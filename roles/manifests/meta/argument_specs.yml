@@ -41,6 +41,6 @@ argument_specs:
         type: path
         default: /etc/kubernetes/admin.conf
       manifests_timeout:
-        description: Timeout in seconds for applying the manifests, and again for the workloads and the nodes.
+        description: Timeout in seconds for applying the manifests, and for a wait for the workloads and the nodes that makes no progress.
         type: int
         default: 300

@@ -16,6 +16,7 @@
       quorum.kubeadm.maintenance_gate:
         node: "{{ node_maintenance_node }}"
         absent: "{{ node_maintenance_absent }}"
+        timeout: "{{ node_maintenance_timeout }}"
       delegate_to: "{{ node_maintenance_serving }}"
       become: true
       register: __node_maintenance_enter_gate
@@ -65,6 +66,7 @@
       quorum.kubeadm.maintenance_gate:
         node: "{{ node_maintenance_node }}"
         absent: "{{ node_maintenance_absent }}"
+        timeout: "{{ node_maintenance_timeout }}"
       delegate_to: "{{ node_maintenance_serving }}"
       become: true
       when: node_maintenance_control_plane

@@ -341,3 +341,30 @@ def test_an_explanation_without_answers_is_short() -> None:
     kubectl = Kubectl("/admin.conf", Deadline(0), lambda _argv, _stdin, _seconds: Result(1, "", "Unable to connect to the server: EOF"))
     explained = explain(kubectl, [Pending(DAEMON, "1 of 6 pods are available", READY_DAEMON)])
     assert explained == [{"kind": "DaemonSet", "namespace": "kube-system", "name": "kube-proxy", "reason": "1 of 6 pods are available", "details": []}]
+
+
+def rolling(updated: int, available: int, observed: bool = True) -> list[dict[str, Any]]:
+    status = {"desiredNumberScheduled": 50, "updatedNumberScheduled": updated, "numberAvailable": available}
+    return [edited(READY_DAEMON, lambda found: found["status"].update(status, **({} if observed else {"observedGeneration": 0})))]
+
+
+def test_a_rollout_takes_as_long_as_it_advances() -> None:
+    """Fifty nodes, one at a time and a minute each. The first status is still that of the old version."""
+    states = [rolling(50, 50, observed=False), *(rolling(number, 49) for number in range(1, 51) for _look in range(3)), rolling(50, 50)]
+    answers = Answers(*states, seconds=300, event_after=20)
+    assert wait(answers.kubectl, TARGETS[:1], answers.sleep) == []
+    assert answers.now > 3000
+
+
+def test_a_pod_that_comes_and_goes_is_no_progress() -> None:
+    answers = Answers(*[rolling(7, 48), rolling(7, 49)] * 100, seconds=300, event_after=20)
+    assert [entry.reason for entry in wait(answers.kubectl, TARGETS[:1], answers.sleep)] == ["7 of 50 pods are of the new version"]
+    assert answers.now <= 340
+
+
+def test_nodes_that_become_ready_one_after_the_other_are_progress() -> None:
+    def node(number: int, ready: bool) -> dict[str, Any]:
+        return edited(READY_NODE if ready else NOT_READY_NODE, lambda found: found["metadata"].update(name=f"w{number}"))
+
+    answers = Answers(*([node(number, number < ready) for number in range(10)] for ready in range(11)), seconds=30, event_after=20)
+    assert wait(answers.kubectl, [Reference("Node", "", f"w{number}") for number in range(10)], answers.sleep) == []

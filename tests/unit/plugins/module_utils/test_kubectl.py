@@ -1,7 +1,7 @@
 # Copyright: Quorum contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""kubectl is called with a bound, and called again only for lost connections."""
+"""kubectl is called with a bound, and called again only for what a restart of the API server causes."""
 
 from __future__ import annotations
 
@@ -10,9 +10,10 @@ from collections.abc import Sequence
 
 import pytest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import ANSWER, Deadline, Kubectl, KubectlError, as_list, parse_objects
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import ANSWER, STARTUP, Deadline, Kubectl, KubectlError, as_list, parse_objects
 
 REFUSED = 'error validating data: Get "https://127.0.0.1:9/openapi/v2?timeout=32s": dial tcp 127.0.0.1:9: connect: connection refused'
+NO_ROLES = 'Error from server (Forbidden): nodes "cp1" is forbidden: User "kubernetes-admin" cannot get resource "nodes" in API group "" at the cluster scope'
 UNKNOWN_KIND = 'error: unable to recognize no matches for kind "Bar" in version "foo.example/v1"'
 INVALID = 'error: error validating "STDIN": error validating data: ValidationError(Service.spec.ports): invalid type for io.k8s.api.core.v1.ServiceSpec.ports'
 
@@ -72,6 +73,16 @@ def test_a_server_stands_before_what_is_asked() -> None:
         "Error from server: etcdserver: leader changed",
         "Unable to connect to the server: dial tcp 198.18.64.10:16443: connect: no route to host",
         "error: the server is currently unable to handle the request",
+        "Error from server (TooManyRequests): the server has received too many requests and has asked us to try again later",
+        "Error from server (Timeout): the server was unable to return a response in the time allotted, but may still be processing the request",
+        'Error from server (InternalError): an error on the server ("") has prevented the request from succeeding',
+        "Unable to connect to the server: http2: server sent GOAWAY and closed the connection",
+        NO_ROLES,
+        "Error from server (Forbidden): unknown",
+        "error: You must be logged in to the server (Unauthorized)",
+        'Error from server (Forbidden): pods "p" is forbidden: not yet ready to handle request',
+        'error: the server doesn\'t have a resource type "nodes"',
+        'error: unable to recognize "STDIN": no matches for kind "DaemonSet" in version "apps/v1"',
     ],
 )
 def test_a_lost_connection_is_tried_again(words: str) -> None:
@@ -88,7 +99,7 @@ def test_trying_again_ends_at_the_deadline() -> None:
     assert all(seconds <= 2 for _argv, _stdin, seconds in kube.asked)
 
 
-@pytest.mark.parametrize("words", [UNKNOWN_KIND, INVALID, 'Error from server (Forbidden): nodes is forbidden: User "x" cannot list resource'])
+@pytest.mark.parametrize("words", [UNKNOWN_KIND, INVALID, 'Error from server (Forbidden): pods "p" is forbidden: violates PodSecurity "restricted"'])
 def test_any_other_failure_is_told_at_once(words: str) -> None:
     kube = Kube(Result(1, "", words))
     with pytest.raises(KubectlError) as error:
@@ -136,4 +147,26 @@ def test_a_deadline_is_told_whole() -> None:
     kube = Kube(Result(1, "", REFUSED), Result(124, "", "kubectl did not end within 9.7 seconds"))
     with pytest.raises(KubectlError) as error:
         kube.kubectl("apply", "-f", "-")
-    assert str(error.value) == "`kubectl apply -f -` did not finish within the task's timeout of 10 seconds"
+    assert str(error.value) == "`kubectl apply -f -` did not finish within the task's timeout of 10 seconds. Before that: " + REFUSED
+
+
+def test_a_refusal_that_lasts_is_reported_long_before_the_deadline() -> None:
+    kube = Kube(Result(1, "", NO_ROLES), seconds=600)
+    with pytest.raises(KubectlError, match="kubernetes-admin. cannot get"):
+        kube.kubectl("get", "nodes")
+    assert STARTUP <= kube.clock.now < STARTUP + 5
+
+
+def test_a_long_restart_is_survived_with_few_calls_and_costs_no_time() -> None:
+    kube = Kube(*[Result(1, "", REFUSED)] * 70, *[Result(1, "", NO_ROLES)] * 10, Result(0, "done", ""), seconds=240)
+    assert kube.kubectl("get", "nodes") == "done"
+    assert kube.clock.now > 150
+    assert kube.kubectl.deadline.left == pytest.approx(240)
+
+
+def test_outages_at_most_double_a_deadline() -> None:
+    kube = Kube(*[Result(1, "", REFUSED), Result(0, "", "")] * 1000, seconds=10)
+    with pytest.raises(KubectlError, match="connection refused"):
+        for _call in range(1000):
+            kube.kubectl("get", "nodes")
+    assert 19 < kube.clock.now <= 20

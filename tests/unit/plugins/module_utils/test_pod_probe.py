@@ -134,7 +134,7 @@ class Answers:
     ) -> None:
         self.calls: list[list[str]] = []
         self.connect = connect
-        self.verb = {"create": create, "delete": delete}
+        self.verb = {"apply": create, "delete": delete}
         self.left = left
 
     def run(self, argv: Sequence[str], _stdin: str | None, _seconds: float) -> Result:
@@ -150,7 +150,7 @@ class Answers:
         return probe(Kubectl("/admin.conf", Deadline(30), self.run), "quorum-verify-1", ["w1", "w2"], IMAGE, "cluster.local", 5, 0)
 
     def verbs(self) -> list[str]:
-        return [" ".join(call[:3]) for call in self.calls if call[0] in ("create", "delete")]
+        return [" ".join(call[:3]) for call in self.calls if call[0] in ("apply", "delete")]
 
 
 def test_a_network_that_works() -> None:
@@ -166,7 +166,7 @@ def test_a_network_that_works() -> None:
         ],
         "dns": [{"node": "w1", "ok": True, "error": ""}, {"node": "w2", "ok": True, "error": ""}],
     }
-    assert answers.verbs() == ["create --filename=- --output=name", "delete namespace quorum-verify-1"]
+    assert answers.verbs() == ["apply --server-side --filename=-", "delete namespace quorum-verify-1"]
     asked = sorted(call[-1] for call in answers.calls if call[0] == "exec")
     assert asked == ["10.244.1.2:8080", "10.244.2.2:8080", "kubernetes.default.svc.cluster.local.:443", "kubernetes.default.svc.cluster.local.:443"]
 
@@ -234,3 +234,12 @@ def test_a_command_that_does_not_get_to_its_pod_is_given_again() -> None:
 def test_a_command_that_never_gets_there_is_no_fault_of_the_network() -> None:
     answers = Answers(connect=lambda _address: Result(1, "", "error: EOF"))
     assert {entry["error"] for entry in answers.probe()["connections"]} == {"could not be tried: error: EOF"}
+
+
+def test_pods_are_waited_for_again_when_the_watch_breaks() -> None:
+    answers = Answers()
+    late = [Result(0, json.dumps({"kind": "List", "items": [{**running(0, "w1", ""), "status": {"phase": "Pending"}}]}), "")]
+    whole = answers.run
+    answers.run = lambda argv, *rest: late.pop() if late and argv[3:5] == ["get", "pods"] else whole(argv, *rest)
+    assert [pod["error"] for pod in answers.probe()["pods"]] == ["", ""]
+    assert [call[0] for call in answers.calls].count("wait") == 2

@@ -108,3 +108,13 @@ def test_a_server_that_haproxy_does_not_have_needs_nothing() -> None:
     haproxy = HAProxy()
     assert drain(haproxy, "cp9", 0, haproxy.sleep, haproxy.clock) == 0 and haproxy.said == []
     assert Server("api_servers", "MAINT", 0).drained
+
+
+def test_one_that_is_only_slow_is_back_when_the_time_is_over() -> None:
+    haproxy = HAProxy(down_for=99)
+
+    def slow(command: str) -> str:
+        return "".join(row.replace(",DOWN,", ",UP,") if row.startswith("living_") else row for row in haproxy(command).splitlines(keepends=True))
+
+    put_back(slow, "cp2", 5, haproxy.sleep, haproxy.clock)
+    assert haproxy.now >= 5

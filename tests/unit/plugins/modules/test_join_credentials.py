@@ -208,3 +208,17 @@ def test_a_check_before_there_is_a_cluster_foresees(state: str, changed: bool, c
     """A check run of a whole cluster gets here before `kubeadm init` ran."""
     outcome = join_credentials.foresee({"state": state, "endpoint": "api.lab.test:16443", "control_plane": True})
     assert (outcome["changed"], outcome.get("credentials")) == (changed, credentials)
+
+
+@pytest.mark.parametrize(("words", "calls"), [("dial tcp 192.0.2.11:6443: connect: connection refused", 2), ("error: invalid configuration", 1)])
+def test_kubeadm_is_repeated_only_for_a_restart_of_the_api_server(words, calls, monkeypatch) -> None:
+    failures = [KubeadmError("kubeadm token create", Result(1, "", words)), KubeadmError("kubeadm token create", Result(1, "", "error: another"))]
+
+    def mint(*_arguments):
+        raise failures.pop(0)
+
+    monkeypatch.setattr(join_credentials, "mint", mint)
+    monkeypatch.setattr(join_credentials, "LONGEST_PAUSE", 0)
+    with pytest.raises(KubeadmError):
+        join_credentials.mint_patiently({}, False, None, Kubectl("/admin.conf", Deadline(5)))
+    assert 2 - len(failures) == calls

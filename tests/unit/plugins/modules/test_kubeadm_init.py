@@ -70,7 +70,7 @@ class Kubeadm:
 
 @pytest.fixture(name="kubeadm")
 def fake_kubeadm(node: Node, monkeypatch: pytest.MonkeyPatch) -> Kubeadm:
-    monkeypatch.setattr(kubeadm_init, "why_not_ready", lambda *arguments, **options: None)
+    monkeypatch.setattr(kubeadm_init, "wait_ready", lambda *arguments, **options: None)
     monkeypatch.setattr(membership, "why_not_ready", lambda root, server: "nobody is there")
     return Kubeadm(node)
 
@@ -221,7 +221,7 @@ def test_control_plane_with_a_stale_mark_is_left_alone(kubeadm: Kubeadm, node: N
 
 
 def test_control_plane_that_does_not_serve_is_never_initialised_again(kubeadm: Kubeadm, node: Node, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(kubeadm_init, "why_not_ready", lambda *arguments, **options: "it answers 500: etcd failed")
+    monkeypatch.setattr(kubeadm_init, "wait_ready", lambda *arguments, **options: "it answers 500: etcd failed")
     node("control_plane")
     with pytest.raises(kubeadm_init.Refused, match="it answers 500: etcd failed.*must not run again"):
         initialise(kubeadm, reset=True)

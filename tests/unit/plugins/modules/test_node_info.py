@@ -233,7 +233,7 @@ def test_candidate_of_debian(node: Node) -> None:
 
 def test_api_server_that_says_no_for_a_moment(node: Node, monkeypatch: pytest.MonkeyPatch) -> None:
     answers = iter(["etcd failed", None])
-    monkeypatch.setattr(api_server, "why_not_ready", lambda root, server: next(answers))
+    monkeypatch.setattr(api_server, "why_not_ready", lambda root, server, timeout: next(answers))
     found = node_info.node(False, answering(), a_machine(node("control_plane")))
     assert (found["api_ready"], found["api_problem"]) == (True, None)
 
@@ -388,3 +388,12 @@ def test_main_on_this_machine(run_module: Callable[..., dict[str, Any]], monkeyp
     answer = run_module("node_info", check_mode=True)
     assert answer["changed"] is False
     assert set(json.loads(json.dumps(answer["node"]))) >= {"state", "listening", "ca_hash", "system"}
+
+
+@pytest.mark.parametrize(("young", "etcd", "ready"), [(True, None, True), (False, None, False), (True, "it answers 503", False)])
+def test_an_api_server_that_has_just_been_restarted_is_waited_for(young, etcd, ready, tmp_path, monkeypatch) -> None:
+    answers = iter(["does not answer: refused", "answers 403: forbidden", "answers 500: poststarthook/rbac/bootstrap-roles failed", None])
+    monkeypatch.setattr(node_info, "wait_ready", lambda root, server, timeout: next(answers))
+    monkeypatch.setattr(node_info, "is_starting", lambda component, root: young)
+    monkeypatch.setattr(node_info, "why_unhealthy", lambda component, root: etcd)
+    assert (node_info.why_not_ready(tmp_path, None) is None) is ready

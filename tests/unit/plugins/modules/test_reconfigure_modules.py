@@ -168,7 +168,7 @@ def rollout(monkeypatch: pytest.MonkeyPatch, *reached: int | None) -> Iterator[o
     return answers
 
 
-@pytest.mark.parametrize(("reached", "restored"), [((1, None), True), ((4, 4, None), True), ((1, 5, 5), False)])
+@pytest.mark.parametrize(("reached", "restored"), [((1, None), True), ((4, None), True), ((1, 5), False)])
 def test_a_kube_proxy_that_does_not_run_gets_its_old_settings(monkeypatch: pytest.MonkeyPatch, reached: tuple[int | None, ...], restored: bool) -> None:
     rollout(monkeypatch, *reached)
     daemon_set = {"kind": "DaemonSet", "metadata": {"name": "kube-proxy"}, "spec": {"template": {"spec": {}}}}
@@ -181,7 +181,7 @@ def test_a_kube_proxy_that_does_not_run_gets_its_old_settings(monkeypatch: pytes
 
 
 def test_kube_proxy_is_restarted_where_it_is_older_than_its_configuration(monkeypatch: pytest.MonkeyPatch) -> None:
-    waits = rollout(monkeypatch, 2, 3, None)
+    waits = rollout(monkeypatch, None)
     cluster = Cluster(configmap=configmap("kube-proxy", "mode: nftables\n"), pods=pods("2026-11-28T16:00:01Z", "2026-11-28T15:59:59Z"))
     outcome = kubeadm_upload.upload({**PARAMETERS, "parts": []}, False, cluster.run, cluster.kubectl())
     assert (outcome["changed"], outcome["restarted"]) == (True, True)
