@@ -30,6 +30,7 @@ options:
     default: false
     version_added: 0.2.0
   timeout:
+    description: Seconds for each request. Lists are read in pages of 500 objects, so the size of the cluster does not matter.
     default: 15
 """
 
@@ -182,6 +183,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import (
+    NAMED,
     Cluster,
     Pool,
     parse_cluster,
@@ -191,10 +193,12 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_st
 )
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.drain_facts import DrainFacts, read_drain_facts
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError, parse_objects
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError, KubernetesObject, may_pass
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.bootstrap_tokens import SECRET_TYPE
 
 ROOT = Path("/")
-# Seconds. A large cluster has tens of thousands of pods.
+NODES, BUDGETS = "/api/v1/nodes", "/apis/policy/v1/poddisruptionbudgets"
+# Seconds for a page of pods, at least.
 PODS_TIMEOUT = 120
 
 
@@ -209,20 +213,32 @@ def etcd_members(root: Path = ROOT, asker: Callable[[Path], etcd.Ask] = etcd.ask
 
 def calico_pools(kubectl: Kubectl) -> list[Pool]:
     """Return Calico's pools; none where there is no Calico."""
-    answer = kubectl.attempt("get", "--raw", "/apis/crd.projectcalico.org/v1/ippools")
-    return parse_pools(parse_objects(answer.stdout)) if answer.rc == 0 else []
+    try:
+        return parse_pools(kubectl.pages("/apis/crd.projectcalico.org/v1/ippools"))
+    except KubectlError as error:
+        if may_pass(str(error)):
+            raise
+        return []
+
+
+def all_nodes(kubectl: Kubectl) -> list[KubernetesObject]:
+    """Return the Nodes without their largest parts, which nothing here reads."""
+    return [
+        {**node, "metadata": {**node["metadata"], "managedFields": []}, "status": {**node.get("status", {}), "images": []}} for node in kubectl.pages(NODES)
+    ]
 
 
 def cluster(kubectl: Kubectl, root: Path = ROOT, asker: Callable[[Path], etcd.Ask] = etcd.asker) -> Cluster:
     """Read the cluster."""
     with ThreadPoolExecutor() as side_by_side:
-        nodes = side_by_side.submit(kubectl.objects, "get", "nodes")
-        objects = side_by_side.submit(kubectl.objects, "--namespace", "kube-system", "get", "secrets,configmaps,daemonsets,deployments,leases")
+        nodes = side_by_side.submit(all_nodes, kubectl)
+        objects = side_by_side.submit(kubectl.objects, "--namespace", "kube-system", "get", *NAMED, "--ignore-not-found")
+        tokens = side_by_side.submit(lambda: list(kubectl.pages("/api/v1/namespaces/kube-system/secrets", f"type={SECRET_TYPE}")))
         pools = side_by_side.submit(calico_pools, kubectl)
         members = side_by_side.submit(etcd_members, root, asker)
-        budgets = side_by_side.submit(kubectl.objects, "get", "poddisruptionbudgets", "--all-namespaces")
-    found = parse_cluster(nodes.result(), objects.result())
-    found["strict_budgets"] = strict_budgets(budgets.result())
+        budgets = side_by_side.submit(lambda: strict_budgets(kubectl.pages(BUDGETS)))
+    found = parse_cluster(nodes.result(), [*objects.result(), *tokens.result()])
+    found["strict_budgets"] = budgets.result()
     found["calico_pools"] = pools.result()
     try:
         found["etcd_members"] = members.result()
@@ -233,9 +249,8 @@ def cluster(kubectl: Kubectl, root: Path = ROOT, asker: Callable[[Path], etcd.As
 
 def drain_facts(kubectl: Kubectl) -> DrainFacts:
     """Read what would stop the drain of a node."""
-    with ThreadPoolExecutor() as side_by_side:
-        nodes, pods, budgets = side_by_side.map(lambda kind: kubectl.objects("get", kind, "--all-namespaces"), ("nodes", "pods", "poddisruptionbudgets"))
-    return read_drain_facts(nodes, pods, budgets)
+    pods = kubectl.pages("/api/v1/pods", "status.phase!=Succeeded,status.phase!=Failed")
+    return read_drain_facts(all_nodes(kubectl), pods, kubectl.pages(BUDGETS))
 
 
 def main() -> None:
@@ -252,7 +267,7 @@ def main() -> None:
     try:
         answer["cluster"] = cluster(local_kubectl(Deadline(module.params["timeout"])))
         if module.params["drain_facts"]:
-            answer["cluster"]["drain_facts"] = drain_facts(local_kubectl(Deadline(PODS_TIMEOUT)))
+            answer["cluster"]["drain_facts"] = drain_facts(local_kubectl(Deadline(max(PODS_TIMEOUT, module.params["timeout"]))))
     except (KubectlError, NoControlPlane, OSError) as error:
         if module.params["must_answer"]:
             module.fail_json(msg=f"the cluster cannot be read: {error}")

@@ -59,7 +59,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import why_not_ready
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import parse_node
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import CONTROL_PLANE_LABEL, parse_node
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl, read_control_plane
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import Ask, EtcdError, asker, list_members, local_endpoints, with_status
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError
@@ -95,7 +95,7 @@ def look(
     absent: Collection[str] = (),
 ) -> Verdict:
     """Look once."""
-    others = others_serve(map(parse_node, kubectl.objects("get", "nodes")), node, absent)
+    others = others_serve(map(parse_node, kubectl.objects("get", "nodes", f"--selector={CONTROL_PLANE_LABEL}")), node, absent)
     with ThreadPoolExecutor() as side_by_side:
         asked = {one["name"]: side_by_side.submit(not_ready, root, ApiServer(one["addresses"][0], port)) for one in others if one["addresses"]}
         problems = api_server_problems({name: reason.result() for name, reason in asked.items()})

@@ -96,6 +96,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.node_drain
     EVICTED,
     Pod,
     controller,
+    controllers_of,
     identity,
     leaves,
     lost_for_ever,
@@ -161,9 +162,19 @@ class Drain:
         gone = done.rc == 0 or "NotFound" in done.stderr or "Precondition failed" in done.stderr
         return "" if gone else f"the API server does not evict it: {done.stderr.strip()}"
 
+    def by_name(self, wanted: Sequence[Any]) -> list[KubernetesObject]:
+        """Return those of these workloads that exist."""
+        versions = {kind: "v1" if kind == "ReplicationController" else "apps/v1" for kind in COUNTING}
+        asked = [
+            {"apiVersion": versions[one["kind"]], "kind": one["kind"], "metadata": {"name": one["name"], "namespace": one["namespace"]}} for one in wanted
+        ]
+        return self._kubectl.at_least(LAST_QUESTION).objects("get", "--ignore-not-found", "-f", "-", stdin=as_list(asked)) if asked else []
+
     def note(self, pods: Sequence[KubernetesObject], annotations: dict[str, str]) -> None:
         """Remember what has to run again."""
-        owners = self._kubectl.objects("get", "deployments,replicasets,statefulsets,replicationcontrollers", "--all-namespaces")
+        owners = self.by_name(controllers_of(pods))
+        # The Deployments of the ReplicaSets.
+        owners += self.by_name(controllers_of(owners))
         wanted = merged(noted(annotations.get(EVICTED)), workloads(pods, owners))
         self.patch({EVICTED: json.dumps(wanted)})
 
@@ -226,13 +237,7 @@ class Drain:
 
     def missing(self, wanted: Sequence[Any]) -> list[str]:
         """Say what does not run again yet."""
-        if not wanted:
-            return []
-        versions = {kind: "v1" if kind == "ReplicationController" else "apps/v1" for kind in COUNTING}
-        asked = [
-            {"apiVersion": versions[one["kind"]], "kind": one["kind"], "metadata": {"name": one["name"], "namespace": one["namespace"]}} for one in wanted
-        ]
-        return not_again(wanted, self._kubectl.at_least(LAST_QUESTION).objects("get", "--ignore-not-found", "-f", "-", stdin=as_list(asked)))
+        return not_again(wanted, self.by_name(wanted))
 
     def missing_at_last(self, annotations: dict[str, str]) -> list[str]:
         """Wait until all that was evicted runs again; say what does not."""

@@ -138,6 +138,14 @@ def _list(text: str | None) -> list[str]:
 # Workloads of kube-system whose images tell of a version: those that kubeadm brings, and Calico's, by their names and kinds.
 ADDONS = {"kube-proxy": "DaemonSet", "coredns": "Deployment", "calico-node": "DaemonSet"}
 
+# What parse_cluster reads of kube-system besides the bootstrap tokens, as kubectl names it.
+NAMED = (
+    *(f"configmap/{name}" for name in ("kubeadm-config", "kubelet-config", "kube-proxy")),
+    *(f"{kind.lower()}/{name}" for name, kind in ADDONS.items()),
+    f"lease/{LEASE}",
+    f"secret/{CERTIFICATES_SECRET}",
+)
+
 
 def _addons(named: Mapping[tuple[str, str], Mapping[str, Any]]) -> dict[str, str]:
     """Return the image of the first container of each addon that is there."""

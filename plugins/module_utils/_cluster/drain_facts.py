@@ -61,13 +61,20 @@ def _accepts(node: KubernetesObject, pod: KubernetesObject) -> bool:
     return selected and all(_tolerates(pod["spec"].get("tolerations", []), taint) for taint in taints)
 
 
+def _essentials(pod: KubernetesObject) -> KubernetesObject:
+    """Return what is read of a pod afterwards: whole pods of a large cluster take gigabytes."""
+    spec = {name: pod["spec"][name] for name in ("nodeName", "nodeSelector", "tolerations") if name in pod["spec"]}
+    ready = [one for one in pod.get("status", {}).get("conditions", []) if one["type"] == "Ready"]
+    return {"metadata": {"labels": pod["metadata"].get("labels", {})}, "spec": spec, "status": {"conditions": ready}}
+
+
 def read_drain_facts(nodes: Sequence[KubernetesObject], pods: Iterable[KubernetesObject], budgets: Iterable[KubernetesObject]) -> DrainFacts:
     """Read the Nodes, and the Pods and PodDisruptionBudgets of all namespaces."""
     unmanaged: dict[str, list[str]] = {}
     by_namespace: dict[str, list[KubernetesObject]] = {}
     for pod in pods:
         if leaves(pod) and pod["spec"].get("nodeName") and not pod["metadata"].get("deletionTimestamp"):
-            by_namespace.setdefault(pod["metadata"]["namespace"], []).append(pod)
+            by_namespace.setdefault(pod["metadata"]["namespace"], []).append(_essentials(pod))
             for name in lost_for_ever([pod]):
                 unmanaged.setdefault(pod["spec"]["nodeName"], []).append(name)
     protected = []

@@ -44,6 +44,13 @@ def controller(thing: Mapping[str, Any]) -> Mapping[str, Any] | None:
     return next((owner for owner in thing["metadata"].get("ownerReferences", []) if owner.get("controller")), None)
 
 
+def controllers_of(things: Iterable[Mapping[str, Any]]) -> list[dict[str, str]]:
+    """Return kind, namespace and name of the objects' controllers, each once, as far as they count their ready pods."""
+    owners = [(controller(thing), thing["metadata"]["namespace"]) for thing in things]
+    named = dict.fromkeys((owner["kind"], namespace, owner["name"]) for owner, namespace in owners if owner and owner["kind"] in COUNTING)
+    return [{"kind": kind, "namespace": namespace, "name": name} for kind, namespace, name in named]
+
+
 def identity(pod: Mapping[str, Any]) -> Pod:
     """Return which pod it is."""
     return Pod(pod["metadata"]["namespace"], pod["metadata"]["name"], pod["metadata"]["uid"])

@@ -10,7 +10,8 @@ import copy
 import json
 import re
 import time
-from typing import Any, Callable, Dict, List, NamedTuple, Optional, Sequence
+from typing import Any, Callable, Dict, Iterator, List, NamedTuple, Optional, Sequence
+from urllib.parse import urlencode
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import TOO_SLOW, Result, run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
@@ -45,6 +46,10 @@ PAUSE = 0.3
 LONGEST_PAUSE = 3.0
 # A request to an address that has just moved away is better asked again than waited for.
 ANSWER = 15
+# Objects in one answer, as kubectl asks for them.
+PAGE = 500
+# Seconds for such an answer: the API server's own limit for a request.
+PAGE_ANSWER = 60
 
 
 class Reference(NamedTuple):
@@ -145,6 +150,17 @@ class Kubectl:
     def objects(self, *arguments: str, stdin: str | None = None, passing: re.Pattern[str] = PASSING) -> list[KubernetesObject]:
         """The objects kubectl prints, one or many or none."""
         return parse_objects(self(*arguments, "--output=json", f"--request-timeout={ANSWER}s", stdin=stdin, passing=passing))
+
+    def pages(self, path: str, field_selector: str = "") -> Iterator[KubernetesObject]:
+        """The objects of a collection of any size. Each page has the whole length of the deadline, and only one is in memory."""
+        query = {"limit": str(PAGE), **({"fieldSelector": field_selector} if field_selector else {})}
+        while True:
+            page = json.loads(self.within()("get", "--raw", f"{path}?{urlencode(query)}", f"--request-timeout={PAGE_ANSWER}s"))
+            # A list of a built-in kind says once what all its items are.
+            yield from ({"kind": page["kind"][: -len("List")], **item} for item in page["items"] or [])
+            query["continue"] = page.get("metadata", {}).get("continue") or ""
+            if not query["continue"]:
+                return
 
 
 def parse_objects(text: str) -> List[KubernetesObject]:

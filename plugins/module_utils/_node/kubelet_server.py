@@ -21,7 +21,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state import kept_files
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import static_pods_of, why_not_ready
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import parse_node
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import CONTROL_PLANE_LABEL, parse_node
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import (
@@ -66,7 +66,7 @@ def left_elsewhere(root: Path) -> list[str]:
 def another_ready(kubectl: Kubectl, own: ApiServer, root: Path, not_ready: NotReady = why_not_ready) -> ApiServer | None:
     """Return the API server of another control plane that is ready, or None where there is none, or nobody tells."""
     try:
-        nodes = [parse_node(node) for node in kubectl.objects("get", "nodes")]
+        nodes = [parse_node(node) for node in kubectl.objects("get", "nodes", f"--selector={CONTROL_PLANE_LABEL}")]
     except KubectlError:
         return None
     others = [node["addresses"][0] for node in nodes if node["control_plane"] and node["addresses"] and own.address not in node["addresses"]]

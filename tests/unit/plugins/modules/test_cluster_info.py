@@ -9,12 +9,13 @@ import json
 from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
 from typing import Any
+from urllib.parse import parse_qs, urlsplit
 
 import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube import control_plane
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import Cluster
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import Cluster, parse_cluster
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Deadline, Kubectl, KubectlError
 from ansible_collections.quorum.kubeadm.plugins.modules import cluster_info
@@ -25,8 +26,15 @@ Node = Callable[[str], Path]
 
 
 def kubectl(argv: Sequence[str], stdin: str | None, seconds: float) -> Result:
-    name = "nodes" if "nodes" in argv else "objects"
-    return Result(0, (FIXTURES / f"{name}.json").read_text(), "")
+    """Gives only what is asked for by name, or by the path of its collection."""
+    found = [one for name in ("nodes", "objects") for one in json.loads((FIXTURES / f"{name}.json").read_text())["items"]]
+    if "--raw" not in argv:
+        return Result(0, json.dumps({"kind": "List", "items": [one for one in found if f"{one['kind'].lower()}/{one['metadata']['name']}" in argv]}), "")
+    path = urlsplit(argv[5])
+    kind = {"nodes": "Node", "secrets": "Secret"}.get(path.path.rpartition("/")[2], "Other")
+    selected = parse_qs(path.query).get("fieldSelector", ["type="])[0].partition("=")[2]
+    items = [{key: value for key, value in one.items() if key != "kind"} for one in found if one["kind"] == kind and one.get("type", "") == selected]
+    return Result(0, json.dumps({"kind": f"{kind}List", "items": items}), "")
 
 
 def refusing(argv: Sequence[str], stdin: str | None, seconds: float) -> Result:
@@ -72,7 +80,7 @@ POOL = {"kind": "IPPool", "metadata": {"name": "default-ipv4-ippool"}, "spec": {
 )
 def test_calicos_pools(node: Node, answer: Result, names: list[str]) -> None:
     def run(argv: Sequence[str], stdin: str | None, seconds: float) -> Result:
-        return answer if "--raw" in argv else kubectl(argv, stdin, seconds)
+        return answer if "ippools" in argv[5] else kubectl(argv, stdin, seconds)
 
     found = cluster_info.cluster(Kubectl("/etc/kubernetes/admin.conf", Deadline(1), run), node("control_plane"), lambda _root: gateway)
     assert [pool["name"] for pool in found["calico_pools"]] == names
@@ -114,3 +122,27 @@ def test_main_where_there_is_no_cluster(
     else:
         assert (answer["changed"], answer["cluster"]["reachable"], answer["cluster"]["nodes"]) == (False, False, [])
         assert "not a control plane" in answer["cluster"]["reason"]
+
+
+def test_what_is_selected_tells_as_much_as_all_of_kube_system(node: Node) -> None:
+    whole = parse_cluster(*(json.loads((FIXTURES / f"{name}.json").read_text())["items"] for name in ("nodes", "objects")))
+    assert whole["bootstrap_tokens"] and whole["documents"]["cluster"]
+    assert {**read(node("control_plane")), "etcd_members": []} == whole
+
+
+def test_a_large_cluster_has_the_whole_timeout_for_each_page() -> None:
+    now, one = [0.0], json.loads((FIXTURES / "nodes.json").read_text())["items"][0]
+
+    def run(argv: Sequence[str], stdin: str | None, seconds: float) -> Result:
+        assert seconds == 15
+        now[0] += 10
+        query = parse_qs(urlsplit(argv[5]).query)
+        page = int(query.get("continue", ["page/0="])[0][5:-1]) + 1
+        return Result(0, json.dumps({"kind": "NodeList", "metadata": {"continue": f"page/{page}=" if page < 6 else ""}, "items": [one] * 2}), "")
+
+    assert len(cluster_info.all_nodes(Kubectl("admin.conf", Deadline(15, lambda: now[0]), run))) == 12
+
+
+def test_an_api_server_that_is_away_does_not_mean_that_calico_has_no_pools() -> None:
+    with pytest.raises(KubectlError, match="refused"):
+        cluster_info.calico_pools(Kubectl("admin.conf", Deadline(0), lambda *_arguments: Result(1, "", "connect: connection refused")))

@@ -56,7 +56,6 @@ class World:
             "node": lambda: self.node,
             "pods": lambda: {"kind": "PodList", "items": self.pods},
             "poddisruptionbudgets": lambda: {"kind": "List", "items": self.budgets},
-            "deployments,replicasets,statefulsets,replicationcontrollers": lambda: {"kind": "List", "items": self.owners},
         }
         if asked in answers:
             return Result(0, json.dumps(answers[asked]()), "")
