@@ -71,7 +71,9 @@
         rolespec_validate: false
       vars:
         node_hosts: "{{ node.hosts_entries }}"
-        node_kernel_modules: "{{ node.inputs.kernel_modules }}"
+        node_packages: "{{ node.packages }}"
+        node_facts: "{{ found.node }}"
+        node_kernel_modules: "{{ node.modules_to_load }}"
         node_sysctls: "{{ node.sysctls }}"
         node_swap: "{{ node.inputs.swap }}"
 

@@ -131,7 +131,7 @@ node:
         - C(processors); C(systemd), whether it runs; C(cgroup_v2), whether control groups are of version 2 alone; C(machine_id) and C(product_uuid), the
           latter empty in a container; C(boot_id) and C(pid_namespace), by which a controller recognises the host that it runs on.
         - C(names), those that the host has for itself; C(hosts_file_problem), why C(/etc/hosts) cannot be written, or None; C(read_only), the directories
-          that cannot; C(missing_modules), those of O(kernel_modules) that its kernel lacks.
+          that cannot; C(missing_modules), those of O(kernel_modules) that its kernel lacks; C(missing_programs), such as C(iptables) and C(crictl).
         - C(barred), what a container keeps from a kubelet, which does not start without it.
         - C(firewall), V(firewalld), V(ufw) or V(nftables) where one of them refuses what nobody has allowed; C(nameservers), those that the cluster's DNS
           would ask, null of a container.
@@ -148,6 +148,7 @@ node:
         space: [{path: /var/lib/containerd, device: 64769, size_mb: 40960, free_mb: 20480}]
         few_inodes: []
         missing_modules: []
+        missing_programs: [crictl]
         barred: []
         firewall: ""
         nameservers: [192.0.2.53]

@@ -44,9 +44,17 @@ options:
       - Kernel parameters by name. One that is not as wanted in the running kernel is set, whoever changed it.
     type: dict
     default: {}
+  minimum_sysctls:
+    description:
+      - Numeric kernel parameters by name, which are raised to at least these values and never lowered.
+      - O(sysctls) and other files in C(sysctl.d) take precedence; a lower value in such a file causes a warning.
+      - Ignored in a container, whose limits are those of its host.
+    type: dict
+    default: {}
+    version_added: 0.3.0
   swap:
     description:
-      - V(off) turns every swap area off, comments those in C(/etc/fstab) out, and masks the units that would turn one on at boot.
+      - V(off) turns every swap area off, comments those in C(/etc/fstab) out, and masks or disables the units that would turn one on at boot.
       - V(keep) leaves swap alone.
     type: str
     choices: ["off", keep]
@@ -79,7 +87,8 @@ changes:
 """
 
 import os
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
+from functools import partial
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
@@ -95,6 +104,10 @@ HOSTS_FILE = "/etc/hosts"
 MODULES_FILE = "/etc/modules-load.d/quorum-kubeadm.conf"
 # The last word is ours: Debian links /etc/sysctl.conf as 99-sysctl.conf.
 SYSCTL_FILE = "/etc/sysctl.d/99-zz-quorum-kubeadm.conf"
+# The first of all, so that at boot every other file overrides it, also one that is added later.
+MINIMUMS_FILE = "/etc/sysctl.d/00-00-quorum-kubeadm.conf"
+SYSCTL_DIRECTORIES = ("/etc/sysctl.d", "/run/sysctl.d", "/usr/local/lib/sysctl.d", "/usr/lib/sysctl.d")
+CONTAINER = "/run/systemd/container"
 NETWORK_MANAGER = "/etc/NetworkManager"
 UNMANAGED_FILE = f"{NETWORK_MANAGER}/conf.d/90-quorum-kubeadm.conf"
 # Written by systemd-networkd while it runs.
@@ -102,7 +115,7 @@ NETWORKD_STATE = "/run/systemd/netif/state"
 NETWORKD_FILE = "/etc/systemd/network/05-quorum-kubeadm.network"
 NETWORKD_SETTINGS = "/etc/systemd/networkd.conf.d/90-quorum-kubeadm.conf"
 # Whatever else systemd would turn on, a partition it found or zram, hangs on swap.target; the others call swapon themselves.
-SWAP_UNITS = ("swap.target", "zramswap.service", "dphys-swapfile.service")
+SWAP_UNITS = ("swap.target", "zramswap.service", "zram-config.service", "dphys-swapfile.service")
 UNIT_DIRECTORIES = ("/etc/systemd/system", "/usr/lib/systemd/system", "/lib/systemd/system")
 
 SettingError = Refused  # its name in earlier releases
@@ -115,6 +128,7 @@ class Settings:
         self.check_mode = check_mode
         self.changes: list[str] = []
         self.diff: list[dict[str, str]] = []
+        self.warnings: list[str] = []
 
     def _change(self, what: str, make: Callable[[], Any]) -> None:
         self.changes.append(what)
@@ -162,6 +176,28 @@ class Settings:
                 self._change(f"set {key} = {value} (was {was})", lambda path=path, value=value: assign(path, value))  # type: ignore[misc]
         self.file(SYSCTL_FILE, pure.sysctl_file(settings))
 
+    def minimums(self, limits: dict[str, int], exact: Iterable[str]) -> None:
+        """Have at least these values, now and at boot, except for the parameters that get an exact one."""
+        if not limits or os.path.exists(CONTAINER):
+            return
+        configured = pure.configured_sysctls(SYSCTL_DIRECTORIES, (MINIMUMS_FILE, SYSCTL_FILE))
+        taken, at_boot = {pure.sysctl_path(key) for key in exact}, {}
+        for key, minimum in limits.items():
+            path = pure.sysctl_path(key)
+            now = look(path).content
+            if now is None or path in taken:
+                continue
+            value, file = configured.get(path, ("", ""))
+            if value.isdigit() and int(value) < minimum:
+                self.warnings.append(f"{file} sets {key} to {value}, and a node that is full of pods may need {minimum}. Raise it there, or delete the line.")
+                continue
+            if int(now) < minimum:
+                self._change(f"set {key} = {minimum} (was {int(now)})", partial(assign, path, str(minimum)))
+            if not value.isdigit():
+                # The kernel's own default grows with the memory, and may be above the minimum.
+                at_boot[key] = str(max(int(now), minimum))
+        self.file(MINIMUMS_FILE, pure.sysctl_file(at_boot))
+
     def swap_off(self) -> None:
         """Have no swap, now and at boot; what comes back at boot goes first, so that an interrupted run leaves nothing behind."""
         fstab = look("/etc/fstab")
@@ -171,6 +207,9 @@ class Settings:
         unmasked = [unit for unit in units if os.path.realpath(f"{UNIT_DIRECTORIES[0]}/{unit}") != "/dev/null"]
         if unmasked:
             self._change(f"mask {', '.join(unmasked)}", lambda: must("systemctl", "mask", *unmasked))
+        enabled = pure.enabled_swap_units(UNIT_DIRECTORIES[0])
+        if enabled:
+            self._change(f"disable {', '.join(enabled)}", lambda: must("systemctl", "disable", "--", *enabled))
         swaps = pure.active_swaps(look("/proc/swaps").content or "")
         if swaps:
             self._change(f"turn off swap on {', '.join(swaps)}", lambda: must("swapoff", "-a"))
@@ -224,6 +263,7 @@ def main() -> None:
             },
             "kernel_modules": {"type": "list", "elements": "str", "default": []},
             "sysctls": {"type": "dict", "default": {}},
+            "minimum_sysctls": {"type": "dict", "default": {}},
             "swap": {"type": "str", "choices": ["off", "keep"], "default": "keep"},
             "unmanaged_interfaces": {"type": "list", "elements": "str", "default": []},
         },
@@ -237,6 +277,7 @@ def main() -> None:
                 module.set_default_selinux_context(path, False)
         settings.modules(params["kernel_modules"])
         settings.sysctls({key: str(value) for key, value in params["sysctls"].items()})
+        settings.minimums({key: int(value) for key, value in params["minimum_sysctls"].items()}, params["sysctls"])
         if params["swap"] == "off":
             settings.swap_off()
         if params["unmanaged_interfaces"]:
@@ -245,6 +286,8 @@ def main() -> None:
         module.fail_json(msg=str(error), changes=settings.changes)
     except OSError as error:
         module.fail_json(msg=f"{error.filename}: {error.strerror}", changes=settings.changes)
+    for warning in settings.warnings:
+        module.warn(warning)
     module.exit_json(changed=bool(settings.changes), changes=settings.changes, diff=settings.diff)
 
 

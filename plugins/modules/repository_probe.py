@@ -42,7 +42,7 @@ options:
         type: str
         required: true
   packages:
-    description: Packages of the distribution. The repositories from which apt would download them are tested too; those of dnf are not.
+    description: Packages of the distribution. The repositories from which apt would download them are tested too; dnf is asked whether it offers them.
     type: list
     elements: str
     default: []
@@ -86,6 +86,7 @@ from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import run
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.distribution_probe import apt_cannot_get, dnf_cannot_get
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.package_proxy import Proxies
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.repository_probe import distribution_urls, is_cached, routes, unreachable, without_login
 
@@ -127,6 +128,10 @@ def main() -> None:
         }
         for url, reason in unreachable(tried, given["timeout"]).items()
     ]
+    lacking = apt_cannot_get(given["packages"], proxies, given["exceptions"], given["timeout"], run, ROOT)
+    lacking.update(dnf_cannot_get(given["packages"], proxies, run, ROOT))
+    advice = "install it there beforehand, or give the host a repository of its distribution that has it"
+    blocked += [{"host": name, "target": "(package)", "reason": reason, "advice": advice} for name, reason in lacking.items()]
     module.exit_json(changed=False, blocked=blocked)
 
 

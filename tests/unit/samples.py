@@ -28,6 +28,7 @@ def condition(host: str, **differs: Any) -> dict[str, Any]:
         "space": [{"path": path, "device": 1, "size_mb": 40000, "free_mb": 30000} for path in places],
         "few_inodes": [],
         "missing_modules": [],
+        "missing_programs": [],
         "barred": [],
         "firewall": "",
         "nameservers": ["192.0.2.53"],

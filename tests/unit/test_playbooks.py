@@ -142,7 +142,7 @@ def test_a_repository_that_is_down_for_one_host_stops_no_host(tmp_path: Path) ->
     """Ansible gives up all other hosts of a play with any_errors_fatal, also where the failure is rescued (strategy linear, ansible-core 2.19)."""
     every = [task for path in FILES for task in tasks(read(path))]
     blocks = [{**task, "when": True} for task in every if "rescue" in task and "ansible.builtin.apt" in task["block"][0]]
-    variables: dict[str, Any] = {"__containerd_deb": "containerd", "__kubernetes_packages": "kubeadm"}
+    variables: dict[str, Any] = {"__containerd_deb": "containerd", "__kubernetes_packages": "kubeadm", "node_packages": "iptables"}
     variables |= {"__containerd_repository": {}, "__kubernetes_repository": {"fetches": True}}
     variables |= {"ansible_ssh_executable": "./ssh", "ansible_python_interpreter": "python3", "ansible_pipelining": True}
     last = {"hosts": "all", "gather_facts": False, "tasks": [{"ansible.builtin.debug": {"msg": "reached"}}]}

@@ -55,6 +55,26 @@ def sysctl_file(settings: Mapping[str, str]) -> str:
     return HEADER + "".join(f"{key} = {value}\n" for key, value in settings.items())
 
 
+def configured_sysctls(directories: Sequence[str], ignored: Iterable[str]) -> dict[str, tuple[str, str]]:
+    """Return the value that each parameter gets at boot and the file that sets it, by the parameter's path.
+
+    As in sysctl.d(5), a file hides those of its name in later directories, and the last one by name wins.
+    """
+    files = {file.name: file for directory in reversed(directories) for file in Path(directory).glob("*.conf")}
+    configured = {}
+    for name in sorted(set(files) - {Path(path).name for path in ignored}):
+        text = files[name].read_text(encoding="utf-8", errors="replace") if files[name].is_file() else ""
+        for key, value in re.findall(r"^[ \t]*-?([^#;\s=]+)[ \t]*=(.*)$", text, re.MULTILINE):
+            configured[sysctl_path(key)] = (value.strip(), str(files[name]))
+    return configured
+
+
+def enabled_swap_units(directory: str) -> list[str]:
+    """Return the swap units that start at boot even though swap.target is masked."""
+    links = [link for kind in ("wants", "requires") for link in Path(directory).glob(f"*.{kind}/*.swap")]
+    return sorted({link.name for link in links if link.parent.stem != "swap.target"})
+
+
 def unmanaged_file(interfaces: Iterable[str]) -> str:
     """Return the NetworkManager configuration that makes it leave interfaces alone."""
     patterns = ";".join(f"interface-name:{interface}" for interface in interfaces)

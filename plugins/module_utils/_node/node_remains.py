@@ -43,6 +43,7 @@ FILES = (
     "usr/local/libexec/quorum-kubeadm",
     f"{SYSTEMD}/{KUBELET}.d/20-quorum-kubeadm.conf",
     "etc/modules-load.d/quorum-kubeadm.conf",
+    "etc/sysctl.d/00-00-quorum-kubeadm.conf",
     "etc/sysctl.d/99-zz-quorum-kubeadm.conf",
     "etc/NetworkManager/conf.d/90-quorum-kubeadm.conf",
 )

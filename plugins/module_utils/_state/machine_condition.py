@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import TypedDict
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import hosts_file
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import SEARCH_PATH, Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ETCD_DATA, KUBERNETES, MANIFESTS
 
 HOSTS_FILE = "etc/hosts"
@@ -21,6 +21,8 @@ CNI_CONFIGURATION = "etc/cni/net.d"
 WRITTEN = ("etc", HOSTS_FILE, "usr/bin", "usr/local", "opt", "var/lib")
 # Where what a node brings with it lies, as the kubelet counts it: its images, and all else of its own. Then programs, and etcd's data.
 PLACES = ("var/lib/containerd", "var/lib/kubelet", "usr/bin", ETCD_DATA, KUBERNETES)
+# What the roles node and kubernetes install where it is missing.
+PROGRAMS = ("iptables", "mount", "losetup", "modprobe", "crictl")
 
 
 class Space(TypedDict):
@@ -53,6 +55,7 @@ class Condition(TypedDict):
     space: list[Space]
     few_inodes: list[str]
     missing_modules: list[str]
+    missing_programs: list[str]
     barred: list[str]
     firewall: str
     nameservers: list[str] | None
@@ -106,6 +109,11 @@ def missing_modules(names: Iterable[str], runner: Runner, root: Path) -> list[st
     return [name for name in absent if runner(["modprobe", "--dry-run", "--quiet", name]).rc == 1]
 
 
+def missing_programs(root: Path) -> list[str]:
+    """Return those of PROGRAMS that a systemd service would not find."""
+    return [name for name in PROGRAMS if not any((root / directory.lstrip("/") / name).exists() for directory in SEARCH_PATH.split(":"))]
+
+
 # What a kubelet sets (setupKernelTunables in pkg/kubelet/cm/container_manager_linux.go), or with protectKernelDefaults only asks for.
 KERNEL_DEFAULTS = {"vm.overcommit_memory": 1, "kernel.panic": 10, "kernel.panic_on_oops": 1}
 
@@ -155,6 +163,7 @@ def read_condition(kernel_modules: Iterable[str], hostname: str, runner: Runner,
         space=[_space(root, path) for path in PLACES],
         few_inodes=[f"/{path}" for path in PLACES[:2] if _has_few_inodes(root / path)],
         missing_modules=missing_modules(kernel_modules, runner, root),
+        missing_programs=missing_programs(root),
         barred=barred(root) if in_container else [],
         firewall=firewall(runner, root),
         # A container runtime answers names at an address of the container's own, and so nothing is known.

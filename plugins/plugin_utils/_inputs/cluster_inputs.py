@@ -496,7 +496,9 @@ class HostInputs:
         example="[{port: 8472/udp, from: [nodes]}]",
     )
     kernel_modules: list[str] = option(
-        ["overlay", "br_netfilter"], "Kernel modules to load; empty for containers and for kernels that have them built in.", check=_kernel_modules
+        ["overlay", "br_netfilter"],
+        "Kernel modules to load, besides those of kube-proxy and Calico. Empty: none at all, for containers and for kernels that have them built in.",
+        check=_kernel_modules,
     )
     sysctls: dict[str, Any] = option({}, "Additional kernel parameters.", check=_sysctls, spelling=from_pairs)
     containerd_config: dict[str, Any] = option(

@@ -25,6 +25,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_end
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import read_inputs, without_secrets
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import PREFIX
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.security_profile import PROFILES
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model import host_needs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import Procedure
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Request
@@ -96,6 +97,8 @@ def _node(host: Host, situation: Situation, patches: list[Patch]) -> PlannedNode
             HostsEntry(name=other.name, address=str(other.address)) for other in situation.nodes if other.address and (other.control_plane or other is host)
         ],
         sysctls=_sysctls(host, situation),
+        modules_to_load=host_needs.modules_to_load(situation.inputs, host),
+        packages=host_needs.packages_to_install(situation.inputs, host),
         marks=node_marks.marks(host.inputs.node_labels, host.inputs.node_taints),
         patches=patches,
         files=api_server_files.files(situation.inputs) if host.control_plane else [],

@@ -12,12 +12,17 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.n
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import ENDPOINT_TYPES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import read_inputs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import PREFIX
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.host_needs import wanted_modules
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import Procedure
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.registry import PROCEDURES
 
 # The inputs that count here.
 NAMES = tuple(
-    PREFIX + name for name in "endpoint_name endpoint_address endpoint_type containerd_source kernel_modules sysctls kubelet_config kubeadm_config".split()
+    PREFIX + name
+    for name in (
+        "endpoint_name endpoint_address endpoint_type containerd_source kernel_modules sysctls kubelet_config kubeadm_config "
+        "kube_proxy_config pod_network calico_encapsulation"
+    ).split()
 )
 
 
@@ -42,7 +47,7 @@ def questions(variables: Mapping[str, Any], procedure: str, host: str = "", word
         "ask_dns": not inputs.endpoint_address,
         "reboot_hint": False,
         "upgrade": False,
-        "kernel_modules": read.hosts[""].kernel_modules if joins else [],
+        "kernel_modules": wanted_modules(inputs, read.hosts[""]) if joins else [],
         "unused_address": (joins and ENDPOINT_TYPES[inputs.endpoint_type].floating and inputs.endpoint_address) or None,
         "snapshot": None,
         "etcd_revision": False,

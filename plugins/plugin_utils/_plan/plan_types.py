@@ -65,6 +65,8 @@ class PlannedNode(TypedDict):
     endpoint_address_joined: str
     hosts_entries: list[HostsEntry]
     sysctls: dict[str, Any]
+    modules_to_load: list[str]
+    packages: list[str]
     marks: list[str]
     patches: list[Patch]
     files: list[api_server_files.File]

@@ -3,7 +3,13 @@
 node_hosts: []
 
 # Kernel modules to load, now and at boot. A container whose kernel belongs to its host takes an empty list.
-node_kernel_modules: [overlay, br_netfilter]
+node_kernel_modules: [overlay, br_netfilter, nf_conntrack]
+
+# Packages of the distribution to install first: [iptables].
+node_packages: []
+
+# What module node_info said about the node, where a play has asked already; it is asked here when this is empty and there are packages to install.
+node_facts: {}
 
 # Kernel parameters beside those that Kubernetes needs, which they override: {net.ipv6.conf.all.forwarding: 1}.
 node_sysctls: {}

@@ -28,7 +28,16 @@ argument_specs:
           - Without br_netfilter in the list the bridge's kernel parameters are not set either.
         type: list
         elements: str
-        default: [overlay, br_netfilter]
+        default: [overlay, br_netfilter, nf_conntrack]
+      node_packages:
+        description: Packages of the distribution to install first, such as iptables, which the kubelet and the CNI plugins run.
+        type: list
+        elements: str
+        default: []
+      node_facts:
+        description: The result C(node) of the module node_info, if the play has it already. Otherwise the role gathers it when it installs packages.
+        type: dict
+        default: {}
       node_sysctls:
         description: Kernel parameters that add to or override those that Kubernetes needs.
         type: dict

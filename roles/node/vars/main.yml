@@ -8,6 +8,11 @@ __node_sysctls:
     net.bridge.bridge-nf-call-iptables: 1
     net.bridge.bridge-nf-call-ip6tables: 1
 
+# With cgroup v2 containerd takes an inotify instance for each container, and the kernel's default of 128 runs out at some 60 pods.
+__node_minimum_sysctls:
+  fs.inotify.max_user_instances: 8192
+  fs.inotify.max_user_watches: 524288
+
 # What pod networks and kube-proxy make: Calico's, flannel's, those of the reference CNI plugins, of IPVS and of the local DNS cache,
 # Cilium's, Weave Net's and kube-router's.
 __node_unmanaged_interfaces:

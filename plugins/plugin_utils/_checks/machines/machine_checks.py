@@ -25,7 +25,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.endpoint_checks import check_virtual_ip
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.node_files import NamedFile, named_files
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import HostInputs
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model import upgrade
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model import host_needs, upgrade
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import OTHER_KUBERNETES, Host, grouped
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Node
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import ETCD_PREFLIGHT, Situation
@@ -412,6 +412,17 @@ def _nameservers(new: list[Host]) -> Iterator[str]:
         )
 
 
+def _lacking_members(situation: Situation) -> Iterator[str]:
+    """What a new node would get or be refused for, and a member does without."""
+    members = [host for host in situation.nodes if host.in_run and host.state in MEMBER_STATES and situation.request.procedure.gives_steps]
+    for packages, hosts in grouped(members, lambda host: listed(host_needs.missing_packages(host))).items():
+        if packages:
+            yield f"{listed(hosts)}: install the package {packages} there. The kubelet and the CNI plugins need it, for example for a pod's hostPort."
+    for modules, hosts in grouped(members, lambda host: listed(host_needs.modules_left_out(host))).items():
+        if modules:
+            yield f"{listed(hosts)}: the kernel has no module {modules}, which kube-proxy or the pod network uses. Install the kernel's other modules."
+
+
 def warnings_of_machines(situation: Situation) -> Iterator[str]:
     """What is allowed and yet worth knowing of machines that become nodes, and of clocks."""
     new = _newcomers(situation)
@@ -430,6 +441,7 @@ def warnings_of_machines(situation: Situation) -> Iterator[str]:
             "repositories and registries count as expired, or as not yet valid: see `timedatectl` there."
         )
     yield from _copies(situation)
+    yield from _lacking_members(situation)
     yield from _firewalls(situation, [host for host, _found in new])
     for found_by in (_packets, _swapped):
         yield from found_by(situation, [host for host, _found in new])
@@ -454,13 +466,15 @@ def check_sysctls(situation: Situation) -> Iterator[Problem]:
 def check_kernel_modules(situation: Situation) -> Iterator[Problem]:
     for host in situation.nodes:
         found = host.found if host.in_run else None
-        absent = found["condition"]["missing_modules"] if found else []
+        absent = host_needs.unavailable_modules(situation.inputs, host)
         if found and absent:
             kernel = found["kernel"]
             package = f"kernel-modules-extra-{kernel}" if found["system"]["packages"] == "rpm" else f"linux-modules-extra-{kernel}"
             # Of the default, no name is misspelt.
-            correct = "" if set(absent) <= set(HostInputs().kernel_modules) else "correct the name in cluster_kernel_modules; if it is right, "
-            write = f"{correct}install {package} there, or another kernel; where it is built in, take it out of cluster_kernel_modules"
+            known = host_needs.wanted_modules(situation.inputs, HostInputs())
+            correct = "" if set(absent) <= set(known) else "correct the name in cluster_kernel_modules; if it is right, "
+            without = "take it out of cluster_kernel_modules" if set(absent) <= set(host.inputs.kernel_modules) else "write cluster_kernel_modules: []"
+            write = f"{correct}install {package} there, or another kernel; where it is built in, {without}"
             yield Problem(host.host, f"its kernel {kernel} has no module {listed(absent)}", write)
 
 

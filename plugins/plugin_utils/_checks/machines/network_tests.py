@@ -10,6 +10,7 @@ from typing import TypedDict
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines.package_checks import wanted_packages
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.host_needs import packages_to_install
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 
@@ -55,7 +56,8 @@ def _distribution_packages(situation: Situation, host: Host) -> list[str]:
         "keepalived": proxy and situation.endpoint_type.mover == "keepalived" and _lacks(host, "keepalived"),
         "containerd": situation.containerd_source == "distribution" and without_runtime,
     }
-    return [package for package, is_needed in needed.items() if is_needed]
+    of_node = packages_to_install(situation.inputs, host) if situation.request.procedure.gives_steps else []
+    return [*of_node, *(package for package, is_needed in needed.items() if is_needed)]
 
 
 def plan_repositories(situation: Situation) -> dict[str, RepositoryTest]:

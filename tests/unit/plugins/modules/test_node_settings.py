@@ -72,6 +72,7 @@ def make_host(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Host:
     for name in ("HOSTS_FILE", "MODULES_FILE", "SYSCTL_FILE", "NETWORK_MANAGER", "UNMANAGED_FILE", "NETWORKD_STATE", "NETWORKD_FILE", "NETWORKD_SETTINGS"):
         monkeypatch.setattr(node_settings, name, str(host.path(getattr(node_settings, name))))
     monkeypatch.setattr(node_settings, "UNIT_DIRECTORIES", tuple(str(host.path(directory)) for directory in node_settings.UNIT_DIRECTORIES))
+    monkeypatch.setattr(node_settings, "SYSCTL_DIRECTORIES", tuple(str(host.path(directory)) for directory in node_settings.SYSCTL_DIRECTORIES))
     monkeypatch.setattr(pure, "sysctl_path", lambda key: str(host.path("/proc/sys/" + key.replace(".", "/"))))
     monkeypatch.setattr(node_settings, "run", host.run)
 
@@ -169,3 +170,64 @@ def test_swap_that_does_not_go(host: Host) -> None:
     host.failing["swapoff"] = "swapoff: /swap.img: swapoff failed: Cannot allocate memory"
     with pytest.raises(SettingError, match="`swapoff -a` failed: swapoff: /swap.img"):
         settle()
+
+
+def test_a_swap_unit_that_another_target_wants_is_disabled(host: Host) -> None:
+    host.have("/etc/systemd/system/multi-user.target.wants/swapfile.swap")
+    host.have("/etc/systemd/system/swap.target.wants/dev-sdb.swap")
+    settle()
+    assert "systemctl disable -- swapfile.swap" in host.commands
+
+
+LIMIT, LIMIT_PATH = "fs.inotify.max_user_watches", "/proc/sys/fs/inotify/max_user_watches"
+
+
+def raise_limit(exact: Sequence[str] = (), check_mode: bool = False) -> Settings:
+    settings = Settings(check_mode)
+    settings.minimums({LIMIT: 500}, exact)
+    return settings
+
+
+def after_boot() -> str:
+    return pure.configured_sysctls(node_settings.SYSCTL_DIRECTORIES, ())[pure.sysctl_path(LIMIT)][0]
+
+
+@pytest.mark.parametrize(
+    ("running", "files", "now", "at_boot"),
+    [
+        (128, {}, "500", "500"),
+        (900, {}, "900", "900"),
+        (900, {"/etc/sysctl.d/00-a.conf": f"{LIMIT} = 900"}, "900", "900"),
+        (128, {"/usr/lib/sysctl.d/50-a.conf": "-fs/inotify/max_user_watches=900"}, "500", "900"),
+        (128, {"/etc/sysctl.d/50-a.conf": f"# {LIMIT} = 9", "/usr/lib/sysctl.d/50-a.conf": f"{LIMIT} = 9"}, "500", "500"),
+    ],
+)
+def test_a_limit_is_raised_and_never_lowered(host: Host, running: int, files: dict[str, str], now: str, at_boot: str) -> None:
+    for path, text in {LIMIT_PATH: str(running), **files}.items():
+        host.have(path, text)
+    assert raise_limit(check_mode=True).changes == raise_limit().changes != []
+    assert (host.read(LIMIT_PATH), after_boot()) == (now, at_boot)
+    host.have(LIMIT_PATH, at_boot)
+    assert raise_limit().changes == []
+
+
+def test_a_file_that_is_added_later_wins_at_boot(host: Host) -> None:
+    host.have(LIMIT_PATH, "128")
+    raise_limit()
+    host.have("/etc/sysctl.d/00-local.conf", f"{LIMIT} = 900")
+    assert after_boot() == "900"
+
+
+def test_a_lower_limit_in_another_file_stays_with_a_warning(host: Host) -> None:
+    host.have(LIMIT_PATH, "200")
+    host.have("/etc/sysctl.d/50-a.conf", f"{LIMIT} = 200")
+    (warning,) = raise_limit().warnings
+    assert f"50-a.conf sets {LIMIT} to 200" in warning and host.read(LIMIT_PATH) == after_boot() == "200"
+
+
+def test_an_exact_value_and_a_container_get_no_minimum(host: Host) -> None:
+    host.have(LIMIT_PATH, "128")
+    raise_limit(exact=[LIMIT])
+    assert LIMIT not in host.read(node_settings.MINIMUMS_FILE)
+    host.have("/run/systemd/container", "docker")
+    assert raise_limit().changes == [] and host.read(LIMIT_PATH) == "128"

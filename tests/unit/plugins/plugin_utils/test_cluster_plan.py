@@ -365,6 +365,8 @@ def test_a_new_cluster() -> None:
         "endpoint_address_joined": "198.18.64.10",
         "hosts_entries": [{"name": host, "address": ADDRESSES[host]} for host in CONTROL_PLANES],
         "sysctls": {},
+        "modules_to_load": ["overlay", "br_netfilter", "nf_conntrack", "xt_conntrack", "xt_comment", "xt_statistic", "ip_set", "xt_set", "vxlan"],
+        "packages": [],
         "marks": [],
         "patches": [],
         "files": [],

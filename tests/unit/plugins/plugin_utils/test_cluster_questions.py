@@ -50,7 +50,7 @@ def test_what_matters_to_machines_that_join() -> None:
     """Whether they lack a kernel module, and whether somebody has the address that is to be taken."""
     given = {"cluster_endpoint_address": "198.18.64.10", "cluster_kernel_modules": ["br_netfilter"]}
     asked = questions(given, "site")
-    assert (asked["kernel_modules"], asked["unused_address"]) == (["br_netfilter"], "198.18.64.10")
+    assert (asked["kernel_modules"][:2], asked["unused_address"]) == (["br_netfilter", "nf_conntrack"], "198.18.64.10")
     assert questions({**given, "cluster_endpoint_type": "load_balancer"}, "site")["unused_address"] is None
 
 

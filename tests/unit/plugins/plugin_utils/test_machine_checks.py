@@ -70,18 +70,18 @@ REFUSED = [
         "w1: /etc/hosts is a link to /run/hosts, which is not there; make it a file there",
     ),
     (
-        "EL 10 of a cloud, without br_netfilter",
+        "EL 10 without a module that is not known to be in kernel-modules-extra",
         {
             "found": {
                 "w1": node(
                     "w1",
                     system={"id": "rocky", "version_id": "10.1", "name": "Rocky Linux 10.1", "packages": "rpm", "architecture": "x86_64"},
                     kernel="6.12.0-124.8.1.el10_1.x86_64",
-                    condition=condition("w1", missing_modules=["br_netfilter"]),
+                    condition=condition("w1", missing_modules=["rbd"]),
                 )
             }
         },
-        "w1: its kernel 6.12.0-124.8.1.el10_1.x86_64 has no module br_netfilter; install kernel-modules-extra-6.12.0-124.8.1.el10_1.x86_64 there, or another",
+        "has no module rbd; correct the name in cluster_kernel_modules; if it is right, install kernel-modules-extra-6.12.0-124.8.1.el10_1.x86_64 there, or",
     ),
     (
         "a misspelt module, for a cluster that is there",
@@ -89,6 +89,7 @@ REFUSED = [
             "found": {host: {**found, "condition": condition(host, missing_modules=["ip_vss"])} for host, found in living().items()},
             "cluster": CLUSTER,
             "run": ("w1", "w2"),
+            "inputs": {"cluster_kernel_modules": ["overlay", "ip_vss"]},
         },
         "w1 and w2: its kernel 6.1.0-44-amd64 has no module ip_vss; correct the name in cluster_kernel_modules; if it is right, install linux-modules-extra-",
     ),
