@@ -341,6 +341,16 @@
       retries: 10
       delay: 1
 
+    - name: Wait for kube-proxy and CoreDNS
+      quorum.kubeadm.wait_for_addons:
+        nodes: "{{ plan.awaited }}"
+        pod_network: "{{ plan.inputs.pod_network != 'none' }}"
+        new_nodes: "{{ plan.initialise or (plan.joining + plan.registering) | length > 0 }}"
+        timeout: "{{ plan.inputs.pod_network_timeout }}"
+      when: not ansible_check_mode
+      delegate_to: "{{ plan.primary }}"
+      run_once: true
+
     - name: Detect drift in kubeadm's files
       ansible.builtin.import_tasks: tasks/drift/files.yml
 

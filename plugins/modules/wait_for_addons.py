@@ -1,0 +1,92 @@
+#!/usr/bin/python
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Wait until kube-proxy and CoreDNS run."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: wait_for_addons
+short_description: Wait until kube-proxy and CoreDNS run
+version_added: 0.3.0
+author: Quorum contributors (@quorum)
+description:
+  - Waits until the pods of kube-proxy and CoreDNS on the given nodes are ready and have run for ten seconds. Otherwise fails with each pod, its node and the
+    last lines of its log.
+  - An add-on that is not installed, and a pod that cannot be scheduled, are not errors.
+extends_documentation_fragment:
+  - quorum.kubeadm.attributes.reads
+  - quorum.kubeadm.cluster.kubeconfig
+  - quorum.kubeadm.internal
+attributes:
+  check_mode:
+    description: Does nothing, because the run has not started or repaired any pod.
+options:
+  nodes:
+    description: Names of the nodes whose pods count.
+    type: list
+    elements: str
+    required: true
+  pod_network:
+    description: Whether the cluster has a pod network. Without one, CoreDNS counts only if it crashes.
+    type: bool
+    default: true
+  new_nodes:
+    description: Whether nodes have just joined. If so, waits up to a minute for pods that are not scheduled yet.
+    type: bool
+    default: false
+  timeout:
+    description: Seconds after which a pod that is not ready is an error.
+    type: float
+    default: 300
+"""
+
+EXAMPLES = r"""
+- name: Wait for kube-proxy and CoreDNS
+  quorum.kubeadm.wait_for_addons:
+    nodes: [cp1, w1]
+"""
+
+RETURN = r"""
+pods:
+  description: Names of the pods that are not ready.
+  returned: always
+  type: list
+  elements: str
+  sample: [kube-proxy-4q9m6]
+"""
+
+from ansible.module_utils.basic import AnsibleModule
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.registries import with_advice
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.addons import Scope, report, wait
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError
+
+
+def main() -> None:
+    """Wait, and report."""
+    module = AnsibleModule(
+        argument_spec={
+            "nodes": {"type": "list", "elements": "str", "required": True},
+            "pod_network": {"type": "bool", "default": True},
+            "new_nodes": {"type": "bool", "default": False},
+            "kubeconfig": {"type": "path", "default": "/etc/kubernetes/admin.conf"},
+            "timeout": {"type": "float", "default": 300},
+        },
+        supports_check_mode=True,
+    )
+    given = module.params
+    kubectl = Kubectl(given["kubeconfig"], Deadline(given["timeout"]))
+    try:
+        failing = [] if module.check_mode else wait(kubectl, Scope(given["nodes"], given["pod_network"], given["new_nodes"]))
+    except KubectlError as error:
+        module.fail_json(msg=str(error), pods=[])
+    if failing:
+        module.fail_json(msg=with_advice(report(kubectl, failing)), pods=[pod["metadata"]["name"] for pod in failing])
+    module.exit_json(changed=False, pods=[])
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,105 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The wait for kube-proxy and CoreDNS, with objects captured from Kubernetes 1.37."""
+
+from __future__ import annotations
+
+import copy
+import json
+from datetime import datetime, timezone
+from pathlib import Path
+
+import pytest
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube import addons
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl
+
+CAPTURED = json.loads((Path(__file__).parents[2] / "fixtures/cluster_wait/kubernetes_1.37.json").read_text(encoding="utf-8"))
+PROXY = CAPTURED["kube-proxy"]["pods"][0]
+WORKLOADS = [CAPTURED["kube-proxy"]["workload"], CAPTURED["coredns"]["workload"]]
+STARTED = datetime(2026, 11, 23, 15, 35, 16, tzinfo=timezone.utc).timestamp()
+LOG = 'err="open /proc/sys/net/netfilter/nf_conntrack_max: no such file or directory"'
+
+
+def pod(addon, node="cp1", **container):
+    made = copy.deepcopy(PROXY)
+    made["metadata"].update(name=f"{addon}-{node}", labels={"k8s-app": addon})
+    made["spec"]["nodeName"] = node
+    made["status"]["containerStatuses"][0].update(container)
+    return made
+
+
+def crashing(addon, node="cp1"):
+    return pod(addon, node, ready=False, state={"waiting": {"reason": "CrashLoopBackOff"}})
+
+
+CREATING_DNS = pod("kube-dns", ready=False, state={"waiting": {"reason": "ContainerCreating"}}, lastState={})
+
+
+class Cluster:
+    """Answers each listing with the next of its states, and then with the last."""
+
+    def __init__(self, *states, age=3600):
+        self.states, self.began, self.waited = list(states), STARTED + age, 0.0
+        self.kubectl = Kubectl("admin.conf", Deadline(300, self.clock), self.run, self.sleep)
+
+    def clock(self):
+        return self.began + self.waited
+
+    def sleep(self, seconds):
+        self.waited += seconds
+
+    def run(self, argv, _stdin, _seconds):
+        if "logs" in argv:
+            return Result(0, LOG, "")
+        return Result(0, json.dumps({"kind": "List", "items": self.states.pop(0) if self.states[1:] else self.states[0]}), "")
+
+    def wait(self, pod_network=True, new_nodes=False):
+        return addons.wait(self.kubectl, addons.Scope(["cp1"], pod_network, new_nodes), self.sleep, self.clock)
+
+
+@pytest.mark.parametrize(
+    ("documents", "options"),
+    [
+        ([*WORKLOADS, PROXY, pod("kube-dns")], {"new_nodes": True}),
+        ([], {"new_nodes": True}),
+        ([*WORKLOADS, PROXY, CREATING_DNS], {"new_nodes": True, "pod_network": False}),
+        ([*WORKLOADS, PROXY, crashing("kube-proxy", "down"), crashing("kube-dns", "down")], {}),
+        ([*WORKLOADS, PROXY, pod("kube-dns", "")], {}),
+        ([PROXY, {**crashing("kube-dns"), "status": {"phase": "Failed", "reason": "Evicted"}}], {}),
+    ],
+    ids=["healthy", "add-ons skipped", "no pod network", "a node left out", "not schedulable", "evicted"],
+)
+def test_no_wait(documents, options):
+    cluster = Cluster(documents)
+    assert (cluster.wait(**options), cluster.waited) == ([], 0)
+
+
+def test_a_crash_is_reported_at_the_deadline_with_pod_node_and_log():
+    cluster = Cluster([CREATING_DNS, crashing("kube-proxy")])
+    lines = addons.report(cluster.kubectl, cluster.wait()).splitlines()
+    assert cluster.waited == 300 and lines[0] == "Pods of kube-proxy and CoreDNS are not ready after 300 s:"
+    assert lines[1].startswith("  pod kube-proxy-cp1 on cp1: container kube-proxy waits: CrashLoopBackOff") and f"  log of kube-proxy-cp1: {LOG}" in lines
+
+
+def test_a_crash_of_coredns_counts_also_under_a_pod_network_of_the_user():
+    assert Cluster([crashing("kube-dns")]).wait(pod_network=False)
+
+
+def test_ready_between_two_crashes_is_not_enough():
+    assert Cluster([PROXY], [crashing("kube-proxy")], age=1).wait()
+
+
+@pytest.mark.parametrize(("age", "waited"), [(4, 6), (-1000, 10)], ids=["just started", "the node's clock is ahead"])
+def test_a_new_container_has_to_run_for_a_while(age, waited):
+    cluster = Cluster([PROXY], age=age)
+    assert (cluster.wait(), cluster.waited) == ([], waited)
+
+
+def test_on_new_nodes_pods_without_a_node_are_waited_for():
+    assert Cluster(WORKLOADS, [*WORKLOADS, PROXY], [*WORKLOADS, PROXY, crashing("kube-dns")]).wait(new_nodes=True)
+    never = Cluster([*WORKLOADS, PROXY])
+    assert (never.wait(new_nodes=True), never.waited) == ([], addons.SCHEDULING)
