@@ -6,6 +6,10 @@
     - name: Gather facts about the cluster
       quorum.kubeadm.cluster_info:
       register: living
+      # Without node addresses, the worker's kubelet first tries to resolve its name, and registers after kubeadm has ended.
+      until: living.cluster.nodes | length == 3
+      retries: 30
+      delay: 2
 
     - name: Check the nodes, and the defaults of release 0.1.0
       ansible.builtin.assert:
