@@ -48,27 +48,34 @@
     labels:
       quorum.lab: "{{ lab_network.name }}"
 
-- name: See whether control groups share out real-time scheduling
-  ansible.builtin.stat:
-    path: /sys/fs/cgroup/cpu/cpu.rt_runtime_us
-    get_checksum: false
-  register: lab_real_time
+- name: Find the CPU controller of cgroup v1
+  ansible.builtin.find:
+    paths: /sys/fs/cgroup/cpu
+    patterns: [cpu.rt_runtime_us, cpu.shares]
+  register: lab_cpu_controller
 
-- name: Let the nodes run real-time processes, as machines may
-  when: lab_real_time.stat.exists
+- name: Give the nodes the CPU time that machines would have
+  when: lab_cpu_controller.matched > 0
   become: true
   block:
-    - name: Have the control group of all nodes before the first of them
+    - name: Create the control group of all nodes
       ansible.builtin.file:
         path: /sys/fs/cgroup/cpu/docker
         state: directory
         mode: "0755"
 
-    - name: Give it its share
-      # No module writes to a control group: copy would put a new file in the place of the old. lab/image/entrypoint takes each node's part of it.
+    - name: Set its limits
+      # No module writes to a control group: copy would put a new file in the place of the old.
       ansible.builtin.command:
-        argv: [tee, /sys/fs/cgroup/cpu/docker/cpu.rt_runtime_us]
-        stdin: "900000"
+        argv: [tee, "/sys/fs/cgroup/cpu/docker/{{ item }}"]
+        stdin: "{{ limits[item] }}"
+      vars:
+        limits:
+          # lab/image/entrypoint takes each node's part of the real-time budget.
+          cpu.rt_runtime_us: "900000"
+          # Linux gives every session a weight of 1024, and each of Ansible's workers is a session. By default, all six nodes together would weigh as much.
+          cpu.shares: "6144"
+      loop: "{{ lab_cpu_controller.files | map(attribute='path') | map('basename') }}"
       changed_when: false
 
 - name: Start the nodes
