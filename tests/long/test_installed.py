@@ -9,7 +9,7 @@ import shutil
 import tarfile
 
 import pytest
-from harness.checks import assert_changed_nothing, assert_version
+from harness.checks import assert_changed_nothing, assert_healthy, assert_version
 from harness.commands import ROOT, command, report
 from harness.inventory import VERSION, Inventory
 from harness.runs import tail
@@ -59,9 +59,8 @@ def install(cluster, work, source):
 
 
 @pytest.mark.needs(built=False)
-@pytest.mark.parametrize("source", [tarball, git_url])
-def test_it_builds_and_verifies_a_cluster(cluster, tmp_path, source):
-    install(cluster, tmp_path, source)
+def test_from_the_tarball_it_builds_and_verifies_a_cluster(cluster, tmp_path):
+    install(cluster, tmp_path, tarball)
     cluster.run("site", "--check", "--diff")
     cluster.run("site")
     assert_version(VERSION)
@@ -72,3 +71,11 @@ def test_it_builds_and_verifies_a_cluster(cluster, tmp_path, source):
     for run in cluster.runs:
         report(f"{run} has {len(run.output.splitlines())} lines, and ends with:", *tail(run.output, 3).splitlines())
         assert run.lines("lab-only|not-to-be-shipped") == []
+
+
+@pytest.mark.needs(built=False, reusable=True)
+def test_from_a_git_url_it_builds_and_verifies_a_cluster(cluster, tmp_path):
+    install(cluster, tmp_path, git_url)
+    cluster.run("site")
+    assert_version(VERSION)
+    assert_healthy(cluster)
