@@ -1,6 +1,5 @@
 ---
 # Each input is described in meta/argument_specs.yml. Inputs without a sane default are listed commented out.
-# Inputs that set one field of a kubeadm document are empty or undefined here, because a default could contradict the document.
 # kubeadm_init_kubernetes_version: 1.37.2
 # kubeadm_init_endpoint: api.example.com:6443
 kubeadm_init_advertise_address: ""
@@ -26,3 +25,12 @@ kubeadm_init_reset: false
 kubeadm_init_root_kubeconfig: true
 kubeadm_init_fetch_kubeconfig_to: ""
 kubeadm_init_fetch_kubeconfig_server: ""
+
+# These have a default only where the document does not decide. An empty value or 0 leaves the field to the document.
+kubeadm_init_cri_socket: "{{ kubeadm_init_configuration.nodeRegistration.criSocket | default('unix:///run/containerd/containerd.sock') }}"
+kubeadm_init_bind_port: "{{ 0 if kubeadm_init_configuration else 6443 }}"
+kubeadm_init_cluster_name: "{{ '' if kubeadm_init_cluster_configuration else 'kubernetes' }}"
+kubeadm_init_dns_domain: "{{ '' if kubeadm_init_cluster_configuration else 'cluster.local' }}"
+kubeadm_init_pod_subnets: "{{ [] if kubeadm_init_cluster_configuration else ['10.244.0.0/16'] }}"
+kubeadm_init_service_subnets: "{{ [] if kubeadm_init_cluster_configuration else ['10.96.0.0/12'] }}"
+kubeadm_init_shutdown_delay: "{{ '' if kubeadm_init_cluster_configuration else '5s' }}"
