@@ -11,7 +11,7 @@ plugin_routing:
     backups:
       redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._state.backups
     balancer:
-      redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.balancer
+      redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._compat.controller_0_1.balancer
     balancer_listener:
       redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._compat.release_0_1.balancer_listener
     bootstrap_tokens:
@@ -20,10 +20,24 @@ plugin_routing:
       redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_files
     bundle_images:
       redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_images
+    calico_manifest:
+      redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._compat.controller_0_1.calico_manifest
     certificates:
       redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates
     closed_ports:
       redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._host.closed_ports
+    cluster_bundle:
+      redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._compat.controller_0_1.cluster_bundle
+    cluster_checks:
+      redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._compat.controller_0_1.cluster_checks
+    cluster_endpoint:
+      redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._compat.controller_0_1.cluster_endpoint
+    cluster_inputs:
+      redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._compat.controller_0_1.cluster_inputs
+    cluster_model:
+      redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._compat.controller_0_1.cluster_model
+    cluster_plan:
+      redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._compat.controller_0_1.cluster_plan
     cluster_state:
       redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state
     cluster_wait:
@@ -42,18 +56,24 @@ plugin_routing:
       redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.drain_facts
     drill_access:
       redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_access
+    drill_analysis:
+      redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._compat.controller_0_1.drill_analysis
     drill_background:
       redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_background
     drill_client:
-      redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_client
+      redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._compat.drill_client
     drill_faults:
-      redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_faults
+      redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._compat.drill_faults
     drill_guard:
       redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_guard
     drill_health:
       redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_health
     drill_load:
       redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_load
+    drill_page:
+      redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._compat.controller_0_1.drill_page
+    drill_scene:
+      redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._compat.controller_0_1.drill_scene
     drill_timings:
       redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._compat.release_0_1.drill_timings
     encryption_at_rest:
@@ -64,6 +84,8 @@ plugin_routing:
       redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd_snapshot
     etcdutl:
       redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcdutl
+    failover:
+      redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._compat.controller_0_1.failover
     file_parts:
       redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._base.file_parts
     firewall:
@@ -104,8 +126,10 @@ plugin_routing:
       redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._state.machine_condition
     maintenance_gate:
       redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.maintenance_gate
+    manifest_source:
+      redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._compat.controller_0_1.manifest_source
     manifests:
-      redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._kube.manifests
+      redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._compat.release_0_1.manifests
     membership:
       redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._compat.release_0_1.membership
     neighbour:
@@ -176,6 +200,8 @@ plugin_routing:
       redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._compat.release_0_1.unit_files
     upgrade_facts:
       redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._state.upgrade_facts
+    verification:
+      redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._compat.controller_0_1.verification
     vrrp:
       redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.vrrp
     vrrp_probe:
@@ -192,7 +218,7 @@ import_redirection:
   ansible_collections.quorum.kubeadm.plugins.module_utils.backups:
     redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._state.backups
   ansible_collections.quorum.kubeadm.plugins.module_utils.balancer:
-    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._compat.release_0_1.balancer
+    redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._compat.controller_0_1.balancer
   ansible_collections.quorum.kubeadm.plugins.module_utils.balancer_listener:
     redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._compat.release_0_1.balancer_listener
   ansible_collections.quorum.kubeadm.plugins.module_utils.bootstrap_tokens:
@@ -202,23 +228,23 @@ import_redirection:
   ansible_collections.quorum.kubeadm.plugins.module_utils.bundle_images:
     redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_images
   ansible_collections.quorum.kubeadm.plugins.module_utils.calico_manifest:
-    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils.calico_manifest
+    redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._compat.controller_0_1.calico_manifest
   ansible_collections.quorum.kubeadm.plugins.module_utils.certificates:
     redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates
   ansible_collections.quorum.kubeadm.plugins.module_utils.closed_ports:
     redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._host.closed_ports
   ansible_collections.quorum.kubeadm.plugins.module_utils.cluster_bundle:
-    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils.cluster_bundle
+    redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._compat.controller_0_1.cluster_bundle
   ansible_collections.quorum.kubeadm.plugins.module_utils.cluster_checks:
-    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._compat.release_0_1.cluster_checks
+    redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._compat.controller_0_1.cluster_checks
   ansible_collections.quorum.kubeadm.plugins.module_utils.cluster_endpoint:
-    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._compat.release_0_1.cluster_endpoint
+    redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._compat.controller_0_1.cluster_endpoint
   ansible_collections.quorum.kubeadm.plugins.module_utils.cluster_inputs:
-    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._compat.release_0_1.cluster_inputs
+    redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._compat.controller_0_1.cluster_inputs
   ansible_collections.quorum.kubeadm.plugins.module_utils.cluster_model:
-    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._compat.release_0_1.cluster_model
+    redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._compat.controller_0_1.cluster_model
   ansible_collections.quorum.kubeadm.plugins.module_utils.cluster_plan:
-    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._compat.release_0_1.cluster_plan
+    redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._compat.controller_0_1.cluster_plan
   ansible_collections.quorum.kubeadm.plugins.module_utils.cluster_state:
     redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state
   ansible_collections.quorum.kubeadm.plugins.module_utils.cluster_wait:
@@ -238,13 +264,13 @@ import_redirection:
   ansible_collections.quorum.kubeadm.plugins.module_utils.drill_access:
     redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_access
   ansible_collections.quorum.kubeadm.plugins.module_utils.drill_analysis:
-    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._compat.release_0_1.drill_analysis
+    redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._compat.controller_0_1.drill_analysis
   ansible_collections.quorum.kubeadm.plugins.module_utils.drill_background:
     redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_background
   ansible_collections.quorum.kubeadm.plugins.module_utils.drill_client:
-    redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_client
+    redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._compat.drill_client
   ansible_collections.quorum.kubeadm.plugins.module_utils.drill_faults:
-    redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_faults
+    redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._compat.drill_faults
   ansible_collections.quorum.kubeadm.plugins.module_utils.drill_guard:
     redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_guard
   ansible_collections.quorum.kubeadm.plugins.module_utils.drill_health:
@@ -252,9 +278,9 @@ import_redirection:
   ansible_collections.quorum.kubeadm.plugins.module_utils.drill_load:
     redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_load
   ansible_collections.quorum.kubeadm.plugins.module_utils.drill_page:
-    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._compat.release_0_1.drill_page
+    redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._compat.controller_0_1.drill_page
   ansible_collections.quorum.kubeadm.plugins.module_utils.drill_scene:
-    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._compat.release_0_1.drill_scene
+    redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._compat.controller_0_1.drill_scene
   ansible_collections.quorum.kubeadm.plugins.module_utils.drill_timings:
     redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._compat.release_0_1.drill_timings
   ansible_collections.quorum.kubeadm.plugins.module_utils.encryption_at_rest:
@@ -266,7 +292,7 @@ import_redirection:
   ansible_collections.quorum.kubeadm.plugins.module_utils.etcdutl:
     redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcdutl
   ansible_collections.quorum.kubeadm.plugins.module_utils.failover:
-    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._compat.release_0_1.failover
+    redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._compat.controller_0_1.failover
   ansible_collections.quorum.kubeadm.plugins.module_utils.file_parts:
     redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._base.file_parts
   ansible_collections.quorum.kubeadm.plugins.module_utils.firewall:
@@ -308,9 +334,9 @@ import_redirection:
   ansible_collections.quorum.kubeadm.plugins.module_utils.maintenance_gate:
     redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.maintenance_gate
   ansible_collections.quorum.kubeadm.plugins.module_utils.manifest_source:
-    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils.manifest_source
+    redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._compat.controller_0_1.manifest_source
   ansible_collections.quorum.kubeadm.plugins.module_utils.manifests:
-    redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._kube.manifests
+    redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._compat.release_0_1.manifests
   ansible_collections.quorum.kubeadm.plugins.module_utils.membership:
     redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._compat.release_0_1.membership
   ansible_collections.quorum.kubeadm.plugins.module_utils.neighbour:
@@ -382,7 +408,7 @@ import_redirection:
   ansible_collections.quorum.kubeadm.plugins.module_utils.upgrade_facts:
     redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._state.upgrade_facts
   ansible_collections.quorum.kubeadm.plugins.module_utils.verification:
-    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._compat.release_0_1.verification
+    redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._compat.controller_0_1.verification
   ansible_collections.quorum.kubeadm.plugins.module_utils.vrrp:
     redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.vrrp
   ansible_collections.quorum.kubeadm.plugins.module_utils.vrrp_probe:

@@ -17,9 +17,11 @@ from __future__ import annotations
 import argparse
 import ast
 import importlib
+import inspect
 import re
 from collections.abc import Iterable, Iterator, Mapping
 from itertools import groupby
+from operator import attrgetter
 from pathlib import Path
 from typing import Any
 
@@ -31,8 +33,6 @@ HERE = Path(__file__).resolve().parent
 ROOT = HERE.parents[1]
 PACKAGE = "ansible_collections.quorum.kubeadm.plugins"
 PAGES = ("DOCUMENTATION", "EXAMPLES", "RETURN")
-# Files that the playbooks import, and that do nothing of use alone.
-PARTS = ("begin", "end", "look", "visits")
 
 # The kind with its subject, and a name.
 Name = tuple[str, str]
@@ -64,11 +64,51 @@ def defined(statements: Iterable[ast.stmt]) -> Iterator[str]:
                 yield from (part.id for part in ast.walk(target) if isinstance(part, ast.Name) and isinstance(part.ctx, ast.Store))
 
 
+def call(name: str, positional: list[str], required: int, keywords: Iterable[str] = ()) -> str:
+    """Write a call as `name(required,optional=,*,keyword)`."""
+    written = [word if place < required else f"{word}=" for place, word in enumerate(positional)]
+    return f"{name}({','.join([*written, '*', *keywords] if keywords else written)})"
+
+
+def function_call(name: str, node: ast.FunctionDef, skip: int = 0) -> str:
+    positional = [one.arg for one in node.args.args[skip:]]
+    keywords = [one.arg if default is None else f"{one.arg}=" for one, default in zip(node.args.kwonlyargs, node.args.kw_defaults)]
+    return call(name, positional, len(positional) - len(node.args.defaults), keywords)
+
+
+def class_calls(node: ast.ClassDef) -> Iterator[str]:
+    """List the constructor and the methods of a class. A property is listed without parentheses."""
+    marks = " ".join(ast.unparse(part) for part in (*node.bases, *node.decorator_list))
+    if "NamedTuple" in marks or "dataclass" in marks:
+        fields = [(ast.unparse(one.target), one.value is None) for one in node.body if isinstance(one, ast.AnnAssign)]
+        # The tables of inputs are in the order of their page, and are only ever filled by keyword.
+        if "kw_only" in marks or node.name.endswith("Inputs"):
+            yield call(node.name, [], 0, [name if required else f"{name}=" for name, required in fields])
+        else:
+            yield call(node.name, [name for name, required in fields], sum(required for name, required in fields))
+    for method in node.body:
+        if isinstance(method, ast.FunctionDef) and method.name == "__init__":
+            yield function_call(node.name, method, 1)
+        elif isinstance(method, ast.FunctionDef) and not method.name.startswith("_"):
+            name = f"{node.name}.{method.name}"
+            yield name if method.decorator_list else function_call(name, method)
+
+
+def calls(statements: Iterable[ast.stmt]) -> Iterator[str]:
+    for node in statements:
+        if isinstance(node, ast.FunctionDef) and not node.name.startswith("_"):
+            yield function_call(node.name, node)
+        elif isinstance(node, ast.ClassDef) and not node.name.startswith("_"):
+            yield from class_calls(node)
+
+
 def python_names(root: Path) -> Iterator[Name]:
-    """List the public definitions of the files that are outside the private packages."""
+    """List the public definitions of the files that are outside the private packages, and how they are called."""
     for folder in ("module_utils", "plugin_utils", "filter"):
         for path in (root / "plugins" / folder).glob("[!_]*.py"):
-            yield from ((f"python {folder}.{path.stem}", name) for name in defined(statements_of(path)) if not name.startswith("_") and name not in PAGES)
+            statements = statements_of(path)
+            yield from ((f"python {folder}.{path.stem}", name) for name in defined(statements) if not name.startswith("_") and name not in PAGES)
+            yield from ((f"calls {folder}.{path.stem}", written) for written in calls(statements))
 
 
 def keys(entries: Mapping[str, Any], prefix: str = "") -> Iterator[str]:
@@ -121,6 +161,19 @@ def role_names(root: Path) -> Iterator[Name]:
             yield from ((f"variables {role}.{entry_point}", key) for key in keys(spec.get("options") or {}))
 
 
+def role_parts(root: Path) -> Iterator[Name]:
+    """List what a play can use of a role besides its inputs: defaults, handlers, task files for tasks_from, and registered variables."""
+    for role in root.glob("roles/*/"):
+        for path in role.glob("defaults/*.yml"):
+            yield from ((f"defaults {role.name}", name) for name in load(path.read_text(encoding="utf-8")))
+        for path in role.glob("handlers/*.yml"):
+            for handler in load(path.read_text(encoding="utf-8")):
+                yield from ((f"handlers {role.name}", handler[key].replace(" ", "%20")) for key in ("name", "listen") if key in handler)
+        for path in role.glob("tasks/*.yml"):
+            yield f"tasks {role.name}", path.stem
+            yield from ((f"registers {role.name}", name) for name in re.findall(r"(?m)^ +register: ([a-z]\w*)", path.read_text(encoding="utf-8")))
+
+
 def input_names(root: Path) -> Iterator[Name]:
     folder = "plugin_utils" if (root / "plugins" / "plugin_utils").is_dir() else "module_utils"
     inputs = importlib.import_module(f"{PACKAGE}.{folder}.cluster_inputs")
@@ -133,13 +186,20 @@ def fault_names() -> Iterator[Name]:
     yield from (("faults drill", name) for name in importlib.import_module(f"{PACKAGE}.module_utils.drill_faults").FAULTS)
 
 
+def playbook_names(root: Path) -> Iterator[Name]:
+    """List the playbooks as they follow `quorum.kubeadm.`; one in a folder has a dotted name."""
+    for path in root.glob("playbooks/**/*.yml"):
+        if any("hosts" in entry or "ansible.builtin.import_playbook" in entry for entry in load(path.read_text(encoding="utf-8"))):
+            yield "commands playbooks", ".".join(path.relative_to(root / "playbooks").with_suffix("").parts)
+
+
 def command_names(root: Path) -> Iterator[Name]:
-    yield from (("commands playbooks", path.stem) for path in root.glob("playbooks/*.yml") if path.stem not in PARTS)
+    yield from playbook_names(root)
     yield from (("commands make", name) for name in re.findall(r"^([a-z][a-z-]*):(?!=)", (root / "Makefile").read_text(encoding="utf-8"), re.MULTILINE))
 
 
 def names_of(root: Path) -> set[Name]:
-    return {*python_names(root), *plugin_names(root), *role_names(root), *input_names(root), *fault_names(), *command_names(root)}
+    return {*python_names(root), *plugin_names(root), *role_names(root), *role_parts(root), *input_names(root), *fault_names(), *command_names(root)}
 
 
 def importable(path: str, name: str) -> bool:
@@ -148,6 +208,28 @@ def importable(path: str, name: str) -> bool:
         return hasattr(importlib.import_module(f"{PACKAGE}.{path}"), name)
     except ImportError:
         return False
+
+
+def is_callable(path: str, written: str) -> bool:
+    """Try the shortest and the longest call of a release on today's signature, by position and by keyword."""
+    name, parenthesis, rest = written.partition("(")
+    try:
+        target = attrgetter(name)(importlib.import_module(f"{PACKAGE}.{path}"))
+    except (ImportError, AttributeError):
+        return False
+    if not parenthesis:
+        return True
+    positional, keywords = ([word for word in part.split(",") if word] for part in rest.rstrip(")").partition("*")[::2])
+    signature = inspect.signature(target)
+    try:
+        for kept in (lambda word: not word.endswith("="), lambda word: True):
+            first, named = ({word.rstrip("="): word.rstrip("=") for word in words if kept(word)} for words in (positional, keywords))
+            signature.bind(**first, **named)
+            if any(isinstance(value, str) and value != key for key, value in signature.bind(*first, **named).arguments.items()):
+                return False
+    except TypeError:
+        return False
+    return True
 
 
 def is_fault(name: str) -> bool:
@@ -164,6 +246,8 @@ def missing(listed: set[Name], present: set[Name]) -> Iterator[Name]:
     for subject, name in listed:
         if subject.startswith("python "):
             works = importable(subject.split()[1], name)
+        elif subject.startswith("calls "):
+            works = is_callable(subject.split()[1], name)
         elif subject == "faults drill":
             works = is_fault(name)
         else:

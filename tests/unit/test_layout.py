@@ -46,6 +46,8 @@ LAYERS = [
 OUTSIDE_PACKAGES = {"plugin_utils.cluster_inputs.py"}
 # The definitions of all inputs: a table without logic.
 TABLES = {"plugins/plugin_utils/_inputs/cluster_inputs.py"}
+# Copies of released files, which do not change any more.
+FROZEN = "plugins/module_utils/_compat/controller_0_1/"
 PAGES = {"DOCUMENTATION", "EXAMPLES", "RETURN"}
 
 
@@ -93,7 +95,7 @@ def lines_of_logic(path):
 
 def test_a_file_has_at_most_500_lines_of_logic():
     sizes = {str(path.relative_to(PLUGINS.parent)): lines_of_logic(path) for path in (*PLUGINS.rglob("*.py"), *PLUGINS.parent.glob("roles/*/files/*.py"))}
-    assert {path: size for path, size in sizes.items() if size > 500 and path not in TABLES} == {}
+    assert {path: size for path, size in sizes.items() if size > 500 and path not in TABLES and not path.startswith(FROZEN)} == {}
 
 
 @pytest.mark.parametrize("table", sorted(TABLES))

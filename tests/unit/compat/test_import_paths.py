@@ -13,7 +13,9 @@ from pathlib import Path
 import pytest
 import yaml
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._compat.release_0_1 import kubeadm_config
+from ansible_collections.quorum.kubeadm.plugins.module_utils._compat import drill_faults
+from ansible_collections.quorum.kubeadm.plugins.module_utils._compat.controller_0_1 import drill_scene
+from ansible_collections.quorum.kubeadm.plugins.module_utils._compat.release_0_1 import kubeadm_config, manifests
 
 from ..ansible_programs import run_in
 from ..machines import lay_out
@@ -21,23 +23,6 @@ from ..machines import lay_out
 ROOT = Path(__file__).parents[3]
 PACKAGE = "ansible_collections.quorum.kubeadm.plugins.module_utils"
 RELEASED = json.loads((ROOT / "tests/unit/fixtures/release_0_1/kubeadm_documents.json").read_text(encoding="utf-8"))
-# Release 0.1.0 had these in module_utils although only the controller ran them. Ansible sends nothing of plugin_utils to a target.
-CONTROLLER_FILES = {
-    "calico_manifest",
-    "cluster_bundle",
-    "cluster_checks",
-    "cluster_endpoint",
-    "cluster_inputs",
-    "cluster_model",
-    "cluster_plan",
-    "drill_analysis",
-    "drill_page",
-    "drill_scene",
-    "failover",
-    "manifest_source",
-    "verification",
-}
-CONTROLLER_NAMES = {f"balancer.{name}" for name in ("BELOW", "Backed", "Evidence", "Verdict", "judge")}
 
 
 def run_task(directory, task):
@@ -66,7 +51,7 @@ def test_a_third_party_module_runs(tmp_path):
 def test_every_released_name_of_module_utils_reaches_a_target(tmp_path, form):
     lines = [line for path in ROOT.glob("tests/releases/[0-9]*.txt") for line in path.read_text(encoding="utf-8").splitlines()]
     files = [line.removeprefix("python module_utils.").split(": ") for line in lines if line.startswith("python module_utils.")]
-    names = [(file, name) for file, listed in files for name in listed.split() if file not in CONTROLLER_FILES and f"{file}.{name}" not in CONTROLLER_NAMES]
+    names = [(file, name) for file, listed in files for name in listed.split()]
     assert len(names) > 500
     imports = "".join(form.format(package=PACKAGE, file=file, name=name) + "\n" for file, name in names)
     (tmp_path / "library").mkdir()
@@ -97,3 +82,23 @@ def test_the_document_of_join_from_the_old_arguments(kind):
 
 def test_the_same_functions_take_the_arguments_of_later_releases():
     assert kubeadm_config.cluster_configuration({"clusterName": "a"}) == {"apiVersion": kubeadm_config.API, "kind": "ClusterConfiguration", "clusterName": "a"}
+
+
+def test_a_reference_takes_its_fields_in_the_order_of_any_release():
+    wanted = {"group": "apps", "kind": "DaemonSet", "namespace": "kube-system", "name": "kube-proxy"}
+    assert manifests.Reference("apps", "DaemonSet", "kube-system", "kube-proxy")._asdict() == wanted
+    assert manifests.Reference("DaemonSet", "kube-system", "kube-proxy", "apps")._asdict() == wanted
+    assert manifests.Reference(**wanted)._asdict() == wanted
+
+
+def test_a_fault_takes_its_fields_in_the_order_of_any_release():
+    recipe = drill_faults.Recipe([], [])
+    assert drill_faults.Fault("a", "A", "api_server", "stop", "start")[3:6] == (None, "stop", "start")
+    assert drill_faults.Fault("a", "A", "api_server", breaks="stop")[3:6] == (None, "stop", "")
+    assert drill_faults.Fault("a", "A", "api_server", recipe, "stop")[3:6] == (recipe, "stop", "")
+
+
+def test_a_fault_is_found_by_its_earlier_name_and_hits_the_active_router():
+    fault = drill_faults.FAULTS["holder_frozen"]
+    assert drill_scene.targets_of(fault, 1, holder="cp2", etcd_leader="cp1", nodes={name: {"control_plane": True} for name in ("cp1", "cp2", "cp3")}) == ["cp2"]
+    assert drill_faults.own_means("holder_cut_off", drill_faults.Means("eth7")) == drill_faults.own_means("active_router_cut_off", drill_faults.Means("eth7"))

@@ -107,6 +107,16 @@ cluster_configuration = _either(_cluster_configuration, current.cluster_configur
 join_configuration = _either(_join_configuration, current.join_configuration)
 
 
+def kubelet_configuration(*fields: Mapping[str, Any], **named: Mapping[str, Any]) -> Document:  # type: ignore[no-redef]
+    """Take the argument by either of its names."""
+    return current.kubelet_configuration(*fields, *named.values())
+
+
+def kube_proxy_configuration(*fields: Mapping[str, Any], **named: Mapping[str, Any]) -> Document:  # type: ignore[no-redef]
+    """Take the argument by either of its names."""
+    return current.kube_proxy_configuration(*fields, *named.values())
+
+
 def reset_configuration(cri_socket: str | None, certificates_dir: str | None, skip_phases: Sequence[str] = ()) -> Document:  # type: ignore[no-redef]
     """Build the ResetConfiguration."""
     return without_empty(current.reset_configuration(cri_socket or "", certificates_dir or "", skip_phases))
