@@ -24,8 +24,7 @@
         must_answer: false
         # The API server was ready a moment ago: if it does not answer now, it is restarting.
         timeout: 240
-        # For the procedures that drain nodes.
-        drain_facts: "{{ procedure in ['reboot', 'upgrade', 'remove_node'] }}"
+        drain_facts: "{{ found.drains }}"
       delegate_to: "{{ serving | first | default(inventory_hostname) }}"
       run_once: true
       when: serving | length > 0

@@ -67,4 +67,4 @@ class ActionModule(ActionBase):  # type: ignore[misc]  # the base class is untyp
         if node:
             # The host read its clock at some moment between these two.
             node["clock_ahead"] = [node["clock"] - time.time(), node["clock"] - began]
-        return {**result, **told}
+        return {**result, **told, "drains": procedure in PROCEDURES and PROCEDURES[procedure].drains}

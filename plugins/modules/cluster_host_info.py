@@ -39,6 +39,10 @@ node:
     What M(quorum.kubeadm.node_info) returns, with C(clock_ahead), by how many seconds the host's clock is ahead of the controller's, at least and at most.
   returned: when the host answered
   type: dict
+drains:
+  description: Whether the procedure of this run drains nodes, and so needs facts about pods and PodDisruptionBudgets.
+  returned: always
+  type: bool
 problem:
   description: What OpenSSH, sudo or Ansible said of a host that could not be reached or read.
   returned: when it did not

@@ -25,12 +25,8 @@ extends_documentation_fragment:
 options:
   procedure:
     description:
-      - What the plan is for, which is a playbook of this collection. It decides what is checked, whether a host that does not answer ends the run,
-        whether hosts get steps to take, and which words of C(-e) mean something; one that belongs to another procedure is refused.
-      - V(site) builds the cluster, or brings it to what the inventory says; V(verify) tells what is wrong with it, V(drill) breaks its endpoint
-        and measures what that costs, V(reboot) reboots its machines one after the other, V(upgrade) brings them to another version of Kubernetes,
-        V(reconfigure) brings its components to the described settings, V(renew_certificates) renews its certificates, V(remove_node) takes nodes out of
-        it, V(reset) takes it off its machines, V(guide) is the lab's.
+      - The procedure to plan, named after its playbook; V(guide) belongs to the lab.
+      - It determines the checks, whether an unreachable host stops the run, and which C(-e) variables are accepted.
     type: str
     choices:
       - site

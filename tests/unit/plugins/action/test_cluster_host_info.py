@@ -74,3 +74,9 @@ def test_a_kubeadm_that_an_earlier_run_has_left_is_named_and_waited_for(host: st
     assert printed == [
         f"{host}: kubeadm from an earlier run is still running. Waiting at most 600 seconds: 4711 (kubeadm join --config /dev/stdin)"
     ]
+
+
+@pytest.mark.parametrize(("procedure", "drains"), [("reboot", True), ("upgrade", True), ("remove_node", True), ("site", False), ("", False)])
+def test_whether_the_procedure_drains_is_told_also_of_an_unreachable_host(procedure: str, drains: bool) -> None:
+    answer = run_action(cluster_host_info, {}, {"procedure": procedure}, _execute_module=lambda **_arguments: {"problem": "timed out"})
+    assert answer["drains"] is drains

@@ -6,16 +6,13 @@
 from __future__ import annotations
 
 from dataclasses import replace
-from pathlib import Path
 from typing import Any
 
 import pytest
-import yaml
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.drain_facts import read_drain_facts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import make_plan
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure_run import Run
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.registry import PROCEDURES
 
 from ...machines import objects
 from .test_cluster_plan import CONTROL_PLANES, SIX, WORKERS, at, node, plan, request
@@ -40,12 +37,6 @@ def with_pods(arguments: dict[str, Any], prefix: str, schedulable: tuple[str, ..
     budgets[0]["status"]["desiredHealthy"] = required
     arguments["cluster"]["drain_facts"] = read_drain_facts(nodes, pods, budgets)
     return arguments
-
-
-def test_the_look_reads_pods_for_every_procedure_that_drains() -> None:
-    (play,) = yaml.safe_load((Path(__file__).parents[4] / "playbooks/look.yml").read_text(encoding="utf-8"))
-    (condition,) = [task["quorum.kubeadm.cluster_info"]["drain_facts"] for task in play["tasks"] if "quorum.kubeadm.cluster_info" in task]
-    assert {name for name in PROCEDURES if f"'{name}'" in condition} == {name for name, row in PROCEDURES.items() if row.drains}
 
 
 @pytest.mark.parametrize("procedure", DRAINING)
