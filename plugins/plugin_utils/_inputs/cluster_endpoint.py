@@ -90,7 +90,7 @@ ENDPOINT_TYPES: dict[str, EndpointType] = {
         resolves_to=lambda view: view.endpoint,
     ),
     "load_balancer": EndpointType(
-        meaning="a cloud's load balancer",
+        meaning="a cloud provider's load balancer",
         port=ports.API_SERVER,
         address="optional",
         balanced=True,

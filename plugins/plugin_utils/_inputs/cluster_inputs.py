@@ -108,7 +108,7 @@ class ClusterInputs:
 
     endpoint_type: str = option(
         "vip",
-        "What forwards connections of the endpoint to the API servers: " + "; ".join(f"`{name}`, {row.meaning}" for name, row in ENDPOINT_TYPES.items()) + ".",
+        "How the control plane endpoint is provided: " + "; ".join(f"`{name}`, {row.meaning}" for name, row in ENDPOINT_TYPES.items()) + ".",
         choices=tuple(ENDPOINT_TYPES),
     )
     endpoint_name: str = option(
@@ -121,8 +121,8 @@ class ClusterInputs:
     )
     endpoint_address: str = option(
         "",
-        "Address of the endpoint. With `vip`, an unused address in the network of the proxies; with `load_balancer`, the load balancer's, "
-        "or empty if `cluster_endpoint_name` is its DNS name; with the others, empty.",
+        "IP address of the endpoint. For `vip`, an unused address in the proxies' network. For `load_balancer`, the load balancer's address, or empty if "
+        "`cluster_endpoint_name` is its DNS name. Leave it empty for the other types.",
         check=_endpoint_address,
         example="192.0.2.10",
     )
@@ -134,14 +134,15 @@ class ClusterInputs:
     )
     balancer_test: str = option(
         "fail",
-        "If the load balancer does not reach every control plane, before anything changes: `fail` stops the run, "
-        "`warn` reports it and continues; `skip` omits the test.",
+        "What to do if the load balancer does not reach every control plane: `fail` stops the run before any change, `warn` continues with a warning, "
+        "`skip` omits the test.",
         choices=("fail", "warn", "skip"),
     )
     balancer_wait: int = option(180, "Seconds that the load balancer may take to mark a control plane healthy.", check=_positive)
     failover_budget: float = option(
         1.0,
-        "Seconds that any single fault of a `vip` may cost. Timings that could exceed it by the model of `docs/design/failover-model.md` are refused.",
+        "Longest acceptable outage of a `vip` endpoint after a single fault, in seconds. Timings that could exceed it are refused; see "
+        "`docs/design/failover-model.md`.",
         check=_budget,
     )
 
@@ -151,28 +152,25 @@ class ClusterInputs:
     )
     upgrade_path: list[str] = option(
         [],
-        "The versions that an upgrade installs one after the other, `cluster_kubernetes_version` as the last one. Needed for more than one minor version, "
-        "because none can be skipped.",
+        "Versions that `upgrade` installs, in order, ending with `cluster_kubernetes_version`. Required to upgrade by more than one minor version, because "
+        "none can be skipped.",
         check=_kubernetes_versions,
         spelling=without_v,
         example="[1.36.5, 1.37.2]",
     )
     pod_subnets: list[str] = option(
-        ["10.244.0.0/16"],
-        "Network of the pods; a second one of the other family makes the cluster dual-stack.",
-        check=_subnets({4: 24, 6: 64}, {4: 8, 6: 48}),
-        effective=ONCE,
+        ["10.244.0.0/16"], "Pod CIDR. For a dual-stack cluster, add one of the other IP family.", check=_subnets({4: 24, 6: 64}, {4: 8, 6: 48}), effective=ONCE
     )
     service_subnets: list[str] = option(
         ["10.96.0.0/12"],
-        "Network of the Services; for dual-stack a second one, as for the pods.",
+        "Service CIDR. For a dual-stack cluster, add one of the other IP family.",
         check=_subnets({4: 28, 6: 124}, {4: 12, 6: 108}),
         effective=ONCE,
     )
     dns_domain: str = option("cluster.local", "DNS domain of the Services.", check=_dns_domain, effective=ONCE)
     extra_sans: list[str] = option(
         [],
-        "More names and addresses for the API servers' certificates.",
+        "Additional DNS names and IP addresses in the API servers' certificates.",
         check=_names_or_addresses,
         effective=RECONFIGURED,
         example="[k8s.example.org]",
@@ -180,95 +178,92 @@ class ClusterInputs:
 
     install_source: str = option(
         "packages",
-        "Where kubelet, kubeadm and kubectl come from: `packages`, upstream's repository or a mirror of it; `bundle`, a directory on the controller.",
+        "Source of kubelet, kubeadm and kubectl: `packages` is the upstream repository or a mirror, `bundle` is a directory on the controller.",
         choices=("packages", "bundle"),
     )
     bundle_path: str = option(
         "",
-        "Directory of the bundle on the controller. `{version}` in it stands for the version of Kubernetes, since an upgrade needs the bundle of another one.",
+        "Directory of the bundle on the controller. `{version}` is replaced by the Kubernetes version, so that an upgrade finds the bundle of each version.",
         check=_bundle_path,
         convert=_expanded,
         example='"{{ inventory_dir }}/bundle"',
     )
     repository_url: str = option(
         "https://pkgs.k8s.io/core:/stable:/v{minor}",
-        "Upstream's repository or a mirror of it, without the `deb` or `rpm` at its end; `{minor}` stands for the version's first two numbers.",
+        "URL of the Kubernetes package repository or a mirror, without the trailing `deb` or `rpm`. `{minor}` is replaced by the minor version, such as "
+        "1.37.",
         check=_repository_url,
     )
-    repository_key_url: str = option("", "The key of that repository. Not set: where upstream's layout has it.", check=_url)
+    repository_key_url: str = option("", "URL of that repository's signing key. Not set: the same path as in the upstream repository.", check=_url)
     image_repository: str = option(
         "registry.k8s.io",
-        "Registry, and path in it, of Kubernetes' own images. On an existing cluster, containerd's sandbox image follows at once.",
+        "Registry and path of the Kubernetes images. On an existing cluster, `site` already changes containerd's sandbox image.",
         check=_image_repository,
         effective=RECONFIGURED,
     )
 
     containerd_source: str = option(
         "",
-        "Where containerd comes from: `bundle`, `repository` (Docker's `containerd.io`) or `distribution`. Not set: `bundle` with a bundle, else `repository`.",
+        "Source of containerd: `bundle`, `repository` (Docker's `containerd.io`) or `distribution`. Not set: `bundle` when installing from a bundle, "
+        "otherwise `repository`.",
         choices=("bundle", "repository", "distribution"),
     )
     containerd_version: str = option(
         "",
-        "Exact version of containerd, to install and hold. Not set: the newest that the source has at the first installation.",
+        "Exact version of containerd to install and hold. Not set: the newest version available at the first installation.",
         check=_containerd_version,
         spelling=without_v,
         example="2.3.7",
     )
     containerd_repository_url: str = option(
-        "https://download.docker.com/linux",
-        "Docker's repository or a mirror of it, up to the directory that contains the distributions.",
-        check=_distributions_url,
+        "https://download.docker.com/linux", "URL of Docker's package repository or a mirror, without the name of the distribution.", check=_distributions_url
     )
-    containerd_repository_key_url: str = option("", "The key of that repository. Not set: where Docker's layout has it.", check=_url)
+    containerd_repository_key_url: str = option("", "URL of that repository's signing key. Not set: the same path as in Docker's repository.", check=_url)
     registry_mirrors: list[dict[str, Any]] = option(
         [],
-        "Where containerd pulls the images of registries, a list of `registry`, `endpoints` (each with `url`, and where needed `ca` and `client_certificate`, "
-        "PEM, `username` and `password`, `override_path`, `skip_verify`) and `server`: what to ask when no endpoint has an image. Takes effect at the next "
-        "pull.",
+        "Registry mirrors for containerd. Each item has `registry`, `endpoints` and optionally `server`, the fallback if no endpoint has an image. Each "
+        "endpoint has `url`, and optionally `ca` and `client_certificate` (PEM), `username`, `password`, `override_path` and `skip_verify`. Takes effect at "
+        "the next pull.",
         check=_mirrors,
         example="[{registry: docker.io, endpoints: [{url: https://mirror.example.org}]}]",
     )
     http_proxy: str = option(
         "",
-        "HTTP proxy for package managers and for the images that containerd pulls, such as `http://proxy.example.org:3128`.",
+        "HTTP proxy for package managers and image pulls, such as `http://proxy.example.org:3128`.",
         check=_http_proxy,
         example="http://proxy.example.org:3128",
     )
-    https_proxy: str = option(
-        "", "The same for URLs that begin with https. Not set: `cluster_http_proxy`.", check=_http_proxy, example="http://proxy.example.org:3128"
-    )
+    https_proxy: str = option("", "Proxy for HTTPS URLs. Not set: `cluster_http_proxy`.", check=_http_proxy, example="http://proxy.example.org:3128")
     no_proxy: list[str] = option(
         [],
-        "Names, domains (`.example.org`), addresses and networks that are reached without the proxy. The endpoint, the nodes' networks, pods, Services and "
-        "localhost always are.",
+        "Host names, domains (`.example.org`), addresses and CIDRs that bypass the HTTP proxy. The endpoint, localhost, and the node, pod and Service "
+        "networks always bypass it.",
         check=_no_proxy,
         example="[.example.org, 192.0.2.0/24]",
     )
     allow_old_containerd: bool = option(False, "Accept a containerd older than 2.0 for Kubernetes 1.36 and later, which upstream does not support.")
-    restrict_oom_score_adj: bool = option(False, "Keep containerd from lowering OOM scores below its own; only for nodes that are containers.")
+    restrict_oom_score_adj: bool = option(False, "Prevent containerd from setting OOM scores below its own. Only for nodes that are containers.")
     cgroup_driver: str = option("systemd", "The cgroup driver of the kubelet and containerd.", choices=("systemd", "cgroupfs"), effective=ONCE)
     firewall: str = option(
         "none",
-        "The firewall of the hosts, in which the cluster's ports are opened between the right hosts; `none` leaves that to you.",
+        "Host firewall in which to open the cluster's ports, each only for the hosts that need it. With `none`, you open the ports yourself.",
         choices=("none", "firewalld", "ufw", "nftables"),
     )
     firewall_default: str = option(
         "accept",
-        "With `nftables`, what happens to connections to other ports than the cluster's: `accept`, or `drop`, which leaves SSH, ICMP, DHCP and "
-        "`cluster_firewall_ports` open.",
+        "With `nftables`, the policy for all other ports: `accept` or `drop`. With `drop`, SSH, ICMP, DHCP and `cluster_firewall_ports` stay open.",
         choices=("accept", "drop"),
     )
     port_test: str = option(
         "fail",
-        "If a TCP port that the cluster needs is closed, VRRP is dropped between proxies, or a host cannot reach its package repository, before anything is "
-        "installed: `fail` stops the run, `warn` reports it and continues; `skip` omits the tests.",
+        "What to do if a required TCP port is closed, VRRP is blocked between proxies, or a package repository is unreachable: `fail` stops the run before "
+        "anything is installed, `warn` continues with a warning, `skip` omits the tests.",
         choices=("fail", "warn", "skip"),
     )
 
     pod_network: str = option(
         "calico",
-        "The pod network: `calico`; `manifests`, those of `cluster_pod_network_manifests`; `none`: you install one, and nodes are NotReady until then.",
+        "Pod network to install. `manifests` applies `cluster_pod_network_manifests`. With `none`, nodes are NotReady until you install one.",
         choices=("calico", "manifests", "none"),
     )
     pod_network_manifests: list[str] = option(
@@ -282,72 +277,70 @@ class ClusterInputs:
     )
     pod_network_timeout: int = option(
         300,
-        "Seconds that applying the pod network's manifests may take, and that a wait for its workloads and the nodes may go without progress: no further "
-        "pod updated or available, no further node Ready. The same holds for kube-proxy in `reconfigure`.",
+        "Timeout in seconds for applying the pod network's manifests, and again for its workloads and the nodes to become ready. In `reconfigure`, also the "
+        "timeout for restarting kube-proxy on each node.",
         check=_positive,
     )
-    calico_version: str = option(
-        "3.33.0", "Release of upstream's manifest, if `cluster_calico_manifest` is not set.", check=_calico_version, spelling=without_v
-    )
+    calico_version: str = option("3.33.0", "Calico release to install, unless `cluster_calico_manifest` is set.", check=_calico_version, spelling=without_v)
     calico_manifest: str = option(
         "",
-        "Calico's manifest, a path on the controller or a URL. Not set: the bundle's `manifests/calico.yaml`, else upstream's.",
+        "Calico's manifest, as a path on the controller or a URL. Not set: `manifests/calico.yaml` of the bundle, otherwise the upstream manifest.",
         check=_controller_path_or_url,
         convert=_expanded,
     )
     calico_encapsulation: str = option("vxlan", "How Calico encapsulates packets between nodes.", choices=tuple(ENCAPSULATIONS))
-    calico_backend: str = option("auto", "What creates the routes. `auto`: `vxlan` with the VXLAN encapsulations, `bird` with the others.", choices=BACKENDS)
-    calico_image_registry: str = option("", "Registry of Calico's images. Not set: the manifest's own.", check=_calico_registry)
-
-    statistics_user: str = option("admin", "User of HAProxy's statistics page.", check=_word)
-    statistics_password: str = option("", "Password of HAProxy's statistics page, needed where HAProxy runs. A secret: keep it in a vault.", check=_one_line)
-    statistics_certificate: str = option(
-        "",
-        "Certificate and key, PEM, by which HAProxy's statistics page is served over TLS. A secret: keep it in a vault. Not set: plain HTTP.",
-        check=_certificate_and_key,
+    calico_backend: str = option(
+        "auto", "Calico's networking backend. `auto` selects `vxlan` for the VXLAN encapsulations, and `bird` for the others.", choices=BACKENDS
     )
-    proxy_maxconn: int = option(20000, "Maximum number of connections of HAProxy.", check=_connections)
+    calico_image_registry: str = option("", "Registry of Calico's images. Not set: the registry in the manifest.", check=_calico_registry)
+
+    statistics_user: str = option("admin", "User name for HAProxy's statistics page.", check=_word)
+    statistics_password: str = option("", "Password for HAProxy's statistics page. Required if the endpoint uses HAProxy. Keep it in a vault.", check=_one_line)
+    statistics_certificate: str = option(
+        "", "TLS certificate and key (PEM) for HAProxy's statistics page. Keep it in a vault. Not set: plain HTTP.", check=_certificate_and_key
+    )
+    proxy_maxconn: int = option(20000, "Maximum number of concurrent connections to each HAProxy.", check=_connections)
     proxy_check_interval: int | None = option(
         None,
-        "Milliseconds between two checks of an API server by HAProxy. Not set: "
+        "Milliseconds between HAProxy's readiness checks of an API server. Not set: "
         + ", ".join(f"{row.check_interval} for `{name}`" for name, row in ENDPOINT_TYPES.items() if row.check_interval)
-        + ". It asks the health reporter beside the server.",
+        + ". HAProxy queries the health reporter on each control plane.",
         check=_check_interval,
     )
     proxy_check_timeout: int = option(
-        120, "Milliseconds within which an API server must answer such a check; otherwise it gets no new connections until it does.", check=_answer_time
+        120, "Timeout of that readiness check, in milliseconds. An API server that misses it gets no new connections until it passes again.", check=_answer_time
     )
     proxy_dead_interval: int | None = option(
         None,
-        "Milliseconds between two checks whether an API server is usable. Not set: at least 1000, and three times the check interval that you set.",
+        "Milliseconds between checks whether an API server is still usable. Not set: 1000, or three times `cluster_proxy_check_interval` if you set that "
+        "and the result is larger.",
         check=_check_interval,
     )
-    proxy_dead_timeout: int = option(250, "Milliseconds within which it must answer such a check.", check=_answer_time)
+    proxy_dead_timeout: int = option(250, "Timeout of that check, in milliseconds.", check=_answer_time)
     proxy_dead_fall: int = option(
-        2, "Number of such checks in a row that it may miss. It is then examined, and loses its connections only if it has stopped.", check=_positive
+        2,
+        "Number of consecutive failures of that check after which the API server is probed. Its connections are closed only if it has stopped.",
+        check=_positive,
     )
-    proxy_connect_timeout: int = option(
-        200, "Milliseconds within which an API server must accept a connection before HAProxy tries another one.", check=_answer_time
-    )
+    proxy_connect_timeout: int = option(200, "Timeout for connecting to an API server, in milliseconds. HAProxy then tries another one.", check=_answer_time)
     proxy_check_certificate: str = option(
         "",
-        "Client certificate and key, PEM, for the checks of API servers that do not let anonymous users read `/readyz`. A secret: keep it in a vault.",
+        "Client certificate and key (PEM) for health checks, if the API servers deny anonymous access to `/readyz`. Keep it in a vault.",
         check=_certificate_and_key,
     )
     vrrp_advert_interval: int = option(
-        100, "Milliseconds between two advertisements of keepalived; a lost active router is replaced after slightly more than three.", check=_advert
+        100, "Milliseconds between VRRP advertisements. A backup router takes over after slightly more than three intervals.", check=_advert
     )
     vrrp_router_id: int | None = option(
         None,
-        "VRRP router ID, 1 to 255, unique on the network segment. Not set: the endpoint's address as a number, modulo 255, plus 1, "
-        "so addresses less than 255 apart never have the same ID.",
+        "VRRP router ID, 1 to 255, unique on the network segment. Not set: the virtual IP as a number, modulo 255, plus 1, so addresses less than 255 apart "
+        "get different IDs.",
         check=_router_id,
     )
 
     etcd_election_timeout: int | None = option(
         None,
-        "Milliseconds without a heartbeat from the leader after which an etcd member calls an election; writes wait for up to twice as long. Not set: "
-        "etcd's own, 1000.",
+        "etcd's election timeout, in milliseconds. After the leader fails, writes wait for up to twice as long. Not set: etcd's default, 1000.",
         check=_election,
         effective=RECONFIGURED,
     )
@@ -358,11 +351,11 @@ class ClusterInputs:
         convert=_expanded,
         example='"{{ inventory_dir }}/snapshots"',
     )
-    snapshot_keep: int = option(7, "How many snapshots are kept: archives on the controller, and those of the schedule on each control plane.", check=_positive)
+    snapshot_keep: int = option(7, "Number of snapshots to keep: archives on the controller, and scheduled snapshots on each control plane.", check=_positive)
     snapshot_schedule: str = option(
         "",
-        "When the control planes take snapshots of etcd by themselves, one after the other, as a calendar expression of systemd such as `hourly`. Not set: "
-        "never. They stay on the control planes, mode 0600, and contain only etcd's data.",
+        "Schedule of etcd snapshots, as a systemd calendar expression such as `hourly`. The control planes take them one at a time and store them locally, "
+        "mode 0600. They contain only etcd's data. Not set: no scheduled snapshots.",
         check=_calendar,
         example="daily",
     )
@@ -373,7 +366,7 @@ class ClusterInputs:
         effective=RECONFIGURED,
     )
     audit_log: bool = option(
-        False, "Whether API servers log who did what, in `/var/log/kubernetes/audit`, at most 1.1 GB on each control plane.", effective=RECONFIGURED
+        False, "Whether API servers write an audit log to `/var/log/kubernetes/audit`, at most 1.1 GB on each control plane.", effective=RECONFIGURED
     )
     audit_policy: dict[str, Any] = option(
         {},
@@ -383,14 +376,13 @@ class ClusterInputs:
     )
     authentication_config: dict[str, Any] = option(
         {},
-        "Fields of the AuthenticationConfiguration (`apiserver.config.k8s.io/v1`): `jwt`, the issuers of tokens that users log in with (OIDC), and "
-        "`anonymous`.",
+        "Fields of the AuthenticationConfiguration (`apiserver.config.k8s.io/v1`): `jwt` for OIDC issuers, and `anonymous`.",
         check=api_server_fields.authentication_faults,
         effective=RECONFIGURED,
     )
     authorization_config: dict[str, Any] = option(
         {},
-        "Fields of the AuthorizationConfiguration (`apiserver.config.k8s.io/v1`), for webhooks that decide beside Node and RBAC.",
+        "Fields of the AuthorizationConfiguration (`apiserver.config.k8s.io/v1`), to add webhooks to the Node and RBAC authorizers.",
         check=api_server_fields.authorization_faults,
         effective=RECONFIGURED,
     )
@@ -402,14 +394,14 @@ class ClusterInputs:
     )
     kubelet_serving_certificates: bool = option(
         False,
-        "Whether the cluster's CA issues the certificates of the kubelets' port, and API servers refuse kubelets with others. Control planes approve the "
-        "requests of kubelets by a service of their own.",
+        "Whether the cluster CA signs the kubelets' serving certificates, and API servers verify them. A service on the control planes approves the "
+        "certificate signing requests.",
         effective=RECONFIGURED,
     )
     kubeadm_config: dict[str, Any] = option(
         {},
-        "Fields of kubeadm's ClusterConfiguration (v1beta4), such as `apiServer.extraArgs`. Flags merge by name with those that the collection sets, "
-        "other lists are joined. A field that another input determines is refused, with the name of that input.",
+        "Fields of kubeadm's ClusterConfiguration (v1beta4), such as `apiServer.extraArgs`. Flags are merged by name with the collection's, and other lists "
+        "are combined. A field that has its own input is refused, and the message names that input.",
         check=_fields_of("kubeadm_config", _kubeadm_config),
         effective=RECONFIGURED,
     )
@@ -418,8 +410,8 @@ class ClusterInputs:
     )
     kubeadm_patches: str = option(
         "",
-        "Directory on the controller with patches for kubeadm, named as kubeadm requires (`kube-apiserver+merge.yaml`). Every node gets them in "
-        "`/etc/kubernetes/quorum.kubeadm/patches`, workers only those for the kubelet.",
+        "Directory on the controller with kubeadm patches, named as kubeadm requires (`kube-apiserver+merge.yaml`). They are copied to "
+        "`/etc/kubernetes/quorum.kubeadm/patches`; workers get only the kubelet's.",
         check=_controller_path,
         convert=_expanded,
         example='"{{ inventory_dir }}/patches"',
@@ -427,47 +419,47 @@ class ClusterInputs:
     )
     files: list[dict[str, Any]] = option(
         [],
-        "Files for every control plane, such as an audit policy: `path`, `content` or `source` (the path of a text file on the controller, which "
-        '`ansible-vault` may have encrypted), `mode` (`"0600"` when not set), and `secret: true` to keep the content out of all output. They are written '
-        "before a control plane joins; on one that has joined, by `reconfigure`, which restarts the components whose flags name them.",
+        "Files to copy to every control plane, such as an audit policy. Each item has `path`, and `content` or `source` (a text file on the controller, "
+        'optionally encrypted with `ansible-vault`). Optional: `mode` (default `"0600"`), and `secret: true` to hide the content from all output. Files are '
+        "written before a control plane joins. Later, `reconfigure` writes them and restarts the components whose flags refer to them.",
         check=_files,
         example="[{path: /etc/kubernetes/audit/policy.yaml, source: /srv/policy.yaml}]",
     )
     encryption_keys: list[dict[str, str]] = option(
         [],
-        "Keys by which the API servers encrypt objects in etcd, a list of `name` and `secret` (base64 of 32 random bytes). The first one encrypts, the others "
-        "only decrypt. A secret: keep it in a vault. Not set: objects are not encrypted.",
+        "Keys for encryption at rest, a list of `name` and `secret` (32 random bytes in base64). The first key encrypts; the others only decrypt. Keep them "
+        "in a vault. Not set: no encryption.",
         check=_encryption_keys,
         example='[{name: first, secret: "{{ vault_encryption_key }}"}]',
         effective=ROTATED,
     )
     encryption_provider: str = option(
         "secretbox",
-        "How objects are encrypted. `aesgcm` needs a new key after 200000 writes at the latest. `kms`: by a KMS v2 plugin on each control plane. `identity`: "
-        "not any more; the keys only decrypt.",
+        "Provider for encryption at rest. `aesgcm` requires a new key at least every 200000 writes. `kms` uses a KMS v2 plugin on each control plane. "
+        "`identity` turns encryption off, and uses the keys only to decrypt.",
         choices=(*KEY_SIZES, KMS, IDENTITY),
         effective=ROTATED,
     )
     encryption_kms_socket: str = option(
         "", "Socket of the KMS plugin on the control planes. It must exist before an API server starts.", check=_socket_path, effective=ROTATED
     )
-    encryption_resources: list[str] = option(["secrets"], "What is encrypted.", check=_encrypted_resources, effective=ROTATED)
+    encryption_resources: list[str] = option(["secrets"], "Resources to encrypt.", check=_encrypted_resources, effective=ROTATED)
     ignore_preflight_errors: list[str] = option(
-        [], "Preflight checks of kubeadm whose errors become warnings.", check=_preflight_errors, effective=RUN, example="[NumCPU, Mem]"
+        [], "kubeadm preflight checks whose errors are reported as warnings.", check=_preflight_errors, effective=RUN, example="[NumCPU, Mem]"
     )
     drain_timeout: int = option(
         600,
-        "Seconds that the drain of a node may take in a procedure that works on one node after the other, such as `upgrade`. If a PodDisruptionBudget still "
-        "prevents it then, the procedure stops; a budget is never overridden.",
+        "Timeout in seconds for draining a node in a rolling procedure, such as `upgrade`. If a PodDisruptionBudget still blocks the drain, the procedure "
+        "stops; a budget is never overridden.",
         check=_positive,
     )
     workers_at_once: int | str = option(
         1,
-        "How many workers such a procedure works on at the same time: a number, or a percentage of all workers, such as `20%`; never more than Ansible's "
-        "`forks`. Control planes: always one.",
+        "Number of workers that a rolling procedure handles in parallel, or a percentage of all workers, such as `20%`. Limited by Ansible's `forks`. "
+        "Control planes are always handled one at a time.",
         check=_workers_at_once,
     )
-    measure: bool = option(True, "Whether such a procedure measures, from two of the nodes, what it costs the clients of the API.")
+    measure: bool = option(True, "Whether rolling procedures measure their effect on API clients, from two of the nodes.")
     fetch_kubeconfig_to: str = option(
         "", "File on the controller for a copy of the administrator's kubeconfig, mode 0600.", check=_file_path, convert=_expanded, example="~/.kube/lab"
     )
@@ -479,19 +471,19 @@ class HostInputs:
 
     node_address: str = option(
         "",
-        "Address of the host in the cluster. Not set: a member keeps its address, and that of a new node is "
+        "IP address of the host in the cluster. Not set: an existing node keeps its address, and a new node's is "
         "[chosen](../configuration/inventory.md#the-address-of-a-node).",
         check=_host_address,
         effective=JOINED,
         example="192.0.2.11",
     )
-    vrrp_interface: str = option("", "Interface of the virtual IP. Not set: the one whose network contains the address.")
+    vrrp_interface: str = option("", "Network interface for the virtual IP. Not set: the interface whose subnet contains it.")
     statistics_address: str = option("", "Address on which HAProxy's statistics page listens. Not set: the host's address in the cluster.", check=_address)
-    swap: str = option("off", "`off` turns swap off for good; `keep` leaves it on and configures the kubelet to accept it.", choices=("off", "keep"))
+    swap: str = option("off", "`off` disables swap permanently; `keep` leaves it on and configures the kubelet to accept it.", choices=("off", "keep"))
     firewall_ports: list[dict[str, Any]] = option(
         [],
-        "Further ports that `cluster_firewall` opens on the host, a list of `port`, such as `8472/udp` or `30000-32767/tcp`, and `from`, a list of addresses, "
-        "networks, `nodes`, `pods`, `control planes` and `proxies`; without it, everybody.",
+        "Additional ports that `cluster_firewall` opens on the host. Each item has `port`, such as `8472/udp` or `30000-32767/tcp`, and optionally `from`: "
+        "a list of addresses, CIDRs, `nodes`, `pods`, `control planes` and `proxies`. Without `from`, the port is open to all sources.",
         check=_firewall_ports,
         example="[{port: 8472/udp, from: [nodes]}]",
     )
@@ -503,13 +495,13 @@ class HostInputs:
     sysctls: dict[str, Any] = option({}, "Additional kernel parameters.", check=_sysctls, spelling=from_pairs)
     containerd_config: dict[str, Any] = option(
         {},
-        "Fields of containerd's `config.toml`, in its own words, such as `root`. Tables merge with the collection's, other values replace.",
+        "Fields of containerd's `config.toml`, such as `root`. Tables are merged with the collection's; other values replace them.",
         check=containerd_faults,
         example="{root: /srv/containerd}",
     )
     node_labels: dict[str, str] = option(
         {},
-        "Labels of the node, also those that no kubelet may set, such as `node-role.kubernetes.io/worker`. Labels that others set stay.",
+        "Labels of the node, including those that a kubelet may not set, such as `node-role.kubernetes.io/worker`. Labels set by others are kept.",
         check=label_faults,
         spelling=from_pairs,
         example='{rack: "5"}',
@@ -517,7 +509,8 @@ class HostInputs:
     )
     node_taints: list[str] = option(
         [],
-        "Taints of the node, besides a control plane's own, as `kubectl taint` writes them: `example.org/gpu=a100:NoSchedule`. Taints that others set stay.",
+        "Taints of the node, in addition to the control plane taint, in the syntax of `kubectl taint`: `example.org/gpu=a100:NoSchedule`. Taints set by "
+        "others are kept.",
         check=taint_faults,
         example="[example.org/gpu=a100:NoSchedule]",
         convert=canonical_taints,
@@ -525,15 +518,15 @@ class HostInputs:
     )
     kubelet_config: dict[str, Any] = option(
         {},
-        "Fields of the KubeletConfiguration. Those that are equal on all nodes become the cluster's; the others become a patch for kubeadm on each node, "
-        "which upgrades apply again.",
+        "Fields of the KubeletConfiguration. Fields that are equal on all nodes go into the cluster's configuration. The others become a kubeadm patch on "
+        "each node, which is applied again during upgrades.",
         check=_fields_of("kubelet_config", kubelet_faults),
         effective=RECONFIGURED_NODE,
     )
     kubeadm_node_config: dict[str, Any] = option(
         {},
-        "Fields that kubeadm's InitConfiguration and JoinConfiguration (v1beta4) share: `nodeRegistration`, such as its `taints` and "
-        "`kubeletExtraArgs`, `timeouts`, and `skipPhases`. They merge like those of `cluster_kubeadm_config`.",
+        "Fields common to kubeadm's InitConfiguration and JoinConfiguration (v1beta4): `nodeRegistration` (such as `taints` and `kubeletExtraArgs`), "
+        "`timeouts` and `skipPhases`. They are merged like `cluster_kubeadm_config`.",
         check=_fields_of("kubeadm_node_config", lambda value: field_faults(value, NODE_CONFIGURATION)),
         effective=RECONFIGURED_NODE,
     )

@@ -52,7 +52,7 @@ def markdown() -> str:
         [
             "# Inputs",
             "",
-            "Set them in the inventory, in `group_vars/all/`. Those of [single hosts](#inputs-of-single-hosts) may differ between hosts; the others must not.",
+            "Set them in the inventory, in `group_vars/all/`. Only the [inputs of single hosts](#inputs-of-single-hosts) may differ between hosts.",
             "Any other name that begins with `cluster_` is refused.",
             "[How values are read](../configuration/inventory.md#how-values-are-read) lists the accepted spellings.",
             "[Change an input](../configuration/changes.md) says how a change reaches an existing cluster.",
