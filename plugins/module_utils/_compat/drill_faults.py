@@ -18,7 +18,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_faults
 class Fault(current.Fault):  # type: ignore[no-redef]
     """Release 0.1.0 had no field `how`, and a string in its place."""
 
-    def __new__(cls, *fields: Any, **named: Any) -> Fault:
+    def __new__(cls, *fields: Any, **named: Any) -> Fault:  # type: ignore[misc]
         if len(fields) > 3 and isinstance(fields[3], str):
             fields = (*fields[:3], None, *fields[3:])
         return super().__new__(cls, *fields, **(named if len(fields) > 3 else {"how": None, **named}))

@@ -221,6 +221,7 @@ def _workloads(value: list[dict[str, Any]]) -> Iterator[Fault]:
 
 def option(default: Any, meaning: str, *, choices: Sequence[str] = (), check: Check | None = None, required: bool = False) -> Any:
     """One input: what it is when not set, what it means, and what its values must look like."""
+    # pylint: disable-next=invalid-field-call
     return field(default_factory=lambda: default, metadata={"default": default, "meaning": meaning, "choices": choices, "check": check, "required": required})
 
 

@@ -43,6 +43,7 @@ from typing import Any, Iterable, Mapping, NamedTuple, Sequence
 
 def _input(default: Any, name: str) -> Any:
     """A field and where a user sets it; what no role lets them set is named by its file."""
+    # pylint: disable-next=invalid-field-call
     return field(default=default, metadata={"input": name})
 
 

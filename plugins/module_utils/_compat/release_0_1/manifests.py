@@ -12,7 +12,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kube import kubect
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.manifests import *
 
 
-class Reference(kubectl.Reference):  # type: ignore[no-redef]
+class Reference(kubectl.Reference):
     """Release 0.1.0 had the group first. A kind begins with a capital letter, and a namespace never does."""
 
     def __new__(cls, *fields: str, **named: str) -> Reference:
