@@ -70,6 +70,9 @@
           loop: "{{ walk.visits.nodes }}"
           changed_when: false
 
+    - name: Prepare the package manager
+      ansible.builtin.import_tasks: tasks/nodes/package_manager.yml
+
     - name: Complete interrupted package installations
       quorum.kubeadm.interrupted_packages:
       # Of a node that leaves and is dead, nothing was found.

@@ -10,7 +10,7 @@
     preserved_before: site
 
 - name: Configure and test network access
-  hosts: "{{ hostvars | default({}) | quorum.kubeadm.planned_hosts('ways', 'vrrp_tests') }}"
+  hosts: "{{ hostvars | default({}) | quorum.kubeadm.planned_hosts('ways', 'package_managers', 'vrrp_tests') }}"
   gather_facts: false
   any_errors_fatal: true
   vars:
@@ -26,6 +26,9 @@
         exceptions: "{{ plan.http_proxy.exceptions }}"
         repositories: "{{ plan.http_proxy.repositories }}"
       when: "'http_proxy' in ways"
+
+    - name: Prepare the package manager
+      ansible.builtin.import_tasks: tasks/nodes/package_manager.yml
 
     - name: Complete interrupted package installations
       quorum.kubeadm.interrupted_packages:

@@ -175,7 +175,7 @@ def containerd_version(bundle: Path) -> str:
 def signing_key() -> Iterator[Path]:
     """Make a key, and take it away again: gpg's directory."""
     with tempfile.TemporaryDirectory() as home:
-        run("gpg", "--homedir", home, "--batch", "--passphrase", "", "--quick-generate-key", "lab@example.com", "ed25519", "sign", "1d")
+        run("gpg", "--homedir", home, "--batch", "--passphrase", "", "--quick-generate-key", "lab@example.com", "ed25519", "sign", "1y")
         yield Path(home)
         run("gpgconf", "--homedir", home, "--kill", "all")
 

@@ -75,7 +75,7 @@ fetches:
   type: bool
 """
 
-import os
+from functools import partial
 from pathlib import Path
 from typing import NamedTuple
 
@@ -85,12 +85,12 @@ from ansible.module_utils.urls import fetch_url
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.apt_sources import DIRECTORY, Source, missing, read_sources, render
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner, run
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software.package_proxy import DIRECT, proxy_of_apt
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.package_proxy import proxy_of_apt
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.repository_keys import KEYRINGS, download_key
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.backups import back_up
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import TextFile, difference, unwritten, write
 
 ROOT = Path("/")
-KEYRINGS = "etc/apt/keyrings"
 ASK = ["apt-get", "--quiet=2", "--yes", "--print-uris", "--no-install-recommends", "--allow-change-held-packages", "--allow-downgrades", "install"]
 
 NoKey = Refused  # its name in earlier releases
@@ -113,19 +113,13 @@ def need(packages: list[str], runner: Runner = run) -> Need:
 
 def fetch_key(module: AnsibleModule, url: str, there: bool, runner: Runner = run) -> str | None:
     """Return the repository's key, through the proxy that apt has; None, with a warning, where one is there already and this cannot be had."""
-    proxy = proxy_of_apt(url, runner)
-    if proxy:
-        # What the environment says does not count for apt then.
-        os.environ.update({"http_proxy": proxy, "https_proxy": proxy, "no_proxy": ""})
-    answer, info = fetch_url(module, url, timeout=30, use_proxy=proxy != DIRECT)
-    text = answer.read().decode("ascii", "replace") if answer and info["status"] in (200, None) else ""
-    if "-----BEGIN PGP PUBLIC KEY BLOCK-----" in text:
-        return text
-    problem = f"{url} leads to no key: {info['msg'] if not text else 'it begins with ' + repr(text[:40])}"
-    if not there:
-        raise Refused(f"{problem}. Correct the URL of the repository's key, or the network access to it")
-    module.warn(f"{problem}. The installed key is used.")
-    return None
+    try:
+        return download_key(partial(fetch_url, module), url, proxy_of_apt(url, runner))
+    except Refused as error:
+        if not there:
+            raise Refused(f"{error}. Correct the URL of the repository's key, or the network access to it") from error
+        module.warn(f"{error}. The installed key is used.")
+        return None
 
 
 def main() -> None:

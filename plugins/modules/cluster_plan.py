@@ -217,6 +217,9 @@ plan:
     vrrp_tests:
       description: The options of M(quorum.kubeadm.vrrp_probe), by proxy; empty unless keepalived is to be set up.
       type: dict
+    package_managers:
+      description: The hosts on which M(quorum.kubeadm.package_manager) has work, each with the daemons to exempt from automatic restarts.
+      type: dict
     repository_tests:
       description: The options of M(quorum.kubeadm.repository_probe), for each host on which packages are to be installed.
       type: dict

@@ -46,7 +46,7 @@ options:
     default: []
     version_added: 0.2.0
   reboot_hint:
-    description: Whether to ask C(needs-restarting) whether the host wants to be rebooted. C(/run/reboot-required) is looked at in any case.
+    description: Whether to ask C(needs-restarting) whether a reboot is required, and to count outdated daemons. C(/run/reboot-required) always counts.
     type: bool
     default: false
   upgrade:
@@ -310,8 +310,22 @@ node:
       type: list
       elements: str
       sample: [haproxy.service, keepalived.service]
+    expiring_keys:
+      description: The keys of the repositories of Kubernetes and containerd that have expired, or will within 30 days.
+      type: list
+      elements: dict
+      sample: [{repository: kubernetes, expires: "2026-12-29", expired: false}]
+    exempt_daemons:
+      description: The daemons that M(quorum.kubeadm.package_manager) has exempted from automatic restarts.
+      type: list
+      elements: str
+      sample: [containerd, kubelet]
+    outdated_daemons:
+      description: The units of containerd, the kubelet and this collection's daemons that run with a replaced program or library, with the names of those.
+      type: dict
+      sample: {haproxy.service: [libcrypto.so.3, libssl.so.3]}
     reboot_required:
-      description: Whether the host asks for a reboot, by C(/run/reboot-required), or by C(needs-restarting) with O(reboot_hint).
+      description: Whether the host asks for a reboot by C(/run/reboot-required); with O(reboot_hint) also by C(needs-restarting), or by an outdated daemon.
       type: bool
     resolved:
       description:
@@ -369,7 +383,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import firewall, hosts_file, machine, node_settings, registries
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software import package_proxy
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software import daemons, package_proxy, repository_keys
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state import encryption_at_rest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import metrics, wait_ready
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import CertificateError
@@ -582,6 +596,8 @@ def node(
         versions = {name: side_by_side.submit(installed_version, runner, command) for name, command in VERSIONS.items()}
         offered = side_by_side.submit(candidate, runner, root) if containerd_candidate else None
         meant = side_by_side.submit(resolved, resolve, ask_dns, root) if resolve else None
+        replaced = side_by_side.submit(daemons.outdated_daemons, own_proxies(root), runner, root)
+        keys = side_by_side.submit(repository_keys.expiring, time.time(), runner, root)
         reboot = side_by_side.submit(reboot_required, runner, reboot_hint, root)
         condition = side_by_side.submit(read_condition, kernel_modules, socket.gethostname(), runner, root)
         taken = side_by_side.submit(lambda: taken_by(unused_address, machine.parse_addresses(addresses.result().stdout), root)) if unused_address else None
@@ -647,7 +663,11 @@ def node(
         "packages_interrupted": is_interrupted(root),
         "firewall": firewall.left(root),
         "own_proxies": own_proxies(root),
-        "reboot_required": reboot.result(),
+        "expiring_keys": keys.result(),
+        "exempt_daemons": daemons.exempt(root),
+        "outdated_daemons": replaced.result(),
+        # Nothing else restarts them.
+        "reboot_required": reboot.result() or (reboot_hint and bool(replaced.result())),
         "resolved": meant.result() if meant else None,
         "snapshots": read_scheduled(runner, root),
         "snapshot": find(root, snapshot) if snapshot else None,

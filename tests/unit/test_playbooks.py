@@ -77,10 +77,11 @@ def test_the_time_for_the_pod_network_counts_wherever_nodes_are_waited_for() -> 
 
 
 def test_every_package_manager_waits_for_its_lock() -> None:
-    """A new machine updates itself for minutes."""
-    files = [yaml.safe_load(path.read_text(encoding="utf-8")) for path in ROOT.glob("roles/*/tasks/*.yml")]
-    used = [task[module] for file in files for task in tasks(file) for module in ("ansible.builtin.apt", "ansible.builtin.dnf") if module in task]
-    assert used and all("lock_timeout" in arguments for arguments in used)
+    """A new machine updates itself for minutes. Ansible's modules wait for some of APT's locks only, and for DNF's without a timeout."""
+    every = [task for path in FILES for task in tasks(read(path))]
+    assert [task["name"] for task in every if {f"ansible.builtin.{name}" for name in ("apt", "dpkg_selections", "package")} & set(task)] == []
+    before_dnf = [before for before, task in zip(every, every[1:]) if "ansible.builtin.dnf" in task]
+    assert before_dnf and all(task.get("quorum.kubeadm.package_manager", {}).get("wait") for task in before_dnf)
 
 
 def test_kubectl_passes_no_proxy() -> None:
@@ -95,17 +96,6 @@ def test_no_secret_is_copied_by_way_of_temporary_files() -> None:
     files = [yaml.safe_load(path.read_text(encoding="utf-8")) for path in WIRING if path.suffix == ".yml" and "tasks" in str(path.parent)]
     hidden = [task for file in files for task in tasks(file or []) if "no_log" in task]
     assert hidden and not [task["name"] for task in hidden if {"ansible.builtin.copy", "ansible.builtin.template"} & set(task)]
-
-
-def test_what_apt_has_is_installed_while_repositories_are_down() -> None:
-    every = [task for path in ROOT.glob("roles/*/tasks/*.yml") for task in tasks(yaml.safe_load(path.read_text(encoding="utf-8")))]
-    updating = [task for task in every if {"name", "update_cache"} <= set(task.get("ansible.builtin.apt", {}))]
-    rescued = {task["block"][0]["name"]: task["rescue"][0] for task in every if "rescue" in task}
-    assert updating
-    for task in updating:
-        second = rescued[task["name"]]
-        wanted = {name: value for name, value in task["ansible.builtin.apt"].items() if name not in ("update_cache", "cache_valid_time")}
-        assert second["ansible.builtin.apt"] == wanted and second.get("register") == task.get("register")
 
 
 def test_what_a_killed_run_has_left_at_work_ends_though_no_node_is_visited() -> None:
@@ -136,21 +126,3 @@ def test_two_control_planes_have_the_snapshot_from_before_an_upgrade() -> None:
     order = ["cp2", "cp3", "cp1", "w1"]
     given: dict[str, Any] = {"walk": {"visits": {"nodes": order}}, "plan": {"upgrade": {"nodes": order}}}
     assert [host for host in order if holds(task["when"], inventory_hostname=host, node={"control_plane": host != "w1"}, **given)] == ["cp2", "cp3"]
-
-
-def test_a_repository_that_is_down_for_one_host_stops_no_host(tmp_path: Path) -> None:
-    """Ansible gives up all other hosts of a play with any_errors_fatal, also where the failure is rescued (strategy linear, ansible-core 2.19)."""
-    every = [task for path in FILES for task in tasks(read(path))]
-    blocks = [{**task, "when": True} for task in every if "rescue" in task and "ansible.builtin.apt" in task["block"][0]]
-    variables: dict[str, Any] = {"__containerd_deb": "containerd", "__kubernetes_packages": "kubeadm", "node_packages": "iptables"}
-    variables |= {"__containerd_repository": {}, "__kubernetes_repository": {"fetches": True}}
-    variables |= {"ansible_ssh_executable": "./ssh", "ansible_python_interpreter": "python3", "ansible_pipelining": True}
-    last = {"hosts": "all", "gather_facts": False, "tasks": [{"ansible.builtin.debug": {"msg": "reached"}}]}
-    play = {"hosts": "all", "gather_facts": False, "any_errors_fatal": True, "vars": variables, "tasks": blocks}
-    (tmp_path / "play.yml").write_text(yaml.safe_dump([play, last]), encoding="utf-8")
-    # Nothing runs on any host. Every update of the cache fails on `cut`.
-    script = """case "$* $(grep -ao '"update_cache": true')" in *" cut "*update_cache*) echo '{"failed": true, "msg": "down"}' ;; *) echo '{}' ;; esac"""
-    (tmp_path / "ssh").write_text(f"#!/bin/sh\n{script}\n", encoding="utf-8")
-    (tmp_path / "ssh").chmod(0o755)
-    done = run_in(tmp_path, "ansible-playbook", "-i", "cut,other", "play.yml")
-    assert blocks and done.returncode == 0 and done.stdout.count('"msg": "reached"') == 2 and f"rescued={len(blocks)}" in done.stdout, done.stdout

@@ -1,7 +1,9 @@
 ---
+# `entry_point`: of the role.
 - name: Install and configure containerd
   ansible.builtin.import_role:
     name: quorum.kubeadm.containerd
+    tasks_from: "{{ entry_point | default('main') }}"
     rolespec_validate: false
   vars:
     containerd_source: "{{ plan.containerd.source }}"

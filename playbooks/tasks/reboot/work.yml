@@ -6,3 +6,4 @@
   vars:
     reboot_always: "{{ plan.words.reboot_all | default(false) | bool }}"
     reboot_updates: "{{ plan.words.reboot_update | default(false) | bool }}"
+    reboot_updates_downloaded: true

@@ -4,6 +4,12 @@
   vars:
     entry_point: prepare
 
+- name: Download the new containerd
+  ansible.builtin.include_tasks: ../nodes/containerd.yml
+  vars:
+    entry_point: prepare
+  when: not node.keeps_containerd
+
 - name: Write the kubeadm patches
   ansible.builtin.include_role:
     name: quorum.kubeadm.kubeadm_patches

@@ -15,6 +15,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command impor
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ETCD_DATA, KUBERNETES
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.restored_node import BEGUN, STAGED
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.unit_files import PROPERTIES, unit_properties
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.daemons import NEEDRESTART, UNATTENDED_UPGRADES
 
 SYSTEMD = "etc/systemd/system"
 KUBELET = "kubelet.service"
@@ -46,6 +47,8 @@ FILES = (
     "etc/sysctl.d/00-00-quorum-kubeadm.conf",
     "etc/sysctl.d/99-zz-quorum-kubeadm.conf",
     "etc/NetworkManager/conf.d/90-quorum-kubeadm.conf",
+    NEEDRESTART,
+    UNATTENDED_UPGRADES,
 )
 # Those that have no address of the pod network: Calico's towards each pod, kube-proxy's for IPVS, NodeLocal DNSCache's,
 # and those of Cilium, Weave Net and kube-router.

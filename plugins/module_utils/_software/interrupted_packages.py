@@ -13,6 +13,9 @@ from typing import Callable
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.run_processes import take_lock
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.apt_packages import KEEPING, Apt, errors
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.package_locks import holders, still_running, wait_for_locks
 
 JOURNAL = "var/lib/dpkg/updates"
 STATUS = "var/lib/dpkg/status"
@@ -23,12 +26,10 @@ _UNCONFIGURED = re.compile(
 )
 # Held by whoever calls dpkg; apt holds it while it works (dpkg's doc/frontend.txt).
 LOCK = "var/lib/dpkg/lock-frontend"
-# As Ansible's module apt has it. The roles write a daemon's configuration before its package comes, and dpkg would ask a person which of the two to take.
-KEEPING = ("--force-confdef", "--force-confold")
 CONFIGURE = ("dpkg", "--configure", "--pending", *KEEPING)
 # What was not even unpacked whole is unpacked again.
-MEND = ("apt-get", "--quiet", "--yes", "--fix-broken", "--no-remove", *(f"--option=Dpkg::Options::={option}" for option in KEEPING), "install")
-# Seconds for either of them.
+MEND = ("--fix-broken", "--no-remove", "install")
+# Seconds for dpkg.
 LONGEST = 900.0
 
 Run = Callable[..., Result]
@@ -49,15 +50,17 @@ def is_interrupted(root: Path) -> bool:
 
 def complete(patience: float, run: Run, root: Path = Path("/")) -> bool:
     """Bring dpkg to its end, and return whether there was need: one that is at work is waited for, and has left nothing then."""
+    deadline = Deadline(patience)
+    # Not for the frontend's lock alone: dpkg outlives an apt that was killed.
+    wait_for_locks(deadline, root)
     with (root / LOCK).open("a", encoding="ascii") as lock:
-        if not take_lock(fcntl.lockf, lock.fileno(), patience):
-            raise Refused(f"another package manager is still running after {patience:g} seconds: see `ps -ef | grep -E 'apt|dpkg'`")
+        if not take_lock(fcntl.lockf, lock.fileno(), deadline.left):
+            raise still_running(patience, "; ".join(holders(root)))
         if not is_interrupted(root):
             return False
         # It may fail for a package that another one needs, which apt then brings.
         run(CONFIGURE, extra_environment={"DEBIAN_FRONTEND": "noninteractive", "DPKG_FRONTEND_LOCKED": "true"}, timeout=LONGEST)
-    mended = run([*MEND, f"--option=DPkg::Lock::Timeout={patience:.0f}"], extra_environment={"DEBIAN_FRONTEND": "noninteractive"}, timeout=LONGEST)
+    mended = Apt(patience, run, root).get(*MEND)
     if mended.rc:
-        said = " ".join((mended.stderr.strip() or mended.stdout.strip()).splitlines()[-3:])
-        raise Refused(f"dpkg was killed here, and its packages cannot be completed: {said}. See `dpkg --audit`, and `apt-get --fix-broken install`")
+        raise Refused(f"dpkg was killed here, and its packages cannot be completed: {errors(mended)}. See `dpkg --audit`, and `apt-get --fix-broken install`")
     return True

@@ -85,6 +85,8 @@ class Procedure:
     """The directories that must be writable on the nodes that it visits."""
     replaces_packages: bool = False
     """Whether members get other versions of Kubernetes and containerd."""
+    updates_system: bool = False
+    """Whether it can install the updates of the operating system."""
     applies_settings: bool = False
     """Whether members get the inventory's settings. Which ones differ is found after the plan, so every node of the run counts as visited."""
     renews_certificates: bool = False

@@ -17,6 +17,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._host.machine impor
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.kubelet_serving import KubeletServing
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certificates import Certificate
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.restored_node import FoundSnapshot
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.repository_keys import ExpiringKey
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import EncryptionAtRest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.machine_condition import Condition
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import Membership
@@ -92,6 +93,9 @@ class Node(Membership):
     firewall: list[str]
     package_proxy: bool
     packages_interrupted: bool
+    expiring_keys: NotRequired[list[ExpiringKey]]
+    exempt_daemons: NotRequired[list[str]]
+    outdated_daemons: NotRequired[dict[str, list[str]]]
     reboot_required: bool
     absent_sysctls: NotRequired[list[str]]
     absent_files: NotRequired[list[str]]

@@ -33,6 +33,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation im
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.upgrade import minor
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.check_order import problems_of, warnings_of
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.endpoint_plan import _balancer, _clients, _proxies, router_id
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.package_plan import package_managers
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.plan_types import (
     Balancer,
     ContainerRuntime,
@@ -266,6 +267,7 @@ def make_plan(request: Request) -> Plan:
         places=places,
         vrrp_tests=network_tests.plan_vrrp(situation),
         repository_tests=network_tests.plan_repositories(situation),
+        package_managers=package_managers(situation),
         reporters=[host.host for host in situation.control_planes if situation.proxies],
         backends=[PlannedBackend(name=host.name, address=str(host.address), port=ports.API_SERVER) for host in situation.control_planes],
         clients=_clients(situation),

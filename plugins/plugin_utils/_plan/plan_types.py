@@ -206,6 +206,7 @@ class Plan(TypedDict):
     places: dict[str, list[Place]]
     vrrp_tests: dict[str, network_tests.VrrpTest]
     repository_tests: dict[str, network_tests.RepositoryTest]
+    package_managers: dict[str, list[str]]
     backends: list[PlannedBackend]
     reporters: list[str]
     clients: dict[str, str]

@@ -5,7 +5,7 @@ argument_specs:
     description:
       - Installs containerd from a bundle, a package repository or the distribution, configures it for the kubelet, and keeps it running.
     author: Quorum contributors
-    options:
+    options: &options
       containerd_source:
         description:
           - Where containerd comes from. A bundle is a directory on the controller, for nodes without internet access.
@@ -109,3 +109,9 @@ argument_specs:
         description: The result C(node) of M(quorum.kubeadm.node_info), if the play has it already. If empty, the role runs the module.
         type: dict
         default: {}
+  prepare:
+    short_description: Download the package of containerd
+    description:
+      - Fetches the package lists and downloads the package that the entry point C(main) would install. Installs nothing, and does nothing with a bundle.
+    author: Quorum contributors
+    options: *options

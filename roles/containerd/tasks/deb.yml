@@ -18,36 +18,17 @@
     # What somebody has installed without a package is nothing to hold.
     - __containerd_package is truthy
   block:
-    - name: Deb | Install containerd with APT
+    - name: Deb | Install containerd
+      quorum.kubeadm.apt_packages:
+        packages: ["{{ __containerd_deb }}"]
+        download_only: "{{ __containerd_downloads }}"
       when: not __containerd_stays
-      block:
-        - name: Deb | Install containerd
-          # Ansible gives up all other hosts of a play for which any error is fatal, also where the failure is rescued.
-          any_errors_fatal: false
-          ansible.builtin.apt:
-            name: "{{ __containerd_deb }}"
-            install_recommends: false
-            allow_change_held_packages: true
-            allow_downgrade: true
-            update_cache: "{{ __containerd_repository.fetches | default(true) }}"
-            # A new machine's own first update can take minutes.
-            lock_timeout: 600
-          register: __containerd_installed
-      rescue:
-        # A repository that is down, or anybody's source that is wrong, fails the update alone.
-        - name: Deb | Install containerd without updating the APT cache
-          ansible.builtin.apt:
-            name: "{{ __containerd_deb }}"
-            install_recommends: false
-            allow_change_held_packages: true
-            allow_downgrade: true
-            lock_timeout: 600
-          register: __containerd_installed
+      register: __containerd_installed
 
+    # Apart from the installation, whose change restarts containerd.
     - name: Deb | Hold containerd
-      ansible.builtin.dpkg_selections:
-        name: "{{ __containerd_package }}"
-        selection: hold
-      # What check mode has not installed cannot be held.
-      when: not (ansible_check_mode and __containerd_installed is changed)
+      quorum.kubeadm.apt_packages:
+        packages: ["{{ __containerd_package }}"]
+        hold: true
+      when: not __containerd_downloads
       register: __containerd_held

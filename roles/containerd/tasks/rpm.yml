@@ -15,12 +15,19 @@
   register: __containerd_repository
   when: containerd_source == 'repository'
 
+- name: Rpm | Wait for other package managers
+  quorum.kubeadm.package_manager:
+    wait: true
+  when: not __containerd_stays
+  register: __containerd_waited
+
 - name: Rpm | Install containerd
   ansible.builtin.dnf:
     name: "{{ __containerd_offered }}{{ (containerd_version | length > 0) | ternary('-' ~ containerd_version, '') }}"
     disable_excludes: all
     allow_downgrade: true
     update_cache: true
+    download_only: "{{ __containerd_downloads }}"
     lock_timeout: 600
   register: __containerd_installed
   when:

@@ -41,6 +41,8 @@ __containerd_unit:
   - path: /etc/systemd/system/containerd.service
     content: "{{ lookup('ansible.builtin.template', 'containerd.service.j2') }}"
 
+# The entry point prepare installs nothing.
+__containerd_downloads: false
 # Until a package manager has been asked.
 __containerd_installed: {}
 __containerd_node: "{{ containerd_node | default(__containerd_found.node, true) }}"

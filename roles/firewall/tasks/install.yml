@@ -5,27 +5,16 @@
   when: firewall_node | length == 0
 
 - name: Install | Install nftables with APT
+  quorum.kubeadm.apt_packages:
+    packages: [nftables]
   when: (firewall_node | default(__firewall_found.node, true)).system.packages == 'deb'
-  block:
-    - name: Install | Install nftables
-      # Ansible gives up all other hosts of a play for which any error is fatal, also where the failure is rescued.
-      any_errors_fatal: false
-      ansible.builtin.apt:
-        name: nftables
-        update_cache: true
-        cache_valid_time: 86400
-        install_recommends: false
-        # A new machine's own first update can take minutes.
-        lock_timeout: 600
-      register: __firewall_deb
-  rescue:
-    # A repository that is down, or anybody's source that is wrong, fails the update alone.
-    - name: Install | Install nftables without updating the APT cache
-      ansible.builtin.apt:
-        name: nftables
-        install_recommends: false
-        lock_timeout: 600
-      register: __firewall_deb
+  register: __firewall_deb
+
+- name: Install | Wait for other package managers
+  quorum.kubeadm.package_manager:
+    wait: true
+  when: (firewall_node | default(__firewall_found.node, true)).system.packages != 'deb'
+  register: __firewall_waited
 
 - name: Install | Install nftables with DNF
   ansible.builtin.dnf:

@@ -5,25 +5,14 @@
   when: haproxy_node | length == 0
 
 - name: Install | Install HAProxy with APT
+  quorum.kubeadm.apt_packages:
+    packages: [haproxy]
   when: __haproxy_packages == 'deb'
-  block:
-    - name: Install | Install HAProxy
-      # Ansible gives up all other hosts of a play for which any error is fatal, also where the failure is rescued.
-      any_errors_fatal: false
-      ansible.builtin.apt:
-        name: haproxy
-        update_cache: true
-        cache_valid_time: 86400
-        install_recommends: false
-        # A new machine's own first update can take minutes.
-        lock_timeout: 600
-  rescue:
-    # A repository that is down, or anybody's source that is wrong, fails the update alone.
-    - name: Install | Install HAProxy without updating the APT cache
-      ansible.builtin.apt:
-        name: haproxy
-        install_recommends: false
-        lock_timeout: 600
+
+- name: Install | Wait for other package managers
+  quorum.kubeadm.package_manager:
+    wait: true
+  when: __haproxy_packages != 'deb'
 
 - name: Install | Install HAProxy with DNF
   ansible.builtin.dnf:

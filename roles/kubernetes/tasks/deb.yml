@@ -10,45 +10,22 @@
   register: __kubernetes_repository
 
 - name: Deb | Install and hold the Kubernetes packages
+  quorum.kubeadm.apt_packages:
+    packages: "{{ __kubernetes_packages }}"
+    hold: true
   when:
     # What came from a bundle is no package: apt would want its repository for it, and has nothing to hold.
     - __kubernetes_outdated or __kubernetes_node.kubeadm.package is not none
     # In check mode the package manager does not learn what a new repository has.
     - __kubernetes_repository.known or not ansible_check_mode
-  block:
-    - name: Deb | Install the packages with APT
-      block:
-        - name: Deb | Install the packages
-          # Ansible gives up all other hosts of a play for which any error is fatal, also where the failure is rescued.
-          any_errors_fatal: false
-          ansible.builtin.apt:
-            name: "{{ __kubernetes_packages }}"
-            install_recommends: false
-            allow_change_held_packages: true
-            allow_downgrade: true
-            update_cache: "{{ __kubernetes_repository.fetches }}"
-            # A new machine's own first update can take minutes.
-            lock_timeout: 600
-          register: __kubernetes_installed
-      rescue:
-        # A repository that is down, or anybody's source that is wrong, fails the update alone.
-        - name: Deb | Install the packages without updating the APT cache
-          ansible.builtin.apt:
-            name: "{{ __kubernetes_packages }}"
-            install_recommends: false
-            allow_change_held_packages: true
-            allow_downgrade: true
-            lock_timeout: 600
-          register: __kubernetes_installed
+  register: __kubernetes_installed
 
-    - name: Deb | Hold the packages
-      ansible.builtin.dpkg_selections:
-        name: "{{ item }}"
-        selection: hold
-      # What check mode has not installed cannot be held.
-      when: not (ansible_check_mode and __kubernetes_installed is changed)
-      loop: "{{ __kubernetes_programs }}"
-      register: __kubernetes_held
+- name: Deb | Download the packages that are installed after the drain
+  quorum.kubeadm.apt_packages:
+    packages: ["kubelet={{ kubernetes_version }}-*", "kubectl={{ kubernetes_version }}-*"]
+    download_only: true
+  when: __kubernetes_outdated and not __kubernetes_with_kubelet
+  register: __kubernetes_downloaded
 
 - name: Deb | Configure the kubelet service and graceful API server shutdown
   quorum.kubeadm.config_files:

@@ -11,6 +11,12 @@
     exclude: [kubelet, kubeadm, kubectl, cri-tools, kubernetes-cni]
   register: __kubernetes_repository
 
+- name: Rpm | Wait for other package managers
+  quorum.kubeadm.package_manager:
+    wait: true
+  when: __kubernetes_outdated
+  register: __kubernetes_waited
+
 - name: Rpm | Install the packages
   ansible.builtin.dnf:
     name: "{{ __kubernetes_programs | product(['-' ~ kubernetes_version]) | map('join') }}"

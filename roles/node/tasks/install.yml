@@ -5,25 +5,14 @@
   when: node_facts | length == 0
 
 - name: Install | Install the packages with APT
+  quorum.kubeadm.apt_packages:
+    packages: "{{ node_packages }}"
   when: (node_facts | default(__node_found.node, true)).system.packages == 'deb'
-  block:
-    - name: Install | Install the packages
-      # Ansible gives up all other hosts of a play for which any error is fatal, also where the failure is rescued.
-      any_errors_fatal: false
-      ansible.builtin.apt:
-        name: "{{ node_packages }}"
-        update_cache: true
-        cache_valid_time: 86400
-        install_recommends: false
-        # A new machine's own first update can take minutes.
-        lock_timeout: 600
-  rescue:
-    # A repository that is down, or anybody's source that is wrong, fails the update alone.
-    - name: Install | Install the packages without updating the APT cache
-      ansible.builtin.apt:
-        name: "{{ node_packages }}"
-        install_recommends: false
-        lock_timeout: 600
+
+- name: Install | Wait for other package managers
+  quorum.kubeadm.package_manager:
+    wait: true
+  when: (node_facts | default(__node_found.node, true)).system.packages != 'deb'
 
 - name: Install | Install the packages with DNF
   ansible.builtin.dnf:

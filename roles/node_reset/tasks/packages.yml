@@ -12,14 +12,17 @@
   register: __node_reset_stopped
 
 - name: Packages | Remove deb packages
-  ansible.builtin.apt:
-    name: "{{ __node_reset_packages + node_reset_done.proxies }}"
+  quorum.kubeadm.apt_packages:
+    packages: "{{ __node_reset_packages + node_reset_done.proxies }}"
     state: absent
-    purge: true
-    allow_change_held_packages: true
-    lock_timeout: 600
   when: __node_reset_found.node.system.packages == 'deb'
   register: __node_reset_deb
+
+- name: Packages | Wait for other package managers
+  quorum.kubeadm.package_manager:
+    wait: true
+  when: __node_reset_found.node.system.packages == 'rpm'
+  register: __node_reset_waited
 
 - name: Packages | Remove rpm packages
   ansible.builtin.dnf:

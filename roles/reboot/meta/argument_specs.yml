@@ -15,8 +15,12 @@ argument_specs:
         description: Whether to install system updates first.
         type: bool
         default: false
+      reboot_updates_downloaded:
+        description: Whether the entry point C(prepare) has run, so that APT need not fetch the package lists again.
+        type: bool
+        default: false
       reboot_timeout:
-        description: Seconds within which the host must be reachable again.
+        description: Seconds within which the host must be reachable again, and for which another package manager is waited for.
         type: int
         default: 600
       reboot_boot_id_command:
@@ -31,3 +35,13 @@ argument_specs:
         type: list
         elements: str
         default: []
+  prepare:
+    short_description: Fetch the package lists and download the system's updates
+    description:
+      - Installs nothing. Fails if a repository does, so use it before a node is drained.
+    author: Quorum contributors
+    options:
+      reboot_timeout:
+        description: Seconds within which the host must be reachable again, and for which another package manager is waited for.
+        type: int
+        default: 600

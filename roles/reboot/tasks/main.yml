@@ -1,27 +1,9 @@
 ---
-- name: Gather facts about the host
-  quorum.kubeadm.node_info:
-  become: true
-  register: __reboot_system
+- name: Install the updates
+  ansible.builtin.import_tasks: updates.yml
+  vars:
+    __reboot_downloads: false
   when: reboot_updates
-
-- name: Install updates with APT
-  ansible.builtin.apt:
-    upgrade: safe
-    update_cache: true
-    lock_timeout: "{{ reboot_timeout }}"
-  become: true
-  when: reboot_updates and __reboot_system.node.system.packages == 'deb'
-  register: __reboot_deb
-
-- name: Install updates with DNF
-  ansible.builtin.dnf:
-    name: "*"
-    state: latest  # noqa: package-latest
-    lock_timeout: "{{ reboot_timeout }}"
-  become: true
-  when: reboot_updates and __reboot_system.node.system.packages == 'rpm'
-  register: __reboot_rpm
 
 # After the updates, which may be the reason.
 - name: Check whether a reboot is required

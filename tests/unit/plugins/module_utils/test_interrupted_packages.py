@@ -85,7 +85,7 @@ def test_a_package_manager_at_work_is_waited_for(tmp_path: Path, monkeypatch: py
     dpkg = Dpkg(tmp_path)
     with subprocess.Popen([sys.executable, "-c", HOLD, str(tmp_path / LOCK)], stdin=subprocess.PIPE, stdout=subprocess.PIPE) as other:
         assert other.stdin and other.stdout and other.stdout.readline()
-        with pytest.raises(PackageError, match="another package manager is still running after 0 seconds"):
+        with pytest.raises(PackageError, match=f"still running after 0 seconds: /{LOCK} is held by process {other.pid} "):
             complete(0, dpkg, tmp_path)
 
         def ends(_seconds: Any) -> None:

@@ -397,3 +397,13 @@ def test_an_api_server_that_has_just_been_restarted_is_waited_for(young, etcd, r
     monkeypatch.setattr(node_info, "is_starting", lambda component, root: young)
     monkeypatch.setattr(node_info, "why_unhealthy", lambda component, root: etcd)
     assert (node_info.why_not_ready(tmp_path, None) is None) is ready
+
+
+def test_a_daemon_with_a_replaced_library_asks_the_procedure_for_a_reboot(node: Node) -> None:
+    root = a_machine(node("worker"))
+    (root / "proc/7").mkdir()
+    (root / "proc/7/maps").write_text("7f1c2a426000-7f1c2a57b000 r-xp 00026000 fe:01 1316 /usr/lib/x86_64-linux-gnu/libc.so.6 (deleted)\n")
+    runner = answering(systemctl=Result(0, "MainPID=7\nId=containerd.service\n", ""))
+    found = node_info.node(False, runner, root, reboot_hint=True)
+    assert found["outdated_daemons"] == {"containerd.service": ["libc.so.6"]} and found["reboot_required"]
+    assert not node_info.node(False, answering(), root, reboot_hint=True)["reboot_required"]

@@ -1,0 +1,8 @@
+---
+- name: Exempt the daemons from automatic restarts, and renew repository keys
+  quorum.kubeadm.package_manager:
+    daemons: "{{ plan.package_managers[inventory_hostname] }}"
+    key_urls:
+      kubernetes: "{{ plan.inputs.repository_key_url }}"
+      containerd: "{{ plan.inputs.containerd_repository_key_url }}"
+  when: inventory_hostname in plan.package_managers

@@ -1,0 +1,65 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The daemons that must not restart on all hosts at once: their exemption from automatic updates and restarts, and which of them run with replaced files."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Iterable
+from pathlib import Path
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import TextFile, look
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.unit_files import REPLACED, unit_properties
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.node_settings import MANAGED
+
+NEEDRESTART = "etc/needrestart/conf.d/quorum-kubeadm.conf"
+UNATTENDED_UPGRADES = "etc/apt/apt.conf.d/99quorum-kubeadm-daemons"
+# Each with a pattern of the packages whose maintainer scripts restart or reload it.
+DAEMONS = {"containerd": "containerd([.]io)?", "kubelet": "kubelet", "haproxy": "haproxy", "keepalived": "keepalived"}
+# Where packages and bundles put programs and libraries. Mappings elsewhere, such as memfd, are deleted by design.
+_INSTALLED = ("/usr/", "/lib", "/bin/", "/sbin/", "/opt/")
+
+
+def _override(unit: str) -> str:
+    return f"$nrconf{{override_rc}}{{qr(^{unit})}} = 0;"
+
+
+def _override_of(daemon: str) -> str:
+    return _override(rf"{daemon}(\.service)?$")
+
+
+def exemptions(daemons: Iterable[str], root: Path) -> list[TextFile]:
+    """Return the files that exempt these daemons and the collection's own. They are written whether or not the tools that read them are installed yet."""
+    names = sorted(set(daemons))
+    texts = {NEEDRESTART: [f"# {MANAGED}", _override("quorum-"), *map(_override_of, names)]}
+    if (root / UNATTENDED_UPGRADES).parent.is_dir():
+        texts[UNATTENDED_UPGRADES] = [f"// {MANAGED}", *(f'Unattended-Upgrade::Package-Blacklist:: "{DAEMONS[name]}$";' for name in names)]
+    return [TextFile(str(root / path), "".join(f"{line}\n" for line in lines), 0o644) for path, lines in texts.items()]
+
+
+def exempt(root: Path) -> list[str]:
+    """Return the daemons that are exempt; none if a file is missing or was edited."""
+    lines = (look(str(root / NEEDRESTART)).content or "").splitlines()
+    names = sorted(name for name in DAEMONS if _override_of(name) in lines)
+    return names if all(look(file.path).content == file.content for file in exemptions(names, root)) else []
+
+
+def replaced_files(maps: str) -> list[str]:
+    """Return the names of the programs and libraries in /proc/PID/maps that were replaced or removed since the process loaded them."""
+    rows = (line.split(maxsplit=5) for line in maps.splitlines() if line.endswith(REPLACED))
+    return sorted({os.path.basename(row[5].removesuffix(REPLACED)) for row in rows if "x" in row[1] and row[5].startswith(_INSTALLED)})
+
+
+def outdated_daemons(proxies: Iterable[str], runner: Runner, root: Path) -> dict[str, list[str]]:
+    """Return the units whose main process runs with replaced files, with their names. proxies: the units of HAProxy and keepalived, where they are ours."""
+    own = sorted(path.name for path in (root / "etc/systemd/system").glob("quorum-*.service"))
+    shown = runner(["systemctl", "show", "--property=Id,MainPID", "containerd.service", "kubelet.service", *proxies, *own])
+    found = {}
+    for unit in unit_properties(shown.stdout):
+        try:
+            found[unit["Id"]] = replaced_files((root / "proc" / unit.get("MainPID", "0") / "maps").read_text(encoding="utf-8", errors="replace"))
+        except OSError:  # it does not run
+            continue
+    return {unit: files for unit, files in found.items() if files}

@@ -1,0 +1,152 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The signing keys of the package repositories that the roles add: when they expire, and how they are replaced."""
+
+from __future__ import annotations
+
+import configparser
+import os
+import re
+import tempfile
+from collections.abc import Callable, Iterator
+from datetime import datetime, timezone
+from pathlib import Path
+from typing import Any, NamedTuple, TypedDict
+from urllib.parse import quote, urlsplit
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import look
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software import openpgp
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.apt_sources import DIRECTORY, parse_deb822
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.package_proxy import DIRECT, DNF
+
+KEYRINGS = "etc/apt/keyrings"
+# A key is fetched again from so many seconds before it expires.
+RENEWAL = 30 * 86400
+
+
+class Repository(NamedTuple):
+    """Where the roles put a repository, and where upstream has its key."""
+
+    key_below_deb: str
+    rpm_file: str
+    rpm_id: str
+    package: str
+    """rpm does not record which repository a key came from, but a package names the key that signed it."""
+
+
+REPOSITORIES = {
+    "kubernetes": Repository("Release.key", "kubernetes.repo", "kubernetes", "kubeadm"),
+    "containerd": Repository("gpg", "docker-ce.repo", "docker-ce-stable", "containerd.io"),
+}
+
+
+class InstalledKey(NamedTuple):
+    """The key of a repository on this host."""
+
+    repository: str
+    url: str
+    expires: float
+    file: str = ""
+    """Where APT has it."""
+    rpm_names: tuple[str, ...] = ()
+    """What rpm calls it."""
+
+
+class ExpiringKey(TypedDict):
+    """A key that is due for renewal, as node_info reports it."""
+
+    repository: str
+    expires: str
+    expired: bool
+
+
+def day(seconds: float) -> str:
+    """Return the date of a time, in UTC."""
+    return datetime.fromtimestamp(seconds, timezone.utc).date().isoformat()
+
+
+def _of_apt(name: str, root: Path) -> Iterator[InstalledKey]:
+    file = f"{KEYRINGS}/{name}.asc"
+    for source in parse_deb822(look(str(root / DIRECTORY / f"{name}.sources")).content or "", ""):
+        expires = openpgp.expiry(look(str(root / file)).content or "")
+        if source.signed_by == f"/{file}" and expires is not None:
+            yield InstalledKey(name, f"{source.uri.rstrip('/')}/{REPOSITORIES[name].key_below_deb}", expires, file=str(root / file))
+
+
+def _section(path: Path, name: str) -> dict[str, str]:
+    parser = configparser.ConfigParser(interpolation=None, strict=False)
+    try:
+        parser.read_string(look(str(path)).content or "")
+        return dict(parser[name])
+    except (configparser.Error, KeyError):
+        return {}
+
+
+def _rpm_repository(name: str, root: Path) -> dict[str, str]:
+    return _section(root / "etc/yum.repos.d" / REPOSITORIES[name].rpm_file, REPOSITORIES[name].rpm_id)
+
+
+def _of_rpm(name: str, runner: Runner, root: Path) -> Iterator[InstalledKey]:
+    urls = _rpm_repository(name, root).get("gpgkey", "").split()
+    if not urls:
+        return
+    signatures = runner(["rpm", "--query", "--queryformat=%{RSAHEADER:pgpsig} %{DSAHEADER:pgpsig} %{SIGPGP:pgpsig}\n", REPOSITORIES[name].package]).stdout
+    signers = set(re.findall(r"Key ID ([0-9a-f]{16})", signatures))
+    listed = runner(["rpm", "--query", "--queryformat=\f%{NAME}-%{VERSION}-%{RELEASE}\n%{DESCRIPTION}\n", "gpg-pubkey"]).stdout if signers else ""
+    found = {entry.partition("\n")[0]: key.expires for entry in listed.split("\f") for key in openpgp.read_keys(entry) if signers & set(key.ids)}
+    if found:
+        # Some versions of rpm keep an extended key beside the old one, and may use either.
+        yield InstalledKey(name, urls[0], min(found.values()), rpm_names=tuple(found))
+
+
+def due(now: float, runner: Runner, root: Path) -> list[InstalledKey]:
+    """Return the keys that have expired or soon will. Needs no network."""
+    return [key for name in REPOSITORIES for key in (*_of_apt(name, root), *_of_rpm(name, runner, root)) if key.expires < now + RENEWAL]
+
+
+def expiring(now: float, runner: Runner, root: Path) -> list[ExpiringKey]:
+    """Return the same, for the controller."""
+    return [ExpiringKey(repository=key.repository, expires=day(key.expires), expired=key.expires <= now) for key in due(now, runner, root)]
+
+
+def proxy_of_dnf(name: str, root: Path) -> str:
+    """Return the proxy through which DNF reaches a repository, DIRECT for none, and nothing where it leaves that to the environment."""
+    settings = {**_section(root / DNF, "main"), **_rpm_repository(name, root)}
+    if settings.get("proxy") in (None, "", "_none_"):
+        return DIRECT if "proxy" in settings else ""
+    parts = urlsplit(settings["proxy"])
+    login = ":".join(quote(settings[field], safe="") for field in ("proxy_username", "proxy_password") if settings.get(field))
+    return parts._replace(netloc=f"{login}@{parts.netloc}").geturl() if login else settings["proxy"]
+
+
+def download_key(fetch: Callable[..., Any], url: str, proxy: str) -> str:
+    """Return the key at a URL, or raise Refused.
+
+    fetch: Ansible's fetch_url, with its module. proxy: the package manager's, DIRECT, or empty for that of the environment.
+    """
+    before = dict(os.environ)
+    if proxy:
+        os.environ.update({"http_proxy": proxy, "https_proxy": proxy, "no_proxy": ""})
+    try:
+        answer, info = fetch(url, timeout=30, use_proxy=proxy != DIRECT)
+    finally:
+        os.environ.clear()
+        os.environ.update(before)
+    text: str = answer.read().decode("ascii", "replace") if answer and info["status"] in (200, None) else ""
+    if "-----BEGIN PGP PUBLIC KEY BLOCK-----" not in text:
+        raise Refused(f"{url} leads to no key: {info['msg'] if not text else 'it begins with ' + repr(text[:40])}")
+    return text
+
+
+def replace_in_rpm(key: InstalledKey, text: str, runner: Runner) -> None:
+    """Remove the key first, because rpm ignores the import of one that it has. If the run is killed in between, DNF imports it when it needs it."""
+    with tempfile.NamedTemporaryFile("w", encoding="utf-8", suffix=".asc") as file:
+        file.write(text)
+        file.flush()
+        for argv in (["rpm", "--erase", "--allmatches", *key.rpm_names], ["rpmkeys", "--import", file.name]):
+            done = runner(argv)
+            if done.rc:
+                raise Refused(f"`{argv[0]} {argv[1]}` failed for the key of the repository {key.repository}: {done.stderr.strip()}")

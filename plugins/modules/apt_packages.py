@@ -1,0 +1,150 @@
+#!/usr/bin/python
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Install, hold, remove or update packages with APT."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: apt_packages
+short_description: Install, hold, remove or update packages with APT
+version_added: 0.3.0
+author: Quorum contributors (@quorum)
+description:
+  - Waits for the locks of APT and dpkg before each command, and names their holder if the wait times out. Takes no lock if there is nothing to change.
+  - Fetches the package lists before an installation, unless all packages are in APT's cache. If that fails, it warns and installs with the lists that it has.
+  - Keeps existing configuration files, and installs no recommended packages. needrestart does not run after an installation or a removal.
+  - Does not need the package C(python3-apt).
+extends_documentation_fragment:
+  - quorum.kubeadm.attributes.changes
+  - quorum.kubeadm.internal
+options:
+  packages:
+    description: The packages, each as C(name) or C(name=version). The version can be a shell pattern. Required, except with V(updated).
+    type: list
+    elements: str
+    default: []
+  state:
+    description:
+      - V(present) installs O(packages), also over a hold or a newer version. V(absent) purges them.
+      - V(latest) also updates them if the present package lists have a newer version.
+      - V(updated) installs all updates of the system except those of held packages.
+    type: str
+    choices: [present, latest, absent, updated]
+    default: present
+  hold:
+    description: Whether to hold O(packages), with V(present).
+    type: bool
+    default: false
+  download_only:
+    description: Whether V(present) and V(updated) only fill APT's cache, which is reported as no change.
+    type: bool
+    default: false
+  fetch_lists:
+    description: Whether V(updated) fetches the package lists first, and fails if any repository does. Check mode fetches none.
+    type: bool
+    default: true
+  patience:
+    description: Seconds that each command waits for another package manager.
+    type: float
+    default: 600
+"""
+
+EXAMPLES = r"""
+- name: Install and hold kubeadm
+  quorum.kubeadm.apt_packages:
+    packages: [kubeadm=1.37.2-*]
+    hold: true
+"""
+
+RETURN = r"""
+packages:
+  description: The packages that were installed, removed, downloaded or updated, or would be.
+  returned: success
+  type: list
+  elements: str
+  sample: [kubeadm=1.37.2-*]
+held:
+  description: The packages that were put on hold. In check mode, only those that are installed.
+  returned: success
+  type: list
+  elements: str
+  sample: [kubeadm]
+"""
+
+import socket
+from pathlib import Path
+
+from ansible.module_utils.basic import AnsibleModule
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import run
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.apt_packages import Apt
+
+ROOT = Path("/")
+
+
+def install(module: AnsibleModule, apt: Apt) -> list[str]:
+    """Install what is missing, and return it."""
+    packages = (apt.outdated if module.params["state"] == "latest" else apt.missing)(module.params["packages"])
+    problem = apt.install(packages, module.params["download_only"]) if packages and not module.check_mode else ""
+    if problem:
+        module.warn(f"{socket.gethostname()}: `apt-get update` failed, so the existing package lists were used: {problem}")
+    return packages
+
+
+def hold(module: AnsibleModule, apt: Apt) -> list[str]:
+    """Hold what is not held, and return it."""
+    names = apt.unheld([package.partition("=")[0] for package in module.params["packages"]])
+    if names and not module.check_mode:
+        apt.hold(names)
+    return names
+
+
+def remove(module: AnsibleModule, apt: Apt) -> list[str]:
+    """Purge what is there, and return it."""
+    names = list(apt.recorded(module.params["packages"]))
+    if names and not module.check_mode:
+        apt.purge(names)
+    return names
+
+
+def update(module: AnsibleModule, apt: Apt) -> list[str]:
+    """Download or install the updates of the system, and return them."""
+    problem = apt.fetch_lists() if module.params["fetch_lists"] and not module.check_mode else ""
+    if problem:
+        raise Refused(f"`apt-get update` failed: {problem} Repair or remove that source, or renew its key, and run again")
+    names = apt.updates()
+    if names and not module.check_mode:
+        apt.update(module.params["download_only"])
+    return names
+
+
+def main() -> None:
+    """Entry point."""
+    module = AnsibleModule(
+        argument_spec={
+            "packages": {"type": "list", "elements": "str", "default": []},
+            "state": {"type": "str", "choices": ["present", "latest", "absent", "updated"], "default": "present"},
+            "hold": {"type": "bool", "default": False},
+            "download_only": {"type": "bool", "default": False},
+            "fetch_lists": {"type": "bool", "default": True},
+            "patience": {"type": "float", "default": 600},
+        },
+        supports_check_mode=True,
+    )
+    state, apt = module.params["state"], Apt(module.params["patience"], run, ROOT)
+    # Without a name, dpkg-query lists every package.
+    if (state != "updated") != bool(module.params["packages"]):
+        module.fail_json(msg="packages is not accepted with the state updated, and required with the others")
+    try:
+        packages = {"present": install, "latest": install, "absent": remove, "updated": update}[state](module, apt)
+        held = hold(module, apt) if module.params["hold"] and state == "present" else []
+    except Refused as error:
+        module.fail_json(msg=str(error))
+    module.exit_json(changed=bool(packages or held) and not module.params["download_only"], packages=packages, held=held)
+
+
+if __name__ == "__main__":
+    main()

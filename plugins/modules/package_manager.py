@@ -1,0 +1,125 @@
+#!/usr/bin/python
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Prepare a host's package manager."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: package_manager
+short_description: Exempt daemons from automatic restarts, and renew repository keys
+version_added: 0.3.0
+author: Quorum contributors (@quorum)
+description:
+  - Exempts daemons from needrestart, and their packages from unattended-upgrades, also if these tools are installed later.
+  - Downloads the key of Kubernetes' or containerd's repository again if it expires within 30 days, and installs it if it is valid for longer. Otherwise it
+    warns. While the keys are good, it does not use the network. The key of an APT source that somebody else has written is left alone.
+extends_documentation_fragment:
+  - quorum.kubeadm.attributes.changes
+  - quorum.kubeadm.internal
+attributes: {diff_mode: {support: full}}
+options:
+  daemons:
+    description: The daemons to exempt, in addition to those that are exempt already.
+    type: list
+    elements: str
+    choices: [containerd, kubelet, haproxy, keepalived]
+    default: []
+  key_urls:
+    description: The URLs of the keys, by V(kubernetes) and V(containerd). Where one is missing or empty, it follows from the repository's file on the host.
+    type: dict
+    default: {}
+  wait:
+    description: Whether to wait until no package manager holds a lock. For use before M(ansible.builtin.dnf), which would wait without a timeout.
+    type: bool
+    default: false
+  patience:
+    description: Seconds to wait for another package manager.
+    type: float
+    default: 600
+"""
+
+EXAMPLES = r"""
+- name: Prepare the package manager of a worker
+  quorum.kubeadm.package_manager:
+    daemons: [containerd, kubelet]
+"""
+
+RETURN = r"""
+renewed:
+  description: The repositories whose key was replaced, or would be.
+  returned: success
+  type: list
+  elements: str
+  sample: [kubernetes]
+"""
+
+import socket
+import time
+from functools import partial
+from pathlib import Path
+
+from ansible.module_utils.basic import AnsibleModule
+from ansible.module_utils.urls import fetch_url
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import run
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import TextFile, difference, unwritten, write
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software import daemons, openpgp
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.package_locks import wait_for_locks
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.package_proxy import proxy_of_apt
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.repository_keys import InstalledKey, day, download_key, due, proxy_of_dnf, replace_in_rpm
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.backups import back_up
+
+ROOT = Path("/")
+
+
+def newer_key(module: AnsibleModule, key: InstalledKey) -> str | None:
+    """Return the repository's present key if that is valid for longer. Only warn if not: a run that installs nothing does not need it."""
+    url = module.params["key_urls"].get(key.repository) or key.url
+    try:
+        text = download_key(partial(fetch_url, module), url, proxy_of_apt(url, run) if key.file else proxy_of_dnf(key.repository, ROOT))
+        if (openpgp.expiry(text) or 0) > max(key.expires, time.time()):
+            return text
+        problem = "the repository offers no valid key that expires later"
+    except Refused as error:
+        problem = str(error)
+    module.warn(f"{socket.gethostname()}: the key of the repository {key.repository} is valid until {day(key.expires)}, and was not renewed: {problem}")
+    return None
+
+
+def main() -> None:
+    """Entry point."""
+    module = AnsibleModule(
+        argument_spec={
+            "daemons": {"type": "list", "elements": "str", "choices": list(daemons.DAEMONS), "default": []},
+            "key_urls": {"type": "dict", "default": {}, "no_log": False},
+            "wait": {"type": "bool", "default": False},
+            "patience": {"type": "float", "default": 600},
+        },
+        supports_check_mode=True,
+    )
+    given = module.params
+    try:
+        renewed = {key: text for key in due(time.time(), run, ROOT) if (text := newer_key(module, key))}
+        files = daemons.exemptions([*given["daemons"], *daemons.exempt(ROOT)], ROOT) if given["daemons"] else []
+        edits = unwritten([*files, *(TextFile(key.file, text, 0o644) for key, text in renewed.items() if key.file)])
+        of_rpm = {key: text for key, text in renewed.items() if key.rpm_names}
+        back_up(module, (file for file, _found in edits))
+        if not module.check_mode:
+            # Before the wait: needrestart runs at the end of an update that is under way.
+            for file, _found in edits:
+                write(file)
+            if given["wait"] or of_rpm:
+                wait_for_locks(Deadline(given["patience"]), ROOT)
+            for key, text in of_rpm.items():
+                replace_in_rpm(key, text, run)
+    except (Refused, OSError) as error:
+        module.fail_json(msg=str(error))
+    module.exit_json(changed=bool(edits or renewed), renewed=[key.repository for key in renewed], diff=[difference(file, found) for file, found in edits])
+
+
+if __name__ == "__main__":
+    main()

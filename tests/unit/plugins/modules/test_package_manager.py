@@ -1,0 +1,123 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Exemptions, and the renewal of repository keys."""
+
+from __future__ import annotations
+
+import io
+import os
+import shutil
+import subprocess
+import time
+
+import pytest
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import run
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software import daemons, repository_keys
+from ansible_collections.quorum.kubeadm.plugins.modules import package_manager
+
+from ...signing_keys import keyring
+
+URL = "https://pkgs.k8s.io/core:/stable:/v1.37"
+SPEC = "Name: kubeadm\nVersion: 1\nRelease: 1\nSummary: nothing\nLicense: none\nBuildArch: noarch\n%description\nnothing\n%files\n"
+
+
+@pytest.fixture(name="gpg", scope="module")
+def a_keyring():
+    with keyring() as gpg:
+        yield gpg
+
+
+@pytest.fixture(name="keys", scope="module")
+def one_key_extended_twice(gpg):
+    key = gpg.make("5d", 10, "rsa2048")
+    found = {"expired": gpg.export(key)}
+    for name, lifetime, days_ago in (("due", "20d", 9), ("good", "1y", 8)):
+        gpg("--quick-set-expire", key, lifetime, days_ago=days_ago)
+        found[name] = gpg.export(key)
+    return found
+
+
+@pytest.fixture(name="root")
+def a_host(monkeypatch, tmp_path, everything_is_roots):
+    monkeypatch.setattr(package_manager, "ROOT", tmp_path)
+    return tmp_path
+
+
+def offer(monkeypatch, text):
+    asked = []
+
+    def fetch(_module, url, **_options):
+        asked.append(url)
+        return (io.BytesIO(text.encode()), {"status": 200}) if text else (None, {"status": -1, "msg": "Connection refused"})
+
+    monkeypatch.setattr(package_manager, "fetch_url", fetch)
+    return asked
+
+
+def with_apt(root, text):
+    source, key = root / "etc/apt/sources.list.d/kubernetes.sources", root / "etc/apt/keyrings/kubernetes.asc"
+    for path, content in ((source, f"Types: deb\nURIs: {URL}/deb/\nSuites: /\nSigned-By: /etc/apt/keyrings/kubernetes.asc\n"), (key, text)):
+        path.parent.mkdir(parents=True, exist_ok=True)
+        path.write_text(content)
+    return key
+
+
+def test_exemptions_add_up(run_module, root):
+    (root / "etc/apt/apt.conf.d").mkdir(parents=True)
+    assert run_module("package_manager", check_mode=True, daemons=["kubelet"])["changed"] and not daemons.exempt(root)
+    assert run_module("package_manager", daemons=["kubelet"])["changed"] and run_module("package_manager", daemons=["haproxy"])["changed"]
+    assert daemons.exempt(root) == ["haproxy", "kubelet"] and not run_module("package_manager", daemons=["kubelet"])["changed"]
+    (root / daemons.UNATTENDED_UPGRADES).unlink()
+    assert not daemons.exempt(root)
+
+
+@pytest.mark.parametrize("state", ["expired", "due"])
+def test_a_key_is_renewed_once(run_module, root, monkeypatch, keys, state):
+    key, asked = with_apt(root, keys[state]), offer(monkeypatch, keys["good"])
+    assert [(one["repository"], one["expired"]) for one in repository_keys.expiring(time.time(), run, root)] == [("kubernetes", state == "expired")]
+    assert run_module("package_manager", check_mode=True, key_urls={"kubernetes": "https://mirror.example/key"})["changed"] and key.read_text() == keys[state]
+    assert run_module("package_manager", key_urls={"kubernetes": ""})["renewed"] == ["kubernetes"] and key.read_text() == keys["good"]
+    assert not run_module("package_manager")["changed"] and asked == ["https://mirror.example/key", f"{URL}/deb/Release.key"]
+
+
+@pytest.mark.parametrize(("offered", "said"), [("due", "no valid key that expires later"), ("expired", "no valid key"), (None, "Connection refused")])
+def test_without_a_better_key_there_is_a_warning(run_module, root, monkeypatch, keys, offered, said):
+    key = with_apt(root, keys["due"])
+    offer(monkeypatch, keys.get(offered))
+    done = run_module("package_manager")
+    assert not done["changed"] and said in str(done["warnings"]) and key.read_text() == keys["due"]
+
+
+@pytest.mark.parametrize(
+    ("main", "own", "proxy"),
+    [
+        ("", "", ""),
+        ("proxy=http://proxy:3128\nproxy_username=me\nproxy_password=a@%b\n", "", "http://me:a%40%25b@proxy:3128"),
+        ("proxy=http://proxy:3128\n", "proxy = \n", "DIRECT"),
+    ],
+)
+def test_the_proxy_of_dnf(root, main, own, proxy):
+    for path, text in (("etc/dnf/dnf.conf", f"[main]\n{main}"), ("etc/yum.repos.d/kubernetes.repo", f"[kubernetes]\n{own}")):
+        (root / path).parent.mkdir(parents=True)
+        (root / path).write_text(text)
+    assert repository_keys.proxy_of_dnf("kubernetes", root) == proxy
+
+
+@pytest.mark.skipif(not shutil.which("rpmsign"), reason="needs rpm, rpmbuild and rpmsign")
+def test_rpm_gets_the_extended_key(run_module, root, monkeypatch, gpg, keys):
+    (root / ".rpmmacros").write_text(
+        f"%_dbpath {root}/db\n%_topdir {root}\n%_tmppath {root}\n%_gpg_name test@example.com\n%_gpg_path {gpg.home}\n%__gpg {shutil.which('gpg')}\n"
+    )
+    monkeypatch.setitem(os.environ, "HOME", str(root))
+    (root / "kubeadm.spec").write_text(SPEC)
+    (root / "old.asc").write_text(keys["due"])
+    (root / "etc/yum.repos.d").mkdir(parents=True)
+    (root / "etc/yum.repos.d/kubernetes.repo").write_text(f"[kubernetes]\ngpgkey = {URL}/rpm/repodata/repomd.xml.key\n")
+    package = "RPMS/noarch/kubeadm-1-1.noarch.rpm"
+    for command in ("rpmbuild -bb kubeadm.spec", f"rpmsign --addsign {package}", "rpmkeys --import old.asc", f"rpm --install --justdb {package}"):
+        subprocess.run(command.split(), cwd=root, check=True)
+    asked = offer(monkeypatch, keys["good"])
+    assert run_module("package_manager")["renewed"] == ["kubernetes"] and not run_module("package_manager")["changed"]
+    assert asked == [f"{URL}/rpm/repodata/repomd.xml.key"] and run(["rpmkeys", "--checksig", str(root / package)]).rc == 0
