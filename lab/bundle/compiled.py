@@ -106,6 +106,7 @@ def products(release: Release) -> tuple[Product, ...]:
             cgo=True,
         ),
         Product("cni-plugins", directory("cni-plugins"), ("bridge", "host-local", "loopback", "portmap", "ptp"), minutes=0.5),
+        Product("cri-tools", directory("cri-tools"), ("crictl",), minutes=1, variables={"sigs.k8s.io/cri-tools/pkg/version.Version": release.cri_tools}),
         Product("podnet", directory("podnet"), ("podnet",), minutes=1, target="."),
         Product("pause", directory("pause"), ("pause",), minutes=0.1, target=".", variables={"main.version": release.pause}),
     )
@@ -173,6 +174,7 @@ def install_programs(built: Mapping[str, Path], output: Path) -> None:
         ("kubernetes", ("kubeadm", "kubelet", "kubectl")),
         ("containerd", ("containerd", "containerd-shim-runc-v2", "ctr")),
         ("runc", ("runc",)),
+        ("cri-tools", ("crictl",)),
     ):
         for program in programs:
             place(built[product] / program, output / program)

@@ -49,6 +49,7 @@ def downloads(release: Release, arch: str, base: Mapping[str, str]) -> tuple[Dow
     containerd = f"{base['github']}/containerd/containerd/releases/download/v{release.containerd}/containerd-static-{release.containerd}-linux-{arch}.tar.gz"
     runc = f"{base['github']}/opencontainers/runc/releases/download/v{release.runc}"
     plugins = f"{base['github']}/containernetworking/plugins/releases/download/v{release.cni_plugins}/cni-plugins-linux-{arch}-v{release.cni_plugins}.tgz"
+    crictl = f"{base['github']}/kubernetes-sigs/cri-tools/releases/download/v{release.cri_tools}/crictl-v{release.cri_tools}-linux-{arch}.tar.gz"
     return (
         *(Download(f"{kubernetes}/{name}", f"bin/{name}", checksum=f"{kubernetes}/{name}.sha256") for name in ("kubeadm", "kubelet", "kubectl")),
         Download(
@@ -62,6 +63,7 @@ def downloads(release: Release, arch: str, base: Mapping[str, str]) -> tuple[Dow
             members={f"bin/cni/{name}": name for name in ("bridge", "host-local", "loopback", "portmap", "ptp")},
             checksum=f"{plugins}.sha256",
         ),
+        Download(crictl, members={"bin/crictl": "crictl"}, checksum=f"{crictl}.sha256"),
         Download(f"{base['calico']}/v{release.calico}/manifests/calico.yaml", "manifests/calico.yaml"),
     )
 

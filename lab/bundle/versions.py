@@ -33,6 +33,8 @@ class Release:
     containerd: str = "2.3.7"
     runc: str = "1.4.3"
     cni_plugins: str = "1.9.1"
+    # crictl speaks version 1 of the CRI, as every supported containerd does.
+    cri_tools: str = "1.37.0"
     podnet: str = "1.0.0"
     calico: str = "3.32.1"
     # A later etcd beside kubeadm's own, which this Kubernetes runs when kubeadm's etcd.local.imageTag names it. etcd 3.7 asks for 3.6.11 or later

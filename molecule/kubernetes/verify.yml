@@ -32,10 +32,20 @@
       ansible.builtin.assert:
         that: (plugin.stdout | from_json).supportedVersions | length > 0
 
+    - name: Find that crictl is installed
+      ansible.builtin.assert:
+        that: "'crictl' not in found.node.condition.missing_programs"
+
 - name: Verify what only a bundle brings
   hosts: quorum-kubernetes-bundle
   gather_facts: false
   tasks:
+    - name: Ask containerd with crictl
+      ansible.builtin.command: crictl ps --all
+      register: listed
+      changed_when: false
+      failed_when: listed.rc != 0 or listed.stderr | length > 0
+
     - name: List the images
       ansible.builtin.command: ctr -n k8s.io images ls -q
       register: images

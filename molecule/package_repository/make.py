@@ -116,7 +116,7 @@ def kubernetes(version: str, release: str = "1.1", settings: str = "etc/default/
             f"{version}-{release}",
             {"bin/kubelet": "usr/bin/kubelet"},
             {"usr/lib/systemd/system/kubelet.service": unit, settings: "KUBELET_EXTRA_ARGS=\n"},
-            "kubernetes-cni",
+            "iptables (>= 1.4.21), kubernetes-cni, mount, util-linux",
             "kubelet.service",
         ),
         Package("kubectl", f"{version}-{release}", {"bin/kubectl": "usr/bin/kubectl"}),
@@ -125,9 +125,17 @@ def kubernetes(version: str, release: str = "1.1", settings: str = "etc/default/
             f"{version}-{release}",
             {"bin/kubeadm": "usr/bin/kubeadm"},
             {"usr/lib/systemd/system/kubelet.service.d/10-kubeadm.conf": dropin},
-            "kubelet",
         ),
     ]
+
+
+def cri_tools(bundle: Path, release: str = "1.1") -> list[Package]:
+    """Return the package of crictl, on which no other depends, if the bundle has that program."""
+    program = bundle / "bin/crictl"
+    if not program.exists():
+        return []
+    version = run(program, "--version").split()[-1].removeprefix("v")
+    return [Package("cri-tools", f"{version}-{release}", {"bin/crictl": "usr/bin/crictl"})]
 
 
 def containerd(name: str, version: str) -> list[Package]:
@@ -187,7 +195,8 @@ def main(what: str, bundle: Path, output: Path) -> None:
             version = kubernetes_version(bundle)
             root = output / f"core:/stable:/v{version.rpartition('.')[0]}/deb"
             # The newer ones nobody must install.
-            flat(root, kubernetes(version) + [Package(name, f"{version}9-1.1") for name in ("kubelet", "kubectl", "kubeadm")], bundle, key)
+            newer = [Package(name, f"{version}9-1.1") for name in ("kubelet", "kubectl", "kubeadm")]
+            flat(root, kubernetes(version) + cri_tools(bundle) + newer, bundle, key)
             keys = [root / "Release.key"]
         else:
             version = containerd_version(bundle)

@@ -12,7 +12,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
 
-from make import Package, containerd, containerd_version, fill, kubernetes, kubernetes_version, run, signing_key
+from make import Package, containerd, containerd_version, cri_tools, fill, kubernetes, kubernetes_version, run, signing_key
 
 SPEC = """
 Name: {name}
@@ -33,7 +33,6 @@ POST = "%post\nsystemctl daemon-reload\n"
 # As upstream's say them, for EL.
 NEEDS = {
     "kubelet": "iptables >= 1.4.21, util-linux, kubernetes-cni >= 1.2.0",
-    "kubeadm": "kubelet >= 1.19.0, kubectl >= 1.19.0, cri-tools >= 1.28.0",
     "containerd.io": "container-selinux, libseccomp, systemd",
 }
 # What the system's own packages have to offer; the programs are the machine's.
@@ -101,8 +100,8 @@ def main(bundle: Path, output: Path) -> None:
     with signing_key() as key, newer(bundle) as other:
         version = kubernetes_version(bundle)
         of_kubernetes = [(package, one) for one in (bundle, other) for package in kubernetes(kubernetes_version(one), "150500.1.1", "etc/sysconfig/kubelet")]
-        tools = (Package("cri-tools", "1.37.0-150500.1.1"), bundle)
-        repository(output / f"core:/stable:/v{version.rpartition('.')[0]}/rpm", [*of_kubernetes, tools], key)
+        tools = [(package, bundle) for package in cri_tools(bundle, "150500.1.1")]
+        repository(output / f"core:/stable:/v{version.rpartition('.')[0]}/rpm", [*of_kubernetes, *tools], key)
         of_docker = [(package, one) for one in (bundle, other) for package in containerd("containerd.io", f"{containerd_version(one)}-1.el9")]
         repository(output / "docker/centos/9/x86_64/stable", of_docker, key)
         (output / "docker/centos/gpg").symlink_to("9/x86_64/stable/repodata/repomd.xml.key")

@@ -38,6 +38,12 @@ options:
           - The path on the node. When O(files[].src) is a directory, or this ends in a slash, it is the directory to install into.
         type: str
         required: true
+      optional:
+        description:
+          - Whether a bundle may lack it.
+        type: bool
+        default: false
+        version_added: 0.3.0
   texts:
     description:
       - Text files that go with them, such as the units that run them. They are written before the files of the bundle.

@@ -186,6 +186,7 @@ node:
         Its C(configuration) has the C(text) of config.toml without credentials, whether that is C(unedited), containerd's C(defaults), the number of
         C(shims) that run, and the C(root) in use.
         Whether its configuration C(imports) what others write, or is to; and whether it is C(proxied), told of an HTTP proxy, or was once.
+        C(foreign_crictl_config), whether somebody else wrote C(/etc/crictl.yaml).
       type: dict
       sample: {version: 2.3.7, package: containerd.io, docker: null, candidate: null, registries: [registry.k8s.io], imports: true, proxied: false}
     kubelet:
@@ -500,6 +501,12 @@ def imports_others(root: Path = ROOT) -> bool:
     return not without or any((root / "etc/containerd/conf.d").glob("*.toml"))
 
 
+def has_foreign_crictl_config(root: Path = ROOT) -> bool:
+    """Return whether /etc/crictl.yaml has settings that the role containerd did not write."""
+    text = read(root / "etc/crictl.yaml")
+    return bool(text.strip()) and not text.startswith(node_settings.HEADER)
+
+
 def candidate(runner: Runner, root: Path = ROOT) -> str | None:
     """Return the version of containerd that the distribution offers."""
     if (root / "usr/bin/apt-cache").exists():
@@ -641,6 +648,7 @@ def node(
             "registries": registries.described(root),
             "imports": imports_others(root),
             "configuration": read_configuration(runner, root),
+            "foreign_crictl_config": has_foreign_crictl_config(root),
             "proxied": (root / "etc/containerd/proxy.env").exists(),
         },
         "kubelet": {"version": versions["kubelet"].result()},

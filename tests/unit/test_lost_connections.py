@@ -40,7 +40,8 @@ FOUND = {
     "reboot_required": False,
     "kubelet": {"version": "1.36.5"},
     "kubeadm": {"version": "1.36.5", "package": "kubeadm"},
-    "containerd": {"version": "2.3.7", "package": "containerd.io", "registries": [], "proxied": False, "imports": False},
+    "containerd": {"version": "2.3.7", "package": "containerd.io", "registries": [], "proxied": False, "imports": False, "foreign_crictl_config": False},
+    "condition": {"missing_programs": []},
 }
 ANSWER = {"node": FOUND, "missing": False, "missing_units": [], "idle_units": [], "known": True, "fetches": False, "where": "/var/snapshot"}
 INPUTS = {

@@ -24,7 +24,7 @@ OPTIONS: Mapping[str, Any] = {
         "type": "list",
         "elements": "dict",
         "required": True,
-        "options": {"src": {"type": "str", "required": True}, "dest": {"type": "str", "required": True}},
+        "options": {"src": {"type": "str", "required": True}, "dest": {"type": "str", "required": True}, "optional": {"type": "bool", "default": False}},
     },
     "texts": {"type": "list", "elements": "dict", "default": [], "options": config_files.OPTIONS, **config_files.RULES},
     "mode": {"type": "str", "default": "0755"},
@@ -76,7 +76,7 @@ def read_sums(bundle: str) -> dict[str, str]:
         raise BundleError(f"{bundle} is not a bundle: {path}: {error.strerror}. Give the directory that contains {SUMS}.") from error
 
 
-def select(bundle: str, sums: Mapping[str, str], files: Iterable[Mapping[str, str]]) -> list[Wanted]:
+def select(bundle: str, sums: Mapping[str, str], files: Iterable[Mapping[str, Any]]) -> list[Wanted]:
     """Resolve what is asked for against the bundle: a `src` that is a directory stands for the files right in it and below."""
     wanted: list[Wanted] = []
     for entry in files:
@@ -85,7 +85,7 @@ def select(bundle: str, sums: Mapping[str, str], files: Iterable[Mapping[str, st
             found = [Wanted(src, os.path.join(dest, os.path.basename(src)) if dest.endswith("/") else dest, sums[src])]
         else:
             found = [Wanted(path, os.path.join(dest, os.path.relpath(path, src)), sums[path]) for path in sorted(sums) if path.startswith(src + "/")]
-        if not found:
+        if not found and not entry.get("optional"):
             raise BundleError(f"Bundle {bundle} has no {entry['src']}: {SUMS} names neither such a file nor files below it.")
         wanted += found
     for file in wanted:

@@ -314,7 +314,7 @@ def _is_no_value(name: str, text: str) -> bool:
 def _sysctls(value: dict[str, Any]) -> Iterator[Fault]:
     for name, setting in value.items():
         if not isinstance(name, str) or not re.fullmatch(r"[a-z]+([./][A-Za-z0-9_*:@./-]+)+", name):
-            yield f"has {name!r}, which is not the name of a kernel parameter", "write it as `sysctl -a` does, such as vm.max_map_count"
+            yield f"has {name!r}, which is not the name of a kernel parameter", "write it as in sysctl.conf, such as vm.max_map_count"
         elif isinstance(setting, bool) or not isinstance(setting, (str, int, float)) or not " ".join(_printed(setting)).isprintable() or not _printed(setting):
             yield f"has {name}, which is {shown(setting)}", "write the number or the text that the kernel is to get, such as 1"
         elif _is_no_value(name, str(setting).strip()):

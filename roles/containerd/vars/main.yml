@@ -18,6 +18,7 @@ __containerd_files:
     content: "{{ __containerd_template | quorum.kubeadm.containerd_config(containerd_config, __containerd_node.containerd.configuration | default({})) }}"
     # Logins in the file that is replaced.
     hidden: (?i)(password|auth|token|secret|authorization)["']?\s*=.*
+__containerd_crictl:
   - path: /etc/crictl.yaml
     content: "{{ lookup('ansible.builtin.template', 'crictl.yaml.j2') }}"
 
@@ -35,7 +36,10 @@ __containerd_proxy:
 
 # A proxy that is there no more leaves its files: by their time a run that follows a killed one knows of the restart that is due.
 __containerd_is_proxied: "{{ __containerd_node.containerd.proxied or (containerd_http_proxy ~ containerd_https_proxy) | length > 0 }}"
-__containerd_configuration: "{{ __containerd_files + (__containerd_proxy if __containerd_is_proxied else []) }}"
+__containerd_configuration: >-
+  {{ __containerd_files
+     + ([] if __containerd_node.containerd.foreign_crictl_config | default(false) else __containerd_crictl)
+     + (__containerd_proxy if __containerd_is_proxied else []) }}
 
 __containerd_unit:
   - path: /etc/systemd/system/containerd.service

@@ -15,5 +15,9 @@
 - name: Install kubelet, kubeadm and kubectl
   ansible.builtin.import_tasks: install.yml
 
+- name: Install crictl
+  ansible.builtin.include_tasks: crictl.yml
+  when: "'crictl' in (__kubernetes_node.condition.missing_programs | default([])) or (__kubernetes_member and __kubernetes_outdated)"
+
 - name: Load the images
   ansible.builtin.import_tasks: images.yml

@@ -10,6 +10,8 @@ __kubernetes_node: "{{ kubernetes_node | default(__kubernetes_found.node, true) 
 __kubernetes_present: "{{ __kubernetes_node.kubelet.version | default('', true) }}"
 __kubernetes_packages: "{{ __kubernetes_programs | product(['=' ~ kubernetes_version ~ '-*']) | map('join') }}"
 __kubernetes_outdated: "{{ [__kubernetes_present, __kubernetes_node.kubeadm.version] | difference([kubernetes_version]) | length > 0 }}"
+# In check mode the package manager does not know a new repository yet.
+__kubernetes_installs_cri_tools: "{{ kubernetes_source == 'packages' and not (ansible_check_mode and __kubernetes_outdated) }}"
 
 __kubernetes_unit_files:
   - path: /etc/systemd/system/kubelet.service

@@ -5,6 +5,7 @@ __node_reset_files:
   - /usr/bin/kubelet
   - /usr/bin/kubeadm
   - /usr/bin/kubectl
+  - /usr/bin/crictl
   - /opt/cni/bin
   - /usr/local/bin/containerd
   - /usr/local/bin/containerd-shim-runc-v2
@@ -18,7 +19,6 @@ __node_reset_files:
   - /etc/containerd/config.toml
   - /etc/containerd/proxy.env
   - /etc/containerd/certs.d
-  - /etc/crictl.yaml
   - /etc/apt/sources.list.d/kubernetes.sources
   - /etc/apt/sources.list.d/containerd.sources
   - /etc/apt/keyrings/kubernetes.asc

@@ -30,6 +30,7 @@ PRODUCTS = {product.name: product for product in compiled.products(RELEASE)}
         ("coredns", "github.com/coredns/coredns", "coredns"),
         ("containerd", "github.com/containerd/containerd/v2", "containerd"),
         ("runc", "github.com/opencontainers/runc", "runc"),
+        ("cri-tools", "sigs.k8s.io/cri-tools", "cri_tools"),
         ("cni-plugins", "github.com/containernetworking/plugins", "cni_plugins"),
     ],
 )

@@ -86,6 +86,9 @@ def server() -> Iterator[Server]:
     plugins = gzipped("./", "./bridge", "./host-local", "./loopback", "./portmap", "./ptp", "./vlan")
     made.files[PLUGINS] = plugins
     made.files[f"{PLUGINS}.sha256"] = f"{digest(plugins)}  {PLUGINS.rpartition('/')[2]}\n".encode()
+    crictl = f"/github/kubernetes-sigs/cri-tools/releases/download/v{RELEASE.cri_tools}/crictl-v{RELEASE.cri_tools}-linux-{ARCH}.tar.gz"
+    made.files[crictl] = gzipped("crictl")
+    made.files[f"{crictl}.sha256"] = digest(made.files[crictl]).encode()
     made.files[CALICO] = b"kind: List\n"
     thread = threading.Thread(target=made.http.serve_forever, args=(0.01,))
     thread.start()
@@ -116,7 +119,7 @@ def fetch(server: Server, kept: Path, staging: Path) -> None:
 def test_every_program_and_manifest_is_put_in_its_place(server: Server, kept: Path, staging: Path) -> None:
     fetch(server, kept, staging)
     found = {str(path.relative_to(staging)): path.stat().st_mode & 0o777 for path in staging.rglob("*") if path.is_file()}
-    programs = ["kubeadm", "kubelet", "kubectl", "containerd", "containerd-shim-runc-v2", "ctr", "runc"]
+    programs = ["kubeadm", "kubelet", "kubectl", "containerd", "containerd-shim-runc-v2", "ctr", "runc", "crictl"]
     plugins = ["bridge", "host-local", "loopback", "portmap", "ptp"]
     assert found == {**{f"bin/{name}": 0o755 for name in programs}, **{f"bin/cni/{name}": 0o755 for name in plugins}, "manifests/calico.yaml": 0o644}
     assert (staging / "bin/runc").read_bytes() == b"program runc"

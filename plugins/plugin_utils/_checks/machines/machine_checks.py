@@ -460,7 +460,7 @@ def warnings_of_machines(situation: Situation) -> Iterator[str]:
 def check_sysctls(situation: Situation) -> Iterator[Problem]:
     for host in situation.nodes:
         for name in host.found.get("absent_sysctls", ()) if host.found and host.in_run else ():
-            yield Problem(host.host, f"its kernel has no parameter {name}, which cluster_sysctls sets", "correct it: `sysctl -a` lists them all")
+            yield Problem(host.host, f"its kernel has no parameter {name}, which cluster_sysctls sets", "correct it: they are the files below /proc/sys")
 
 
 def check_kernel_modules(situation: Situation) -> Iterator[Problem]:

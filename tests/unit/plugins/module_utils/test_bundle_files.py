@@ -86,6 +86,11 @@ def test_select_what_is_not_there(bundle: Path) -> None:
         bundle_files.select(str(bundle), sums, [{"src": "bin", "dest": "/usr/bin/"}])
 
 
+def test_select_an_optional_file_only_if_the_bundle_has_it(bundle: Path) -> None:
+    asked = [{"src": src, "dest": "/usr/bin/", "optional": True} for src in ("bin/crictl", "bin/kubelet")]
+    assert [file.src for file in bundle_files.select(str(bundle), bundle_files.read_sums(str(bundle)), asked)] == ["bin/kubelet"]
+
+
 def test_no_bundle(tmp_path: Path) -> None:
     with pytest.raises(BundleError, match=f"{tmp_path} is not a bundle.*Give the directory that contains SHA256SUMS"):
         bundle_files.read_sums(str(tmp_path))

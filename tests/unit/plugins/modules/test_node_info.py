@@ -43,6 +43,7 @@ UNCONFIGURED: dict[str, object] = {
     "registries": [],
     "imports": True,
     "proxied": False,
+    "foreign_crictl_config": False,
     "configuration": {"text": None, "unedited": None, "defaults": "", "shims": 0, "root": None},
 }
 
@@ -407,3 +408,12 @@ def test_a_daemon_with_a_replaced_library_asks_the_procedure_for_a_reboot(node: 
     found = node_info.node(False, runner, root, reboot_hint=True)
     assert found["outdated_daemons"] == {"containerd.service": ["libc.so.6"]} and found["reboot_required"]
     assert not node_info.node(False, answering(), root, reboot_hint=True)["reboot_required"]
+
+
+def test_a_configuration_of_crictl_is_foreign_unless_the_role_wrote_it(tmp_path: Path) -> None:
+    file = tmp_path / "etc/crictl.yaml"
+    file.parent.mkdir(exist_ok=True)
+    file.write_bytes((Path(__file__).parents[4] / "roles/containerd/templates/crictl.yaml.j2").read_bytes())
+    assert not node_info.has_foreign_crictl_config(tmp_path)
+    file.write_text("timeout: 10\n")
+    assert node_info.has_foreign_crictl_config(tmp_path)

@@ -187,7 +187,7 @@ WRITTEN = [
     ("cluster_sysctls: {vm.max_map_count: true}", "has vm.max_map_count, which is the boolean true; write the number or the text"),
     ("cluster_sysctls: {vm.max_map_count: }", "has vm.max_map_count, which is the value null"),
     ("cluster_sysctls: {vm.max_map_count: [262144]}", "has vm.max_map_count, which is the list"),
-    ("cluster_sysctls: {'vm.max_map_count = 262144': ''}", "which is not the name of a kernel parameter; write it as `sysctl -a` does"),
+    ("cluster_sysctls: {'vm.max_map_count = 262144': ''}", "which is not the name of a kernel parameter; write it as in sysctl.conf"),
     ("cluster_sysctls: {net.ipv4.ip_forward: 0}", "and Kubernetes needs 1; leave it out"),
     ("cluster_sysctls: {net.ipv4.ip_forward: 'no'}", "has net.ipv4.ip_forward with no, and Kubernetes needs 1"),
     ("cluster_sysctls: {net/bridge/bridge-nf-call-iptables: 0}", "and Kubernetes needs 1"),

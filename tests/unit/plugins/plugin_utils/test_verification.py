@@ -306,7 +306,7 @@ def no_connection_to_w3(world: World) -> None:
             lambda w: [connection(w, "w1", "w2").update(ok=False, error="TIMEOUT"), w.found["w2"].update(network_driver="vmxnet3", default_interface="ens192")],
             NAMES[13],
             "\n    w1 to w2 (10.244.4.2:8080): TIMEOUT\n    see the pod network's pods on these nodes\n"
-            "    w2: the driver vmxnet3 may corrupt the checksums of VXLAN packets; try `ethtool -K ens192 tx-udp_tnl-segmentation off "
+            "    w2: the driver vmxnet3 may corrupt the checksums of VXLAN packets; install ethtool, try `ethtool -K ens192 tx-udp_tnl-segmentation off "
             "tx-udp_tnl-csum-segmentation off` there, and if it helps, let it be run at each boot",
         ),
         (

@@ -1,0 +1,74 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Every command that a message or a page of the manual names exists where it is to be run."""
+
+from __future__ import annotations
+
+import ast
+import re
+from pathlib import Path
+
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.host_needs import PACKAGES
+
+ROOT = Path(__file__).parents[2]
+# Essential packages, systemd, the package manager, and what the requirements and node_info demand.
+ON_EVERY_SYSTEM = """
+    apt apt-cache apt-get apt-mark bash cat cd chmod cp df dnf dpkg echo findmnt grep head hostname hostnamectl ip journalctl ls mkdir mv python3 rm rpm
+    sha256sum sudo systemctl systemd-analyze tar timeout uname
+"""
+ON_THE_CONTROLLER = "ansible ansible-doc ansible-galaxy ansible-playbook ansible-vault docker git make pip python ssh ssh-keygen"
+# Commands that only these files may name.
+ELSEWHERE = {
+    "ausearch": ("part of every system with SELinux", "verify/endpoint.py"),
+    "curl": ("run on a client", "operations/proxies.md"),
+    "etcdctl": ("of an external etcd", "etcd_defragment/procedure.py", "snapshot/procedure.py"),
+    "etcdutl": ("says which format a snapshot has", "etcd_snapshots/README.md"),
+    "ethtool": ("the message says to install it", "verify/pods.py"),
+    "lsattr": ("part of every system whose files can be immutable", "machine_checks.py", "member_checks.py"),
+    "needs-restarting": ("run only where it is installed", ".md"),
+    "openssl": ("run on the controller", "value_checks.py"),
+    "ufw": ("named only where it is the firewall", ""),
+}
+# Words that begin quoted output or configuration.
+NO_COMMANDS = "alarm bootstrap by control deb endpoint hairpin inet interval member not option reboot reconfigure show upgrade"
+QUOTED = re.compile(r"(?<![\w`])`([a-z][a-z0-9-]+) [^`\n]+`")
+# In an indented block, an option tells a command from output.
+INDENTED = re.compile(r"^ {4,}([a-z][a-z0-9-]+)(?: [a-z]+)* -{1,2}[a-z]", re.MULTILINE)
+
+
+def installed():
+    """What the roles take from a bundle, as from the packages of the same programs, and what the plan installs."""
+    roles = "".join(path.read_text(encoding="utf-8") for path in ROOT.glob("roles/*/*/*.yml"))
+    return {*re.findall(r"src: bin/([\w-]+), dest: /usr", roles), *PACKAGES}
+
+
+def messages(path):
+    """The strings of a Python file, without docstrings."""
+    tree = ast.parse(path.read_text(encoding="utf-8"))
+    docstrings = {node.value for node in ast.walk(tree) if isinstance(node, ast.Expr)}
+    for node in ast.walk(tree):
+        if isinstance(node, ast.JoinedStr):
+            yield "".join(part.value if isinstance(part, ast.Constant) else "X" for part in node.values)
+        elif isinstance(node, ast.Constant) and isinstance(node.value, str) and node not in docstrings:
+            yield node.value
+
+
+def named():
+    """Each command with the file that names it."""
+    for path in ROOT.glob("plugins/**/*.py"):
+        yield from ((command, path) for text in messages(path) for command in QUOTED.findall(text))
+    for path in [*ROOT.glob("playbooks/**/*.yml"), *ROOT.glob("roles/*/tasks/*.yml")]:
+        yield from ((command, path) for command in QUOTED.findall(re.sub(r"(?m)^\s*#.*", "", path.read_text(encoding="utf-8"))))
+    for path in [
+        *(page for folder in ("install", "configuration", "operations") for page in ROOT.glob(f"docs/{folder}/*.md")),
+        *ROOT.glob("roles/*/README.md"),
+    ]:
+        yield from ((command, path) for pattern in (QUOTED, INDENTED) for command in pattern.findall(path.read_text(encoding="utf-8")))
+
+
+def test_every_named_command_exists():
+    known = installed() | set(f"{ON_EVERY_SYSTEM} {ON_THE_CONTROLLER} {NO_COMMANDS}".split())
+    found = {(command, str(path.relative_to(ROOT))) for command, path in named()}
+    assert {"crictl", "kubectl", "journalctl"} <= {command for command, _path in found}
+    assert sorted((command, path) for command, path in found if command not in known and not path.endswith(ELSEWHERE.get(command, ())[1:])) == []
