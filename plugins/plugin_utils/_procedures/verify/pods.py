@@ -21,7 +21,8 @@ def _wrong_checksums(evidence: Evidence) -> Iterator[str]:
         interface = list(suspects.values())[0]
         yield (
             f"{_listed(suspects)}: the driver vmxnet3 may corrupt the checksums of VXLAN packets; "
-            f"install ethtool, try `ethtool -K {interface} tx-udp_tnl-segmentation off tx-udp_tnl-csum-segmentation off` there, and if it helps, let it be run at each boot"
+            f"install ethtool, try `ethtool -K {interface} tx-udp_tnl-segmentation off tx-udp_tnl-csum-segmentation off` there, "
+            "and if it helps, let it be run at each boot"
         )
 
 
