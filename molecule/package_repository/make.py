@@ -1,18 +1,19 @@
 """Make package repositories of a bundle's binaries, laid out and signed as upstream's are.
 
-Usage: make.py kubernetes|containerd BUNDLE OUTPUT. Needs dpkg-deb and gpg. The key is made for the occasion and thrown away.
+Needs dpkg-deb and gpg. Without --key, a key is made for the occasion and thrown away.
 """
 
 from __future__ import annotations
 
+import argparse
 import hashlib
 import os
 import shutil
 import subprocess
 import sys
 import tempfile
-from collections.abc import Iterable, Iterator, Mapping
-from contextlib import contextmanager
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from contextlib import contextmanager, nullcontext
 from email.utils import formatdate
 from pathlib import Path
 from typing import NamedTuple
@@ -188,9 +189,10 @@ def signing_key() -> Iterator[Path]:
         run("gpgconf", "--homedir", home, "--kill", "all")
 
 
-def main(what: str, bundle: Path, output: Path) -> None:
+def main(what: str, bundle: Path, output: Path, own_key: Path | None, system: Sequence[str]) -> None:
     """Make the repositories, with the key beside each."""
-    with signing_key() as key:
+    distribution, number, codename = system
+    with nullcontext(own_key) if own_key else signing_key() as key:
         if what == "kubernetes":
             version = kubernetes_version(bundle)
             root = output / f"core:/stable:/v{version.rpartition('.')[0]}/deb"
@@ -201,12 +203,18 @@ def main(what: str, bundle: Path, output: Path) -> None:
         else:
             version = containerd_version(bundle)
             flat(output / "distribution", containerd("containerd", f"{version}~ds1-1"), bundle, key)
-            suite(output / "docker/debian", "bookworm", containerd("containerd.io", f"{version}-1~debian.12~bookworm"), bundle, key)
-            keys = [output / "distribution/Release.key", output / "docker/debian/gpg"]
+            suite(output / "docker" / distribution, codename, containerd("containerd.io", f"{version}-1~{distribution}.{number}~{codename}"), bundle, key)
+            keys = [output / "distribution/Release.key", output / "docker" / distribution / "gpg"]
         for path in keys:
             run("gpg", "--homedir", key, "--armor", "--output", path, "--export")
 
 
 if __name__ == "__main__":
     os.umask(0o022)
-    main(sys.argv[1], Path(sys.argv[2]), Path(sys.argv[3]))
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("what", choices=["kubernetes", "containerd"])
+    parser.add_argument("bundle", type=Path)
+    parser.add_argument("output", type=Path)
+    parser.add_argument("--key", type=Path, dest="own_key", help="gpg's directory with the key that signs")
+    parser.add_argument("--system", nargs=3, metavar=("ID", "VERSION_ID", "VERSION_CODENAME"), default=["debian", "12", "bookworm"], help="as in os-release")
+    main(**vars(parser.parse_args()))
