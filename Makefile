@@ -5,7 +5,7 @@ export ANSIBLE_COLLECTIONS_PATH := $(CURDIR)/collections
 export MOLECULE_GLOB := molecule/*/molecule.yml
 
 .DEFAULT_GOAL := help
-.PHONY: help check demo drill audit clean test test-long lint linters sanity unit molecule bench setup build files compat docs tables minor
+.PHONY: help check demo vm drill audit clean test test-long lint linters sanity unit molecule bench setup build files compat docs tables minor
 
 help: ## List these commands
 	@awk -F ':.*## ' '/^[a-z-]+:.*## /{ printf "  make %-10s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -13,13 +13,16 @@ help: ## List these commands
 demo: ## Build a highly available cluster of six local containers and show it
 	@lab/demo
 
+vm: ## Build a cluster on two virtual machines; IMAGE=plain, ubuntu-like, el-like or the path of a cloud image; SOURCE=packages or bundle
+	@lab/vm/cluster --image "$(or $(IMAGE),plain)" --source "$(or $(SOURCE),packages)"
+
 drill: ## Break the endpoint of the demo's cluster in every way, ten times each, and measure what that costs
 	@lab/drill
 
 audit: ## Have the lab's cluster judged by kube-bench and by Kubernetes' own suite, and compare what they find with docs/reference/cis-benchmark.md
 	@lab/audit
 
-clean: ## Take the demo's containers and network away; the cache stays
+clean: ## Take the lab's containers, virtual machines and networks away; the cache stays
 	@lab/clean
 
 setup: ## Install what the lab and the tests need (the other commands do it themselves; quick when it is done)

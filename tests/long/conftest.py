@@ -31,6 +31,7 @@ def pytest_addoption(parser):
     group.addoption("--rounds", type=int, default=20, help="kill_anywhere: the number of rounds, each with the next seed")
     group.addoption("--seed", type=int, help="kill_anywhere: the first seed; a random one by default")
     group.addoption("--kill", choices=list(VICTIMS), help="kill_anywhere: the run to kill, whatever the seed says")
+    group.addoption("--pods", type=int, help="virtual_machines: the pods of a full node; 110 with KVM, 25 without")
 
 
 def pytest_configure(config):
@@ -54,15 +55,22 @@ def lab(pytestconfig):
 
 
 @pytest.fixture
-def cluster(request, lab):
-    """What the test's marker `needs` asks for. Without the marker, the lab has no machines."""
+def bare_cluster(request, lab):
+    """A Cluster with the test's logs, for which no machines are provided."""
     logs = LOGS / request.path.stem.removeprefix("test_") / re.sub(r"[^\w.]+", "-", request.node.name).strip("-")
     shutil.rmtree(logs, ignore_errors=True)
     logs.mkdir(parents=True)
     print(f"\n    logs: {logs}")
-    cluster, needs = Cluster(lab.inventory, logs), needs_of(request.node)
+    cluster = Cluster(lab.inventory, logs)
     request.node.runs = cluster.runs
     request.addfinalizer(lambda: [run.kill() for run in cluster.runs])
+    return cluster
+
+
+@pytest.fixture
+def cluster(request, lab, bare_cluster):
+    """What the test's marker `needs` asks for. Without the marker, the lab has no machines."""
+    cluster, needs = bare_cluster, needs_of(request.node)
     if needs:
         lab.provide(cluster, needs)
     else:

@@ -8,7 +8,7 @@ from __future__ import annotations
 import json
 from dataclasses import dataclass, field
 
-from . import checks, client, machines
+from . import checks, client, guests, machines
 from .commands import AS_ROOT, STATE, CommandFailed, command, environment, report
 from .inventory import PREVIOUS, PREVIOUS_VERSION, VERSION, Inventory
 from .machines import NODES, Machine
@@ -61,6 +61,7 @@ class Lab:
         self.running = running
 
     def provide(self, cluster, needs):
+        guests.destroy()
         now = identity()
         left = json.loads(self.record.read_text()) if self.record.exists() else {}
         left = left if now and left.get("identity") == now else {}
@@ -78,6 +79,10 @@ class Lab:
         self.record.write_text(json.dumps({"identity": identity(), "inputs": self.inventory.inputs, "suite": needs.suite, "reusable": reusable}))
 
     def clear(self):
+        self.remove_containers()
+        guests.destroy()
+
+    def remove_containers(self):
         if self.running:
             raise AssertionError("this test needs new machines, and --running forbids that")
         machines.destroy_all()
