@@ -17,7 +17,9 @@ BOOT_SECONDS = 900
 DISK_BYTES = 20 << 30
 # QEMU translates code once for each address at which it runs, so with random addresses every start of Python is a first one. Every other clock
 # than the TSC is an emulated device, which Go programs would read all the time. On a busy host, the kernel's test of its timer fails.
-EMULATED_KERNEL = "norandmaps tsc=reliable no_timer_check mitigations=off init_on_alloc=0 nowatchdog cryptomgr.notests systemd.ssh_auto=no"
+EMULATED_KERNEL = "norandmaps tsc=reliable no_timer_check mitigations=off init_on_alloc=0 nowatchdog cryptomgr.notests"
+# The image has its caches already, and a guest has no vsock.
+SYSTEMD = "systemd.condition_needs_update=0 systemd.ssh_auto=no"
 
 
 def has_kvm() -> bool:
@@ -74,7 +76,7 @@ class Guest:
             # Some boot loaders do not start without a display adapter.
             return [*words, "-device", "VGA"]
         identity = f"lab.name={self.name} lab.address={self.address}/{PREFIX_LENGTH} lab.gateway={GATEWAY}"
-        parameters = [(image.boot / "cmdline").read_text().strip(), identity, *([] if kvm else [EMULATED_KERNEL])]
+        parameters = [(image.boot / "cmdline").read_text().strip(), identity, SYSTEMD, *([] if kvm else [EMULATED_KERNEL])]
         return [*words, "-kernel", str(image.boot / "kernel"), "-initrd", str(image.boot / "initrd"), "-append", " ".join(parameters)]
 
     def start(self, image: Image) -> None:
