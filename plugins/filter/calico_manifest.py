@@ -22,7 +22,7 @@ options:
   pod_subnets:
     description:
       - The pod network, one of each address family. IPv6 is switched on when one of it is there.
-      - Empty leaves it to Calico, which reads what kubeadm was told.
+      - If empty, Calico reads it from kubeadm's configuration.
     type: list
     elements: str
     default: []

@@ -11,7 +11,7 @@ version_added: 0.2.0
 author: Quorum contributors (@quorum)
 description:
   - Internal to this collection's playbooks and roles.
-  - Adds the secrets of keys to what M(quorum.kubeadm.cluster_plan) says of the providers, which has none.
+  - Adds the keys' secrets to the providers from M(quorum.kubeadm.cluster_plan), which contain none.
 positional: _input, keys
 options:
   _input:

@@ -23,7 +23,7 @@ DOCUMENTATION:
       type: dict
       required: true
     at_end:
-      description: Whether no visit is still to come. Where none has failed, those are told then that never began.
+      description: Whether all visits are over. If none has failed, those that never began are then reported.
       type: bool
       default: false
 

@@ -15,7 +15,7 @@ description:
   - Messages of standard error between the lines, Windows line ends, non-breaking spaces and indentation do no harm, nor do C(sudo) or a prompt before a
     command. Flags that were added for the node that joins, such as C(--node-name), are left out.
   - When C(kubeadm init) printed its commands for several bootstrap tokens, the first token is taken.
-  - It is an error, told without any secret, when the text holds no join command, a cut off or malformed one,
+  - Fails, without showing a secret, if the text contains no join command, a cut off or malformed one,
     or commands with different endpoints, CA certificate hashes or certificate keys.
 notes:
   - The result holds secrets. Set C(no_log) on tasks that use it.

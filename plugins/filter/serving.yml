@@ -10,7 +10,7 @@ DOCUMENTATION:
   author: Quorum contributors (@quorum)
   description:
     - Internal to this collection's playbooks and roles.
-    - Of some hosts those whose API server was ready when M(quorum.kubeadm.cluster_host_info) looked, in the order given.
+    - Selects the hosts whose API server was ready when M(quorum.kubeadm.cluster_host_info) ran, in the order given.
   options:
     _input:
       description: Names of hosts.
@@ -32,7 +32,7 @@ DOCUMENTATION:
       default: []
 
 EXAMPLES: |
-  - name: Ask the living cluster
+  - name: Gather facts about the running cluster
     quorum.kubeadm.cluster_info:
     delegate_to: "{{ ansible_play_hosts | quorum.kubeadm.serving(hostvars) | first }}"
     run_once: true

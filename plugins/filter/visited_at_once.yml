@@ -24,5 +24,5 @@ EXAMPLES: |
 
 RETURN:
   _value:
-    description: The number; 1 where nobody is visited.
+    description: The number, or 1 if no node is visited.
     type: int

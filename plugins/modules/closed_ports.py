@@ -18,7 +18,7 @@ description:
 extends_documentation_fragment: quorum.kubeadm.attributes.reads
 options:
   places:
-    description: What is to be reached from this host.
+    description: The addresses and ports to test from this host.
     type: list
     elements: dict
     required: true
@@ -36,7 +36,7 @@ options:
         type: int
         required: true
       purpose:
-        description: Who listens there, for the message.
+        description: The service that uses the port, for the message.
         type: str
         required: true
   timeout:
@@ -44,7 +44,7 @@ options:
     type: float
     default: 2.5
   on_failure:
-    description: What becomes of the task where a port is closed, V(fail), V(warn), or V(report), which only returns them.
+    description: What to do if a port is closed. V(fail) fails the task, V(warn) warns, and V(report) only returns the closed ports.
     type: str
     choices: [fail, warn, report]
     default: fail
@@ -59,7 +59,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 closed:
-  description: What is closed, with the reason.
+  description: The closed ports, each with the reason.
   returned: success
   type: list
   elements: str
@@ -71,7 +71,7 @@ blocked:
   elements: dict
   sample: [{host: cp2, target: "port 2380 (etcd's members)", reason: no answer, advice: open it in the firewalls on and between these hosts}]
 tried:
-  description: How many places were tried.
+  description: The number of targets that were tested.
   returned: success
   type: int
 """

@@ -20,7 +20,7 @@ description:
 extends_documentation_fragment: quorum.kubeadm.attributes.changes
 options:
   living:
-    description: Whether the member may be healthy, as that of a node which leaves the cluster in order.
+    description: Whether to allow removing a healthy member, for the planned removal of a node.
     type: bool
     default: false
     version_added: 0.2.0
@@ -31,7 +31,7 @@ options:
     description: The address at which the other members reached it.
     type: str
   state:
-    description: What is to become of it.
+    description: The desired state of the member.
     type: str
     choices: [absent]
     default: absent

@@ -27,7 +27,7 @@ options:
     type: path
     default: /var/lib/quorum.kubeadm/snapshots
   name:
-    description: What the name of the file begins with; the time and C(.db) follow.
+    description: The prefix of the file name; the time and C(.db) follow.
     type: str
     default: etcd
   keep:
@@ -35,11 +35,11 @@ options:
     type: int
     default: 2
   trial:
-    description: Whether to restore it into a scratch directory beside it, by the C(etcdutl) of etcd's own image, which proves that it can be.
+    description: Whether to test the snapshot by restoring it into a temporary directory next to it, with C(etcdutl) from etcd's image.
     type: bool
     default: false
   timeout:
-    description: How many seconds etcd may be silent while it sends.
+    description: Read timeout in seconds while etcd sends the snapshot.
     type: int
     default: 60
 """
@@ -62,7 +62,7 @@ path:
   type: str
   sample: /var/lib/quorum.kubeadm/snapshots/before-1.37.2-20261128T170000Z.db
 where:
-  description: The same with the name of this host before it, for people.
+  description: The path prefixed with this host's name, for messages.
   returned: success
   type: str
   sample: cp1:/var/lib/quorum.kubeadm/snapshots/before-1.37.2-20261128T170000Z.db
@@ -75,7 +75,7 @@ sha256:
   returned: success
   type: str
 taken:
-  description: When it was asked for, in UTC.
+  description: When the snapshot was requested, in UTC.
   returned: success
   type: str
   sample: "2026-11-28T17:00:00Z"
@@ -85,7 +85,7 @@ revision:
   type: int
   sample: 48213
 keys:
-  description: How many keys it has, likewise.
+  description: The number of keys in it, with O(trial=true); otherwise None.
   returned: success
   type: int
   sample: 1893

@@ -23,7 +23,7 @@ attributes: {diff_mode: {support: full}}
 options:
   owner:
     description:
-      - Whose lines these are, one word. Lines of other owners are left alone, unless they have a name of O(entries) or O(absent).
+      - The owner of the lines, as one word. Lines of other owners are left alone, unless they have a name of O(entries) or O(absent).
     type: str
     required: true
   entries:
@@ -45,13 +45,13 @@ options:
         required: true
   absent:
     description:
-      - Names that must have no line at all, whoever wrote it.
+      - Names to remove from the file, including from lines that this module did not write.
     type: list
     elements: str
     default: []
   refuse_own_names:
     description:
-      - Whether a name of O(entries) that the machine has for itself is an error, for names that lead elsewhere.
+      - Whether to fail if a name in O(entries) is one of the machine's own host names. Use it for names that must resolve to another host.
     type: bool
     default: false
     version_added: 0.2.0
@@ -62,7 +62,7 @@ options:
     default: /etc/hosts
   root:
     description:
-      - Where the host's file system begins, below which the pods' copies and the template are looked for.
+      - The root directory under which the pods' copies of the file and the template are found.
     type: path
     default: /
 """
@@ -91,7 +91,7 @@ lines:
   elements: str
   sample: ["192.0.2.10 api.example.org # quorum.kubeadm endpoint"]
 pods:
-  description: The pods on the host's network whose copy of the file was made anew, or would be in check mode.
+  description: The pods on the host's network whose copy of the file was rewritten, or would be in check mode.
   returned: success
   type: list
   elements: str

@@ -32,23 +32,23 @@ notes:
     rescue, as in the example.
 options:
   state:
-    description: Whether to mint credentials or to take all of them back.
+    description: Whether to create credentials, or to revoke all of them.
     type: str
     choices: [present, absent]
     default: present
   control_plane:
-    description: Whether control planes are among those that join; then the certificates are stored, too.
+    description: Whether control planes will join. If so, the shared certificates are uploaded too.
     type: bool
     default: false
   ttl:
-    description: How long the token is valid when nobody takes it back.
+    description: How long the token is valid unless it is revoked.
     type: str
     default: 30m0s
   endpoint:
     description: The endpoint that joining nodes use, host and port; the one of C(/etc/kubernetes/admin.conf) when it is not given.
     type: str
   cri_socket:
-    description: The container runtime's socket. kubeadm wants to know it even when it does not use it.
+    description: The container runtime's socket. kubeadm requires it even when it does not use it.
     type: str
     default: unix:///run/containerd/containerd.sock
   timeout:
@@ -95,7 +95,7 @@ credentials:
       description: The bootstrap token; secret.
       type: str
     ca_cert_hashes:
-      description: The pin of the cluster's CA.
+      description: The hash of the cluster CA's public key.
       type: list
       elements: str
     certificate_key:

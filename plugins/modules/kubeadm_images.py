@@ -21,11 +21,11 @@ options:
     type: str
     required: true
   repository:
-    description: Where kubeadm looks for its images.
+    description: The registry and path of the Kubernetes images.
     type: str
     default: registry.k8s.io
   cluster_configuration:
-    description: Fields of kubeadm's ClusterConfiguration. Of them C(dns) and C(etcd) count, which may name images of their own.
+    description: Fields of kubeadm's ClusterConfiguration. Only C(dns) and C(etcd) are used, which can override their images.
     type: dict
     default: {}
   exclude:

@@ -21,13 +21,13 @@ description:
 extends_documentation_fragment: [quorum.kubeadm.simple_options, quorum.kubeadm.simple_options.init, quorum.kubeadm.attributes.changes]
 attributes:
   diff_mode:
-    description: Shows how kubeadm is run, with its documents; what would let somebody into the cluster is left out of them.
+    description: Shows kubeadm's command line and configuration, without secrets.
     support: partial
 options:
   phase:
     description:
       - V(full) initialises the control plane.
-      - V(certificate_authority) makes the cluster's CA alone, when there is none yet. Proxies on other machines can then verify every
+      - V(certificate_authority) creates only the cluster CA, if there is none yet. Proxies on other machines can then verify every
         API server from their first check.
     type: str
     choices: [full, certificate_authority]
@@ -42,7 +42,7 @@ options:
   init_configuration:
     description:
       - Fields of kubeadm's InitConfiguration, such as C(localAPIEndpoint), C(nodeRegistration) and C(timeouts).
-      - Where it does not say otherwise, C(nodeRegistration.criSocket) is containerd's, and C(nodeRegistration.imagePullPolicy) is V(IfNotPresent).
+      - By default, C(nodeRegistration.criSocket) is containerd's, and C(nodeRegistration.imagePullPolicy) is V(IfNotPresent).
     type: dict
     default: {}
   kubelet_configuration:
@@ -54,7 +54,7 @@ options:
     type: dict
     default: {}
   certificate_key:
-    description: The key that encrypts the uploaded certificates, 64 hexadecimal digits; kubeadm makes one up when it is not given.
+    description: The key that encrypts the uploaded certificates, 64 hexadecimal digits; kubeadm generates one if it is not given.
     type: str
   upload_certificates:
     description: Whether to store the certificates that control planes share in the cluster, encrypted, for two hours.
@@ -62,9 +62,9 @@ options:
     default: true
   reset:
     description:
-      - Whether an initialisation that was killed half-way, or a join to a cluster that is gone, may be taken back by C(kubeadm reset) first.
-        etcd's data on this node is lost thereby, so it must be known that no other node belongs to the cluster.
-      - The cluster's CA is kept when its key is there. A node that serves other nodes, or anybody's pods, is never reset.
+      - Whether to run C(kubeadm reset) first after an interrupted C(kubeadm init), or a join to a cluster that no longer exists.
+        This deletes the node's etcd data, so no other node may belong to the cluster.
+      - The cluster's CA is kept when its key is there. A node that serves other nodes or runs workloads is never reset.
     type: bool
     default: false
   kubeconfig:
@@ -111,12 +111,12 @@ ca_certificate:
   returned: success
   type: str
 ca_hash:
-  description: The pin of the CA's public key, as nodes that join want it.
+  description: The hash of the CA's public key, in the format of C(kubeadm join).
   returned: success
   type: str
   sample: sha256:7c2e69131a36ae2a042a339b33381c6d0d43887e2de83720eff5359e26aec866
 join:
-  description: What kubeadm's own words say about joining; its secrets are withheld. None when nothing was initialised.
+  description: The join information from kubeadm's output, without secrets. None when nothing was initialised.
   returned: success
   type: dict
   sample:
@@ -126,11 +126,11 @@ join:
     certificate_key:
     control_plane: true
 reset:
-  description: Whether a half-done initialisation, or join, was taken back first.
+  description: Whether the node was reset first, after an interrupted init or join.
   returned: success
   type: bool
 state:
-  description: What the node was found to be; see M(quorum.kubeadm.node_info).
+  description: The state of the node before the task; see M(quorum.kubeadm.node_info).
   returned: success
   type: str
   sample: clean

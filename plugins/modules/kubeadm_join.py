@@ -21,7 +21,7 @@ description:
 extends_documentation_fragment: [quorum.kubeadm.simple_options, quorum.kubeadm.attributes.changes]
 attributes:
   diff_mode:
-    description: Shows how kubeadm is run, with its documents; what would let somebody into the cluster is left out of them.
+    description: Shows kubeadm's command line and configuration, without secrets.
     support: partial
 options:
   credentials:
@@ -34,10 +34,10 @@ options:
         type: str
         required: true
       token:
-        description: A bootstrap token. Only a node that is already in the cluster, and check mode, do without.
+        description: A bootstrap token. Required, except in check mode and for a node that is already in the cluster.
         type: str
       ca_cert_hashes:
-        description: The pins of the cluster's CA.
+        description: The hashes of the cluster CA's public key.
         type: list
         elements: str
         required: true
@@ -45,7 +45,7 @@ options:
         description: The key of the uploaded certificates, for a control plane.
         type: str
       control_plane:
-        description: Whether the credentials are good for a control plane.
+        description: Whether the credentials are valid for a control plane.
         type: bool
         default: false
   control_plane:
@@ -56,7 +56,7 @@ options:
     description:
       - Fields of kubeadm's JoinConfiguration, such as C(nodeRegistration) and, for a control plane, C(controlPlane.localAPIEndpoint).
         C(discovery) and C(controlPlane.certificateKey) come from O(credentials).
-      - Where it does not say otherwise, C(nodeRegistration.criSocket) is containerd's, C(nodeRegistration.imagePullPolicy) is V(IfNotPresent), and
+      - By default, C(nodeRegistration.criSocket) is containerd's, C(nodeRegistration.imagePullPolicy) is V(IfNotPresent), and
         C(timeouts.etcdAPICall) of a control plane, how long it waits for its turn when others join at the same time, is V(5m0s).
     type: dict
     default: {}
@@ -65,14 +65,14 @@ options:
     type: int
     default: 120
   cleanup_timeout:
-    description: How many seconds the cluster may take to tell which member a half-done join left in etcd.
+    description: Timeout in seconds for finding the etcd member that an interrupted join left behind.
     type: int
     default: 60
   reset:
     description:
-      - Whether a C(kubeadm init) that was cut short on this node may be taken back by C(kubeadm reset), its cluster CA included.
-        etcd's data on this node is lost thereby, so it must be known that no other node belongs to that CA.
-      - A node that serves other nodes, or anybody's pods, is never reset. A C(kubeadm join) that was cut short needs no leave.
+      - Whether to run C(kubeadm reset) after an interrupted C(kubeadm init) on this node, which also deletes its cluster CA.
+        This deletes the node's etcd data, so no other node may belong to that CA.
+      - A node that serves other nodes or runs workloads is never reset. An interrupted C(kubeadm join) is reset without this option.
     type: bool
     default: false
   kubeconfig:
@@ -103,20 +103,20 @@ EXAMPLES = r"""
 
 RETURN = r"""
 ca_hash:
-  description: The pin of the CA of the cluster to which the node belongs now; None in check mode when it belongs to none.
+  description: The CA hash of the cluster to which the node now belongs; None in check mode when it belongs to none.
   returned: success
   type: str
   sample: sha256:7c2e69131a36ae2a042a339b33381c6d0d43887e2de83720eff5359e26aec866
 removed_etcd_member:
-  description: The id of the member that a half-done join of this node had left in etcd, and that was removed; None when there was none.
+  description: The id of the member that an interrupted join of this node had left in etcd, and that was removed; None when there was none.
   returned: success
   type: str
 reset:
-  description: Whether a half-done join, or init, was taken back first.
+  description: Whether the node was reset first, after an interrupted join or init.
   returned: success
   type: bool
 state:
-  description: What the node was found to be; see M(quorum.kubeadm.node_info).
+  description: The state of the node before the task; see M(quorum.kubeadm.node_info).
   returned: success
   type: str
   sample: clean

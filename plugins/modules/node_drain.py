@@ -27,18 +27,18 @@ extends_documentation_fragment:
   - quorum.kubeadm.cluster.wait
 attributes:
   check_mode:
-    description: Says what would be evicted; nothing is.
+    description: Reports the pods that would be evicted.
 options:
   state:
     description:
-      - V(entered) marks the node as being worked on, and does no more. V(drained) cordons it as well, and evicts its pods.
-      - V(left) takes back what this collection did, waits until what was evicted runs again, and removes the mark at the end.
-      - V(moved) only waits until what was evicted runs on other nodes, as before a further node is drained when this one leaves the cluster.
+      - V(entered) only marks the node as under maintenance. V(drained) cordons it as well, and evicts its pods.
+      - V(left) reverts this collection's changes, waits until the evicted workloads run again, and then removes the mark.
+      - V(moved) only waits until the evicted workloads run on other nodes. Use it before draining the next node when this one leaves the cluster.
     type: str
     choices: [entered, drained, left, moved]
     required: true
   run:
-    description: A name for who does so, which the mark contains. An older module of another run that still evicts ends when it sees it.
+    description: An identifier of the run, stored in the mark. A drain that an earlier run left running stops when the identifier changes.
     type: str
     default: by hand
   evict_unmanaged:
@@ -73,7 +73,7 @@ evicted:
   elements: str
   sample: [default/web-6d4b75cb6d-hx2lp]
 cordoned_by_others:
-  description: Whether the node is unschedulable, and not by this collection.
+  description: Whether the node was cordoned by something other than this collection.
   returned: success
   type: bool
 """

@@ -22,12 +22,12 @@ options:
     type: str
   router_id:
     description:
-      - The virtual router's number, to hear on another host than the active router what that says of itself. It needs O(address).
+      - The VRRP router ID. On a backup router, the module then listens for the active router's advertisement. Requires O(address).
     type: int
     version_added: 0.2.0
   state_file:
     description:
-      - The file in which HAProxy's worth is told to keepalived.
+      - The file through which keepalived tracks HAProxy's state.
     type: path
     default: /run/quorum-kubeadm/proxy
   socket:
@@ -66,12 +66,12 @@ proxy:
       sample: true
     heard:
       description: >-
-        The C(address) and C(priority) of the active router, as its next advertisement tells them here; null on the active router itself, and without
+        The C(address) and C(priority) of the active router, from its next advertisement; null on the active router itself, and without
         O(router_id).
       type: dict
       sample: {address: 192.0.2.11, priority: 254}
     worth:
-      description: What O(state_file) says, null when it says nothing. 1 serves and has the address, 0 serves, -1 has no API server yet, -254 is dead.
+      description: The value in O(state_file), or null. 1 means serving with the virtual IP, 0 serving, -1 no API server yet, and -254 down.
       type: int
       sample: 0
     haproxy:
@@ -100,11 +100,11 @@ proxy:
               type: bool
               sample: true
             check_status:
-              description: The result of its last check in HAProxy's words, for instance C(L7OK), C(L4CON) for refused, C(L6RSP) for a bad certificate.
+              description: HAProxy's code for the result of its last check, for instance C(L7OK), C(L4CON) for refused, C(L6RSP) for a bad certificate.
               type: str
               sample: L7OK
             check_result:
-              description: The same for people.
+              description: The same as readable text.
               type: str
               sample: "Layer7 check passed: OK"
             last_change:

@@ -48,12 +48,12 @@ options:
     default: 5
   wait:
     description:
-      - Seconds to go on trying until the server is verified and answers with 200. With it, a server that never does is a failure.
+      - Seconds to retry until the server is verified and answers with 200. If set, the task fails when that time runs out.
     type: float
     default: 0
   must_answer:
     description:
-      - V(false) tells what the server answered last, also when it is not as wanted after O(wait) seconds.
+      - With V(false), the task returns the last response instead of failing after O(wait) seconds.
     type: bool
     default: true
 """

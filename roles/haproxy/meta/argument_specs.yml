@@ -68,7 +68,7 @@ argument_specs:
       haproxy_check_certificate:
         description: >-
           A client certificate that the cluster's CA has signed, and its key, PEM, for the checks of API servers that do not let
-          anonymous users read C(/readyz). Whoever has it may do no more than its name is allowed to.
+          anonymous users read C(/readyz). It grants only the permissions of its subject.
         type: str
         default: ""
         no_log: true
@@ -113,7 +113,7 @@ argument_specs:
         type: int
         default: 16445
       haproxy_monitor_port:
-        description: A port on 127.0.0.1 at which HAProxy answers 200 when it has a living API server and 503 when not.
+        description: A port on 127.0.0.1 at which HAProxy answers 200 when it has a live API server and 503 when not.
         type: int
         default: 16444
       haproxy_state_file:
@@ -121,7 +121,7 @@ argument_specs:
           - >-
             The file in which HAProxy's health is reported to keepalived on the same host, the C(keepalived_state_file) of the role
             P(quorum.kubeadm.keepalived#role).
-          - It must be in a directory of its own below C(/run). Empty for none.
+          - It must be in a dedicated directory below C(/run). Empty for none.
         type: str
         default: ""
       haproxy_virtual_address:

@@ -43,7 +43,7 @@ argument_specs:
           - >-
             1 is healthy and keeps the address, 0 is healthy, -1 ranks below every healthy host, and -2 or less is unusable. keepalived reads the file when it
             changes.
-          - It must be in a directory of its own below C(/run). Empty for none.
+          - It must be in a dedicated directory below C(/run). Empty for none.
         type: str
         default: ""
       keepalived_node:
