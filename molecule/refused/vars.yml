@@ -10,12 +10,12 @@ states:
     host: refused-stranger
     before: [ip address add 198.18.81.10/24 dev eth0]
     after: [ip address del 198.18.81.10/24 dev eth0]
-    said: "cluster_endpoint_address: 198.18.81.10 is in use: a machine that is none of these"
+    said: "cluster_endpoint_address: 198.18.81.10 is in use: a machine outside the inventory"
   - is: a host has the virtual IP for itself
     host: refused-cp1
     before: [ip address add 198.18.81.10/24 dev eth0]
     after: [ip address del 198.18.81.10/24 dev eth0]
-    said: "cluster_endpoint_address: 198.18.81.10 is on an interface of refused-cp1 already, where no HAProxy runs; take it off there"
+    said: "cluster_endpoint_address: 198.18.81.10 is on an interface of refused-cp1 already, where no HAProxy runs; remove it there"
   - is: the gateway is to be the virtual IP
     host: refused-cp1
     words: [--extra-vars=cluster_endpoint_address=198.18.81.1]
@@ -37,12 +37,12 @@ states:
     before: [mkdir -p /etc/cni/net.d, touch /etc/cni/net.d/05-cilium.conflist]
     after: [rm -r /etc/cni]
     words: [--extra-vars=cluster_pod_network=calico]
-    said: "refused-w1: /etc/cni/net.d has 05-cilium.conflist, which containerd would take before Calico's"
+    said: "refused-w1: /etc/cni/net.d has 05-cilium.conflist, which containerd would use instead of Calico's"
   - is: an earlier etcd has left its data
     host: refused-cp1
     before: [mkdir -p /var/lib/etcd/member]
     after: [rm -r /var/lib/etcd]
-    said: "refused-cp1: /var/lib/etcd is not empty: it has member; if nobody needs the data of that earlier etcd, run `rm -r /var/lib/etcd/*` there"
+    said: "refused-cp1: /var/lib/etcd is not empty: it has member; if the data of that earlier etcd is not needed, run `rm -r /var/lib/etcd/*` there"
   - is: an earlier cluster has left a static pod
     host: refused-w1
     before: [mkdir -p /etc/kubernetes/manifests, touch /etc/kubernetes/manifests/etcd.yaml]
@@ -79,7 +79,7 @@ states:
     before: [cp /etc/hosts /root/hosts, "sed -i '1i 127.0.1.1 refused-cp1.example.org refused-cp1' /etc/hosts"]
     after: [mv /root/hosts /etc/hosts]
     words: [--extra-vars=cluster_endpoint_name=refused-cp1.example.org]
-    said: "cluster_endpoint_name: refused-cp1.example.org is a name of refused-cp1 itself; write one that no machine has"
+    said: "cluster_endpoint_name: refused-cp1.example.org is a host name of refused-cp1; write a name that no host has"
   - is: a file that the API server needs is nowhere
     host: refused-cp1
     words:

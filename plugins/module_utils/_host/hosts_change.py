@@ -74,7 +74,7 @@ def set_entries(owner: str, entries: Sequence[Entry], absent: Iterable[str], pat
     own = hosts_file.own_names(before, socket.gethostname())
     mistaken = [entry.name for entry in entries if entry.name.lower() in own] if refuse_own else []
     if mistaken:
-        raise HostsFileError(f"`{mistaken[0]}` is this machine's own name: write one that no machine has")
+        raise HostsFileError(f"`{mistaken[0]}` is this machine's own name: write a name that no host has")
     after = hosts_file.render(before, owner, entries, absent, own)
     template = template_edit(after, owner, Path(root))
     edits = [*([Edit(path, before, after)] if after != before else []), *([template] if template else [])]

@@ -67,7 +67,7 @@ def check(entries: Iterable[Entry]) -> None:
     """Refuse what would be no line of /etc/hosts, and names that every machine has for itself."""
     for entry in entries:
         if is_loopback_name(entry.name):
-            raise HostsFileError(f"`{entry.name}` is every machine's name for itself: write another one")
+            raise HostsFileError(f"`{entry.name}` is a loopback name: write another one")
         if not _NAME.match(entry.name):
             raise HostsFileError(f"`{entry.name}` is not a host name: use letters, digits, dots and hyphens")
         try:

@@ -25,13 +25,13 @@ UNRESOLVED = "sudo: unable to resolve host"
 RESOLVE_OWN_NAME, TIMED_OUT = 'timeout 3 getent ahosts "$(uname -n)"', 124
 # What is looked for, in this order, and what helps. Of a longer text, the line that has it is shown.
 ADVICE = (
-    ("REMOTE HOST IDENTIFICATION HAS CHANGED", "if the machine was installed anew, remove its old key with `ssh-keygen -R` and connect once with `ssh`"),
+    ("REMOTE HOST IDENTIFICATION HAS CHANGED", "if the machine was reinstalled, remove its old key with `ssh-keygen -R` and connect once with `ssh`"),
     ("Host key verification failed|authenticity of host", "connect once with `ssh`, which asks whether to trust the host's key"),
     # Of these keys OpenSSH says afterwards that permission was denied.
     ("UNPROTECTED PRIVATE KEY FILE|bad permissions", "run `chmod 600` on that file"),
-    ("incorrect passphrase", "give the key to an agent by `ssh-add`"),
+    ("incorrect passphrase", "add the key to ssh-agent with `ssh-add`"),
     ("o such identity|Load key .*: (No such|invalid format|error in libcrypto)", "write the path of the private key into ansible_ssh_private_key_file"),
-    ("Permission denied|Too many authentication failures", "write user and key with which `ssh` works into ansible_user and ansible_ssh_private_key_file"),
+    ("Permission denied|Too many authentication failures", "set ansible_user and ansible_ssh_private_key_file to a user and key that work with `ssh`"),
     ("Could not resolve hostname", "write the host's address into ansible_host"),
     ("connection plugin .* was not found", "write ssh into ansible_connection, or leave it out"),
     ("Invalid become method", "write sudo into ansible_become_method, or leave it out"),
@@ -40,8 +40,8 @@ ADVICE = (
     ("Please login as the user", "write that user into ansible_user, and ansible_become: true"),
     ("account is currently not available", "write a user with a shell into ansible_user"),
     ("assword (change required|has expired)", "log in once with `ssh`, and change the password"),
-    ("No space left on device", "make room on the host's disk"),
-    ("Failed to create temporary directory", "write a directory that the user may write to into ansible_remote_tmp"),
+    ("No space left on device", "free some disk space on the host"),
+    ("Failed to create temporary directory", "set ansible_remote_tmp to a directory that the user can write to"),
     ("not in the sudoers file|not allowed to execute|may not run sudo", "allow the user to run everything with sudo, or write another ansible_user"),
     ("Missing \\w+ password|a password is required", "run with --ask-become-pass, or write ansible_become_password into a vault"),
     # Ansible may not know the prompt of sudo-rs (ansible/ansible#85837); Ubuntu has the classic sudo beside it.

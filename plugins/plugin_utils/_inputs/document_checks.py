@@ -85,12 +85,12 @@ def _mirrors(mirrors: list[dict[str, Any]]) -> Iterator[Fault]:
     for number, mirror in enumerate(mirrors, 1):
         registry = mirror.get("registry")
         if registry in _DOCKER_HUB:
-            yield f"its entry {number} has the registry {registry}, which no image names", "write docker.io"
+            yield f"its entry {number} has the registry {registry}, which does not occur in image names", "write docker.io"
             continue
         # What has neither dot nor port is a part of a name on docker.io.
         if not isinstance(registry, str) or not re.fullmatch(rf"_default|localhost|(?=.*[.:])[A-Za-z0-9][A-Za-z0-9.-]*(:{PORT_TEXT})?", registry):
             every = ", or _default for all that have no entry"
-            what = f"the registry {registry!r}, which is no name of one" if registry else "no registry"
+            what = f"the registry {registry!r}, which is not a registry name" if registry else "no registry"
             yield f"its entry {number} has {what}", f"write its name as in images, with a port if there is one, such as registry: docker.io{every}"
             continue
         endpoints = mirror.get("endpoints")
@@ -101,10 +101,10 @@ def _mirrors(mirrors: list[dict[str, Any]]) -> Iterator[Fault]:
         unknown = sorted((set(mirror) - {"registry", "endpoints", "server"}).union(*(set(one) - _ENDPOINT_FIELDS for one in endpoints)))
         if unknown:
             known = "url, override_path, skip_verify, ca, client_certificate, username and password"
-            yield f"{registry} has {', '.join(unknown)}", f"write registry, endpoints and server; and of an endpoint {known}"
+            yield f"{registry} has {', '.join(unknown)}", f"the keys are registry, endpoints and server; those of an endpoint are {known}"
         for url in [one.get("url", "") for one in endpoints] + ([mirror["server"]] if "server" in mirror else []):
             if re.match("[^/]*//[^/]*@", str(url)):
-                yield f"{registry} has a URL with a login in it", "write username and password beside url"
+                yield f"{registry} has a URL that contains credentials", "use the keys username and password instead"
             else:
                 yield from _url(str(url))
         for endpoint in endpoints:
@@ -122,14 +122,14 @@ def _endpoint(endpoint: dict[str, Any]) -> Iterator[Fault]:
     path = re.sub("^[^/]*//[^/]*|/+$", "", str(endpoint.get("url", "")))
     # containerd adds the /v2 of the registries' API to what does not end with it, and nothing with override_path.
     if "/v2/" in path and "override_path" not in endpoint:
-        yield "a url that goes on after the /v2 of the registry's API", "write override_path: true beside it"
+        yield "a url with a path after /v2", "add override_path: true"
     elif not path and endpoint.get("override_path") is True:
-        yield "override_path beside a url without a path", "leave it out, or write the whole path into url, such as https://registry.example.org/v2/k8s"
+        yield "override_path, but a url without a path", "leave it out, or write the whole path into url, such as https://registry.example.org/v2/k8s"
     for name in ("override_path", "skip_verify"):
         if not isinstance(endpoint.get(name, False), bool):
             yield f"{name}, which is {shown(endpoint[name])}", field_advice("bool", endpoint[name])
     if "-----BEGIN CERTIFICATE-----" not in str(endpoint.get("ca", "-----BEGIN CERTIFICATE-----")):
-        yield "ca, which is no certificate", "write it in PEM, such as ca: \"{{ lookup('ansible.builtin.file', inventory_dir ~ '/registry-ca.pem') }}\""
+        yield "ca, which is not a certificate", "write it in PEM, such as ca: \"{{ lookup('ansible.builtin.file', inventory_dir ~ '/registry-ca.pem') }}\""
     if "client_certificate" in endpoint:
         yield from ((f"client_certificate, which {wrong}", write) for wrong, write in _certificate_and_key(str(endpoint["client_certificate"])))
     login = [endpoint[name] for name in ("username", "password") if name in endpoint]
@@ -138,7 +138,7 @@ def _endpoint(endpoint: dict[str, Any]) -> Iterator[Fault]:
     # Some passwords are JSON of several lines.
     elif not all(isinstance(word, str) and word and word == word.strip() for word in login) or ":" in "".join(login[:1]):
         write = "write username, without a colon, and password as texts, in quotes if they look like numbers, and without a line break at the end"
-        yield "a login that is not one", write
+        yield "invalid credentials", write
 
 
 def _http_proxy(value: str) -> Iterator[Fault]:
@@ -148,7 +148,7 @@ def _http_proxy(value: str) -> Iterator[Fault]:
     """
     login = "([A-Za-z0-9._:~!$&()*+,;=-]|%[0-9A-Fa-f]{2})+@"
     if not re.fullmatch(rf"https?://({login})?([A-Za-z0-9.-]+|\[[0-9A-Fa-f:]+\])(:{PORT_TEXT})?/?", value):
-        yield "is not the URL of a proxy", "write such as http://proxy.example.org:3128, and special characters of a password as %40 for @"
+        yield "is not the URL of a proxy", "write a URL such as http://proxy.example.org:3128, and percent-encode special characters in a password (%40 for @)"
 
 
 def _no_proxy(value: list[str]) -> Iterator[Fault]:
@@ -157,7 +157,7 @@ def _no_proxy(value: list[str]) -> Iterator[Fault]:
         is_network = _network_around(text) is not None and re.fullmatch("[^/]+(/[0-9]+)?", text)
         if not is_network and (not is_dns_name(re.sub(r"^\*?\.", "", text).lower()) or is_numeric_name(text.lower())):
             yield (
-                f"{text!r} is no name, domain, address or network",
+                f"{text!r} is not a host name, domain, address or network",
                 "write one in each item of the list, without a port, such as registry.example.org, .example.org or 192.0.2.0/24",
             )
 
@@ -167,7 +167,7 @@ def _files(value: list[dict[str, Any]]) -> Iterator[Fault]:
     for number, file in enumerate(value, 1):
         path = file.get("path")
         if not isinstance(path, str) or not path.startswith("/") or os.path.normpath(path) != path:
-            wrong = f"has the path {path!r}, which is no absolute path of a file" if path else "has no path"
+            wrong = f"has the path {path!r}, which is not an absolute file path" if path else "has no path"
             yield f"its file {number} {wrong}", "write an absolute one, such as path: /etc/kubernetes/audit/policy.yaml"
             continue
         if path.startswith(tuple(f"{directory}/" for directory in KUBEADMS_OWN)):
@@ -194,7 +194,7 @@ def _files(value: list[dict[str, Any]]) -> Iterator[Fault]:
     for path in paths:
         inner = next((other for other in paths if isinstance(path, str) and isinstance(other, str) and other.startswith(f"{path}/")), None)
         if inner:
-            yield f"{path} is a file, and the directory of {inner}", "give one of them another path"
+            yield f"{path} is a file, but also the parent directory of {inner}", "give one of them another path"
 
 
 # The names that the plan has for hosts of the cluster (firewall_rules.py).
@@ -209,7 +209,10 @@ def _firewall_ports(value: list[dict[str, Any]]) -> Iterator[Fault]:
             yield f"its entry {number} has the port {opening.get('port')!r}", "write port and protocol, such as port: 8472/udp or port: 30000-32767/tcp"
         sources = opening.get("from", ["nodes"])
         if not isinstance(sources, list) or not sources:
-            yield f"its entry {number} has from, which is {shown(sources)}", "write a list, such as from: [nodes, 192.0.2.0/24], or leave it out for everybody"
+            yield (
+                f"its entry {number} has from, which is {shown(sources)}",
+                "write a list, such as from: [nodes, 192.0.2.0/24], or leave it out to allow all sources",
+            )
             continue
         for source in sources:
             if source not in FIREWALL_PEERS and not _is_network(source):
@@ -218,7 +221,7 @@ def _firewall_ports(value: list[dict[str, Any]]) -> Iterator[Fault]:
                 yield f"its entry {number} has {source!r} in from", write
             elif source.endswith("/0"):
                 # ufw shows such a rule as one without sources.
-                yield f"its entry {number} has {source} in from, which is everybody", "leave from out"
+                yield f"its entry {number} has {source} in from, which matches all sources", "leave from out"
         unknown = sorted(set(opening) - {"port", "from"})
         if unknown:
             yield f"its entry {number} has {', '.join(unknown)}", "write port and from"
@@ -231,7 +234,7 @@ def _is_network(value: Any) -> bool:
         return False
 
 
-NEW_SECRET = "make one by `head -c 32 /dev/urandom | base64`"
+NEW_SECRET = "generate one with `head -c 32 /dev/urandom | base64`"
 
 
 def _encryption_keys(value: list[dict[str, str]]) -> Iterator[Fault]:
@@ -240,7 +243,7 @@ def _encryption_keys(value: list[dict[str, str]]) -> Iterator[Fault]:
         name, secret = key.get("name"), key.get("secret")
         if set(key) != {"name", "secret"} or not isinstance(name, str) or not re.fullmatch(r"[A-Za-z0-9._-]+", name):
             write = "write name (letters, digits, dots, dashes and underscores, in quotes if it looks like a number) and secret"
-            yield f"its key {number} has no plain name, no secret, or something else", write
+            yield f"its key {number} has an invalid name, no secret, or an unknown field", write
             continue
         content = decoded(secret) if isinstance(secret, str) else None
         if content is None:
@@ -249,7 +252,7 @@ def _encryption_keys(value: list[dict[str, str]]) -> Iterator[Fault]:
             yield f"the secret of {name} has {len(content)} bytes instead of 32", NEW_SECRET
     names = [key.get("name") for key in value]
     for name in dict.fromkeys(name for name in names if name and names.count(name) > 1):
-        yield f"{name} is listed more than once", "give each key a name of its own, which no earlier one has had"
+        yield f"{name} is listed more than once", "give each key a unique name that has not been used before"
 
 
 # The resources of the core group that etcd holds.
@@ -265,19 +268,19 @@ def _encrypted_resources(value: list[str]) -> Iterator[Fault]:
         yield "is empty", "write [secrets], or leave out cluster_encryption_keys"
     for name in value:
         if not re.fullmatch(rf"[a-z][a-z0-9]*(\.{_LABEL})*", name) or name.endswith((".events.k8s.io", ".extensions")):
-            yield f"has {name!r}, which is no resource that can be encrypted", "write plural names, with their group: secrets, widgets.example.org"
+            yield f"has {name!r}, which is not a resource that can be encrypted", "write plural names, with their group: secrets, widgets.example.org"
         elif "." not in name and name not in _OF_CORE:
             # An API server starts with it, and encrypts nothing.
             meant = difflib.get_close_matches(name, _OF_CORE, n=1, cutoff=0.8)
             advice = f"did you mean {meant[0]}?" if meant else "write the plural, and its group after a dot, such as deployments.apps"
-            yield f"has {name!r}, which is no resource without a group", advice
+            yield f"has {name!r}, which is not a resource of the core API group", advice
     for name in dict.fromkeys(name for name in value if value.count(name) > 1):
         yield f"has {name} more than once", "write it once"
 
 
 def _socket_path(value: str) -> Iterator[Fault]:
     if not re.fullmatch(r"(/[A-Za-z0-9._-]+){2,}", value):
-        yield f"{value!r} is no path of a socket in a directory of its own", "write an absolute one, such as /run/kms/kms.sock"
+        yield f"{value!r} is not the path of a socket in a dedicated directory", "write an absolute one, such as /run/kms/kms.sock"
 
 
 def _kernel_modules(value: list[str]) -> Iterator[Fault]:
@@ -316,9 +319,9 @@ def _sysctls(value: dict[str, Any]) -> Iterator[Fault]:
         if not isinstance(name, str) or not re.fullmatch(r"[a-z]+([./][A-Za-z0-9_*:@./-]+)+", name):
             yield f"has {name!r}, which is not the name of a kernel parameter", "write it as in sysctl.conf, such as vm.max_map_count"
         elif isinstance(setting, bool) or not isinstance(setting, (str, int, float)) or not " ".join(_printed(setting)).isprintable() or not _printed(setting):
-            yield f"has {name}, which is {shown(setting)}", "write the number or the text that the kernel is to get, such as 1"
+            yield f"has {name}, which is {shown(setting)}", "write the value as a number or a string, such as 1"
         elif _is_no_value(name, str(setting).strip()):
-            yield f"has {name} with {setting!r}, which is neither a number nor a text that the kernel takes", "write the number alone, without unit and comment"
+            yield f"has {name} with {setting!r}, which is not a valid value for a kernel parameter", "write the number alone, without unit and comment"
         elif name.replace("/", ".") in _NEEDED_SYSCTLS and str(setting).strip() != "1":
             yield f"has {name} with {setting}, and Kubernetes needs 1", "leave it out"
 
@@ -326,4 +329,4 @@ def _sysctls(value: dict[str, Any]) -> Iterator[Fault]:
 def _workloads(value: list[dict[str, Any]]) -> Iterator[Fault]:
     for workload in value:
         if not {"kind", "name"} <= set(workload) <= {"kind", "namespace", "name"} or workload["kind"] not in ("DaemonSet", "Deployment"):
-            yield f"{json.dumps(workload)} names no workload", "write kind (DaemonSet or Deployment), namespace and name"
+            yield f"{json.dumps(workload)} does not identify a workload", "write kind (DaemonSet or Deployment), namespace and name"

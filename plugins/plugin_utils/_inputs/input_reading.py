@@ -112,7 +112,7 @@ def _faults(definition: Field[Any], value: Any) -> Iterator[Fault]:
     check: Check | None = definition.metadata["check"]
     one_of = "write " + " or ".join([", ".join(choices[:-1]), choices[-1]] if len(choices) > 1 else choices)
     if any(text.startswith("$ANSIBLE_VAULT;") for text in texts(value)):
-        yield "is encrypted, and Ansible takes it for a text", "write `!vault |` before the encrypted lines, as `ansible-vault encrypt_string` prints it"
+        yield "is encrypted, but Ansible reads it as plain text", "write `!vault |` before the encrypted lines, as `ansible-vault encrypt_string` prints it"
     elif not kind.accepts(value):
         yield (f"is {shown(value)}", one_of) if choices else _type_fault(definition, kind, value)
     elif value == definition.metadata["default"]:

@@ -40,21 +40,21 @@ def _host_address(value: str) -> Iterator[Fault]:
     yield from _address(value)
     address = as_address(value)
     if address is not None and (address.is_loopback or address.is_unspecified or address.is_multicast or address.is_link_local or address.is_reserved):
-        yield f"{value} is no address at which other hosts reach one", "write one of the hosts' network, such as 192.0.2.10"
+        yield f"{value} is not an address that other hosts can reach", "write an address in the hosts' network, such as 192.0.2.10"
 
 
 def _endpoint_name(value: str) -> Iterator[Fault]:
     if as_address(value) is not None or not is_dns_name(value) or is_numeric_name(value):
         yield f"{value!r} is not a DNS name", "write one in lower case, such as api.example.org (the address goes into cluster_endpoint_address)"
     elif re.match(r"kubernetes\.default(\.|$)", value):
-        yield f"{value} is the API servers' own Service in every cluster", "write another name, such as api.example.org"
+        yield f"{value} is reserved for the API server's Service", "write another name, such as api.example.org"
 
 
 def _dns_domain(value: str) -> Iterator[Fault]:
     if not is_dns_name(value) or is_numeric_name(value):
         yield f"{value!r} is not a DNS name", "write one in lower case, such as cluster.local"
     elif value.startswith("svc."):
-        yield f"{value} begins with svc, which stands before the domain in the name of every Service", f"write {value.removeprefix('svc.')}"
+        yield f"{value} begins with svc, which Kubernetes already adds to every Service name", f"write {value.removeprefix('svc.')}"
 
 
 def _port(value: int) -> Iterator[Fault]:
@@ -71,14 +71,14 @@ def _connections(value: int) -> Iterator[Fault]:
     """Each takes two open files, of which a process can have 1048576 (fs.nr_open)."""
     yield from _positive(value)
     if value > 500000:
-        yield f"{value} is more than a process can have", "write a number up to 500000"
+        yield f"{value} exceeds the limit of a process", "write a number up to 500000"
     elif 0 < value < 100:
         yield f"{value} is too small: each node has several connections, and each client one", "write 100 or more"
 
 
 def _budget(value: float) -> Iterator[Fault]:
     if not (math.isfinite(value) and value > 0):
-        yield f"{value} is no duration", "write seconds, such as 1 or 0.8"
+        yield f"{value} is not a valid duration", "write seconds, such as 1 or 0.8"
 
 
 def _check_interval(value: int) -> Iterator[Fault]:
@@ -90,12 +90,12 @@ def _check_interval(value: int) -> Iterator[Fault]:
 def _answer_time(value: int) -> Iterator[Fault]:
     """Seconds are the usual slip."""
     if value < 20:
-        yield f"{value} ms are too short for an answer", "write milliseconds, 20 or more"
+        yield f"{value} ms is too short for a response", "write milliseconds, 20 or more"
 
 
 def _advert(value: int) -> Iterator[Fault]:
     if value not in range(10, 40960, 10):
-        yield f"{value} is not an interval of VRRP", "write milliseconds from 10 to 40950, in steps of ten"
+        yield f"{value} is not a valid VRRP interval", "write milliseconds from 10 to 40950, in steps of ten"
 
 
 def _election(value: int) -> Iterator[Fault]:
@@ -110,7 +110,7 @@ def _certificate_and_key(value: str) -> Iterator[Fault]:
         example = "\"{{ lookup('ansible.builtin.file', inventory_dir ~ '/certificate.pem') }}\""
         yield "is not a certificate with its key", f"write both, PEM, one after the other, such as {example}"
     elif "ENCRYPTED" in value:
-        yield "has a key with a password, which no daemon can ask for", "decrypt it with `openssl pkey`, and keep it in a vault"
+        yield "has a password-protected key, which a daemon cannot load", "decrypt it with `openssl pkey`, and keep it in a vault"
 
 
 def _router_id(value: int) -> Iterator[Fault]:
@@ -180,7 +180,7 @@ def _subnets(smallest: Mapping[int, int], largest: Mapping[int, int]) -> Check:
             else:
                 networks.append(network)
         if len(networks) > 2 or (len(networks) == 2 and networks[0].version == networks[1].version):
-            yield f"{', '.join(value)} is more than one network of a family", "write one network, or one IPv4 and one IPv6 network"
+            yield f"{', '.join(value)} is more than one network of the same IP family", "write one network, or one IPv4 and one IPv6 network"
         for network in networks:
             if not largest[network.version] <= network.prefixlen <= smallest[network.version]:
                 yield (
@@ -201,7 +201,7 @@ def _url(value: str) -> Iterator[Fault]:
     if not re.fullmatch(r"https?://[^/\s]+\S*", value):
         yield f"{value!r} is not a URL", "begin it with https://, without spaces"
     elif not re.match(rf"https?://([^/@]*@)?([^/:@]+|\[[^/\]]+\])(:{PORT_TEXT})?([/?#]|$)", value):
-        yield f"{value!r} has a port that is none", "write a number from 1 to 65535, or leave it out"
+        yield f"{value!r} has an invalid port", "write a number from 1 to 65535, or leave it out"
 
 
 def _repository_url(value: str) -> Iterator[Fault]:
@@ -212,16 +212,16 @@ def _repository_url(value: str) -> Iterator[Fault]:
         yield f"{value} has no packages, which are in a directory for each minor version", "write https://pkgs.k8s.io/core:/stable:/v{minor}, or leave it out"
     kind = re.search("/(deb|rpm)/?$", value)
     if kind:
-        yield f"{value!r} ends with the kind of packages, which each node adds by itself", f"write {value[: kind.start()]}"
+        yield f"{value!r} ends with the package format, which is added automatically", f"write {value[: kind.start()]}"
     for name in sorted({*re.findall("{[^}]*}?", value)} - {"{minor}"}):
-        yield f"{value!r} has {name}, which stands for nothing", "write {minor}, which stands for the version's first two numbers"
+        yield f"{value!r} has {name}, which is not a known placeholder", "write {minor}, which is replaced by the minor version"
 
 
 def _distributions_url(value: str) -> Iterator[Fault]:
     yield from _url(value)
     system = re.search("/(debian|ubuntu|centos|rhel|fedora)/?$", value)
     if system:
-        yield f"{value!r} ends with a distribution, which each node adds by itself", f"write {value[: system.start()]}"
+        yield f"{value!r} ends with a distribution, which is added automatically", f"write {value[: system.start()]}"
     elif re.match("https?://download[.]docker[.]com", value) and not re.search("/linux/?$", value):
         yield f"{value} is not the directory that contains the distributions", "write https://download.docker.com/linux, or leave it out"
 
@@ -253,13 +253,13 @@ def _image_repository(value: str) -> Iterator[Fault]:
     if re.match("k8s[.]gcr[.]io|gcr[.]io/google[_-]containers", value):
         yield f"{value} has had no new images since 2023", "write registry.k8s.io, or a mirror of it"
     elif value in ("docker.io", "quay.io", "ghcr.io"):
-        yield f"{value} has nothing of Kubernetes but what somebody has copied there", f"write registry.k8s.io, or the path of a copy, such as {value}/example"
+        yield f"{value} does not host the official Kubernetes images", f"write registry.k8s.io, or the path of a copy, such as {value}/example"
 
 
 def _bundle_path(value: str) -> Iterator[Fault]:
     yield from _controller_path(value)
     for name in sorted({*re.findall("{[^}]*}?", value)} - {"{version}"}):
-        yield f"{value!r} has {name}, which stands for nothing", "write {version}, which stands for the version of Kubernetes"
+        yield f"{value!r} has {name}, which is not a known placeholder", "write {version}, which is replaced by the Kubernetes version"
 
 
 def _file_path(value: str) -> Iterator[Fault]:
@@ -272,14 +272,14 @@ def _controller_path(value: str) -> Iterator[Fault]:
     if not value.startswith(("/", "~")):
         yield f"{value!r} is not an absolute path on the controller", f"write one, such as {_absolute(value)}"
     elif not os.path.expanduser(value).startswith("/"):
-        yield f"{value!r} is in the home directory of a user whom the controller does not know", "write another path, such as ~/kubeconfig"
+        yield f"{value!r} is in the home directory of a user that does not exist on the controller", "write another path, such as ~/kubeconfig"
 
 
 def _controller_paths_or_urls(value: list[str]) -> Iterator[Fault]:
     for text in value:
         yield from (_url if re.match("https?://", text) else _controller_path)(text)
         if re.match("https?://git(hub|lab)[^/]*/.*/blob/", text):
-            yield f"{text} shows the file in a page", f"write {text.replace('/blob/', '/raw/', 1)}"
+            yield f"{text} is a web page, not the raw file", f"write {text.replace('/blob/', '/raw/', 1)}"
 
 
 def _controller_path_or_url(value: str) -> Iterator[Fault]:
@@ -309,7 +309,7 @@ _CHECK_OF_SOMETHING = re.compile("(Port|Service|FileExisting|FileAvailable|FileC
 def _preflight_errors(value: list[str]) -> Iterator[Fault]:
     joined = next((name for name in value if re.search(r"[,\s]", name)), None)
     if joined is not None:
-        yield f"has {joined!r}, which is no name of a check", f"write [{', '.join(joined.replace(',', ' ').split())}]"
+        yield f"has {joined!r}, which is not the name of a check", f"write [{', '.join(joined.replace(',', ' ').split())}]"
         return
     known = [name.lower() for name in PREFLIGHT_CHECKS]
     for name in value:
@@ -318,13 +318,16 @@ def _preflight_errors(value: list[str]) -> Iterator[Fault]:
             meant = meant or next((one for one in PREFLIGHT_CHECKS if name and (one.lower() in name.lower() or name.lower() in one.lower())), None)
             yield f"has {name!r}, which kubeadm does not know", f"did you mean {meant}?" if meant else f"write one of {', '.join(PREFLIGHT_CHECKS)}"
     if len(value) > 1 and "all" in [name.lower() for name in value]:
-        yield "has all and further checks, which kubeadm refuses", "write [all] alone"
+        yield "combines all with other checks, which kubeadm refuses", "write [all] alone"
 
 
 def _calendar(value: str) -> Iterator[Fault]:
     """Whether it can be one of systemd's calendar expressions; systemd itself has the last word (systemd.time(7))."""
     if not _CALENDAR.fullmatch(value):
-        yield f"{value!r} is no time that systemd knows", 'write daily, or such as "*-*-* 00/6:00:00" for every six hours; see `systemd-analyze calendar`'
+        yield (
+            f"{value!r} is not a systemd calendar expression",
+            'write daily, or an expression such as "*-*-* 00/6:00:00" for every six hours; see `systemd-analyze calendar`',
+        )
 
 
 def _some_of(number: str) -> str:

@@ -147,7 +147,7 @@ def authentication_faults(fields: Mapping[str, Any]) -> Iterator[Fault]:
     paths = [condition.get("path") for condition in (anonymous or {}).get("conditions", [])]
     missing = [path for path in ("/livez", "/readyz", CLUSTER_INFO) if paths and path not in paths]
     if anonymous is not None and not anonymous.get("enabled"):
-        yield "has anonymous without enabled: true, with which the kubelet's probes fail and restart the API server without end", _conditions()
+        yield "has anonymous without enabled: true, so the kubelet's probes would fail and keep restarting the API server", _conditions()
     elif missing:
         yield f"has anonymous.conditions without {', '.join(missing)}, which probes of the API servers and nodes that join read", _conditions()
 

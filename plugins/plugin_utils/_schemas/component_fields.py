@@ -188,7 +188,7 @@ def kubelet_faults(fields: Mapping[str, Any]) -> Iterator[Fault]:
     if fields.get("readOnlyPort") in (10250, fields.get("healthzPort", 10248)):
         yield f"has readOnlyPort {fields['readOnlyPort']}, which is another port of the kubelet", "write 10255, or leave it out"
     if fields.get("reservedSystemCPUs") and (fields.get("systemReservedCgroup") or fields.get("kubeReservedCgroup")):
-        yield "has reservedSystemCPUs beside systemReservedCgroup or kubeReservedCgroup, with which no kubelet starts", "leave one of them out"
+        yield "has reservedSystemCPUs beside systemReservedCgroup or kubeReservedCgroup, so the kubelet cannot start", "leave one of them out"
     enforced = fields.get("enforceNodeAllocatable", [])
     for one in enforced:
         yield from unknown_name("part", one, ENFORCED, "enforceNodeAllocatable")
@@ -207,7 +207,7 @@ def kubelet_faults(fields: Mapping[str, Any]) -> Iterator[Fault]:
     if fields.get("cpuManagerPolicy") == "static" and not reserved:
         yield "has cpuManagerPolicy static, which needs a part of the processors for the system", 'write such as systemReserved: {cpu: "500m"} beside it'
     if fields.get("memoryManagerPolicy") == "Static" and not fields.get("reservedMemory"):
-        wrong = "has memoryManagerPolicy Static, with which no kubelet starts without reservedMemory"
+        wrong = "has memoryManagerPolicy Static, so the kubelet cannot start without reservedMemory"
         yield wrong, "write it beside it: as much as systemReserved, kubeReserved and evictionHard have of memory, by default 100Mi"
     for suite in fields.get("tlsCipherSuites", []):
         yield from unknown_name("cipher suite", suite, CIPHER_SUITES, "tlsCipherSuites")

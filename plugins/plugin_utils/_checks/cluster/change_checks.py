@@ -81,7 +81,7 @@ def check_read_files(situation: Situation) -> Iterator[Problem]:
         yield Problem(
             listed(joining),
             f"would not start as a control plane: the cluster's API servers read {listed(missing)}, which the inventory does not describe any more",
-            "run `ansible-playbook quorum.kubeadm.reconfigure` first, which takes that out of the cluster's settings",
+            "run `ansible-playbook quorum.kubeadm.reconfigure` first, which removes it from the cluster's configuration",
         )
 
 
@@ -101,7 +101,7 @@ def _changed_documents(situation: Situation, documents: Documents) -> Iterator[P
         yield Problem(
             "cluster_kubeadm_config",
             f"has {name} {wanted}, but the cluster's CA was made for {there}",
-            "write the cluster's value, or leave it out; a CA that is there keeps its dates",
+            "write the cluster's value, or leave it out; the validity of an existing CA cannot be changed",
         )
     etcd = ((yaml.safe_load(documents["cluster"] or "") or {}).get("etcd") or {}).get("local") or {}
     described = (inputs.kubeadm_config.get("etcd") or {}).get("local") or {}
@@ -110,5 +110,5 @@ def _changed_documents(situation: Situation, documents: Documents) -> Iterator[P
             yield Problem(
                 "cluster_kubeadm_config",
                 f"has etcd.local.{name} {listed(described.get(name) or []) or 'not'}, but the cluster has {listed(etcd.get(name) or []) or 'none'}",
-                "write the cluster's value; these names are in certificates that kubeadm makes when a node joins, and keeps when it renews them",
+                "write the cluster's value; these names are in certificates that kubeadm creates when a node joins, and keeps when it renews them",
             )

@@ -50,13 +50,13 @@ def check_clusters(situation: Situation) -> Iterator[Problem]:
             yield Problem(
                 host.host,
                 "is a control plane of the cluster, but a worker in the inventory",
-                f"move it to the control planes, or take it out of the cluster first, by `{remove_command([host.host])}`",
+                f"move it to the control planes, or remove it from the cluster first, with `{remove_command([host.host])}`",
             )
         elif host.state == "worker" and host.control_plane:
             yield Problem(
                 host.host,
                 "is a worker of the cluster, but a control plane in the inventory",
-                f"move it to the workers, or take it out of the cluster first, by `{remove_command([host.host])}`",
+                f"move it to the workers, or remove it from the cluster first, with `{remove_command([host.host])}`",
             )
         elif host.state == "worker" and course.initialise and host.ca_hash is None:
             yield Problem(host.host, "is a worker of a cluster that has no control plane here", "run `kubeadm reset` on it")
@@ -80,8 +80,8 @@ def check_outside_etcd(situation: Situation) -> Iterator[Problem]:
     if hosts:
         yield Problem(
             listed(hosts),
-            f"etcd on {situation.course.primary} knows no member there: the cluster was restored, or the member was removed, while the machine was away",
-            f"if nobody needs the data that are left there, run `{remove_command(hosts)}`, and then `ansible-playbook quorum.kubeadm.site`, "
+            f"etcd on {situation.course.primary} has no member for this host: the cluster was restored, or the member was removed, while the machine was down",
+            f"if its remaining data is not needed, run `{remove_command(hosts)}`, and then `ansible-playbook quorum.kubeadm.site`, "
             "which joins it again",
         )
 
@@ -150,7 +150,7 @@ def check_serving(situation: Situation) -> Iterator[Problem]:
         yield Problem(
             "etcd",
             f"has lost its quorum ({lost}), and without it no member can be removed or added",
-            "start one of these machines again; if their disks are lost, restore the cluster from a snapshot by `ansible-playbook quorum.kubeadm.restore`",
+            "start one of these machines again; if their disks are lost, restore the cluster from a snapshot with `ansible-playbook quorum.kubeadm.restore`",
         )
     elif silent and not situation.course.serving:
         why = "; ".join(f"{host.host}: {host.found['api_problem']}" for host in silent if host.found and host.found["api_problem"])
@@ -160,12 +160,12 @@ def check_serving(situation: Situation) -> Iterator[Problem]:
             why = f"certificates have expired on {listed(host.host for host in expired)}: {names}"
         yield Problem(
             listed(host.host for host in silent),
-            "belongs to a cluster, but no API server of it is ready" + (f" ({why})" if why else ""),
+            "belongs to a cluster, but none of its API servers is ready" + (f" ({why})" if why else ""),
             "run `ansible-playbook quorum.kubeadm.renew_certificates`" if expired else "repair one: see `journalctl -u kubelet` and /var/log/pods there",
         )
     living = situation.request.cluster
     if living is not None and not living["reachable"]:
-        said = f"its API server is ready, but does not describe the cluster: {living['reason']}"
+        said = f"its API server is ready, but the cluster's state could not be read: {living['reason']}"
         yield Problem(situation.course.primary, said, "run again, or see the API server's log there")
 
 

@@ -37,10 +37,10 @@ def check_addresses(situation: Situation) -> Iterator[Problem]:
     addresses = grouped((host for host in situation.hosts.values() if host.address), lambda host: host.address)
     for address, hosts in addresses.items():
         if len(hosts) > 1 and _is_one_machine(situation, hosts):
-            write = "write into ansible_host of each where it is, or take one of them out of the inventory"
-            yield Problem(listed(hosts), f"are one machine, that of {address}", write)
+            write = "correct ansible_host, or remove one of them from the inventory"
+            yield Problem(listed(hosts), f"are the same machine, at {address}", write)
         elif len(hosts) > 1:
-            yield Problem(listed(hosts), f"have the same address {address}", "give each its own by cluster_node_address")
+            yield Problem(listed(hosts), f"have the same address {address}", "give each a different cluster_node_address")
     for host in situation.hosts.values():
         own = [str(address) for _name, address, _network in host.networks() if not address.is_loopback]
         subject = f"cluster_node_address of {host.host}"

@@ -60,28 +60,30 @@ def check_static_pods(situation: Situation) -> Iterator[Problem]:
                 yield Problem(subject, wrong, f"write {name}.extraVolumes: [{{name: files, hostPath: {directory}, mountPath: {directory}}}] beside it")
     flags = _flags(config.get("apiServer", {}))
     if flags.get("anonymous-auth", "").lower() == "false":
-        wrong = "has anonymous-auth false, with which the kubelet's probes fail and restart the API server without end"
-        yield Problem(subject, wrong, "write cluster_authentication_config in its place, with anonymous.conditions for /livez, /readyz and /healthz")
+        wrong = "has anonymous-auth false, so the kubelet's probes would fail and keep restarting the API server"
+        yield Problem(subject, wrong, "use cluster_authentication_config instead, with anonymous.conditions for /livez, /readyz and /healthz")
         return
     if flags.get("allow-privileged", "").lower() == "false":
-        yield Problem(subject, "has allow-privileged false, with which neither kube-proxy nor a pod network runs", "leave it out")
+        yield Problem(subject, "has allow-privileged false, which prevents kube-proxy and the pod network from running", "leave it out")
     of_etcd = _flags(config.get("etcd", {}).get("local", {}))
     election = situation.inputs.etcd_election_timeout or ETCD_ELECTION_TIMEOUT
     if 5 * int(of_etcd.get("heartbeat-interval", "0")) > election:
-        wrong = f"has heartbeat-interval {of_etcd['heartbeat-interval']}, of which etcd wants five in the {election} ms until an election"
+        wrong = (
+            f"has heartbeat-interval {of_etcd['heartbeat-interval']}, but etcd requires the election timeout, {election} ms, to be at least five times as long"
+        )
         yield Problem(subject, wrong, "write a lower one, or raise cluster_etcd_election_timeout")
     for name in of_etcd:
         if name.startswith("experimental-") and situation.kubernetes_minor >= 37 and "imageTag" not in config["etcd"]["local"]:
             meant = name.removeprefix("experimental-")
-            yield Problem(subject, f"has the flag {name}, with which etcd 3.7 does not start", f"write {meant}" if meant in OF_ETCD else "leave it out")
+            yield Problem(subject, f"has the flag {name}, which prevents etcd 3.7 from starting", f"write {meant}" if meant in OF_ETCD else "leave it out")
     pair = ("oidc-issuer-url", "oidc-client-id")
     lacking = [name for name in pair if name not in flags]
     if lacking and not situation.inputs.authentication_config and any(name.startswith("oidc-") for name in flags):
-        yield Problem(subject, f"has flags of OpenID Connect, and not {listed(lacking)}, without which the API server does not start", "write both beside them")
+        yield Problem(subject, f"has OpenID Connect flags, but not {listed(lacking)}, without which the API server does not start", "set both flags too")
     for name in node_files.COMPONENTS:
         given = [as_address(flag["value"]) for flag in config.get(name, {}).get("extraArgs", []) if flag["name"] == "bind-address"]
         for host in [host for host in situation.control_planes if host.address in given and len(situation.control_planes) > 1]:
-            wrong = f"has bind-address {host.address} in {name}.extraArgs, which {host.host} alone has: on the others it does not start"
+            wrong = f"has bind-address {host.address} in {name}.extraArgs, an address of {host.host} only: it would not start on the other control planes"
             yield Problem(subject, wrong, "leave it out")
     address = as_address(flags.get("bind-address", ""))
     if address is not None and address.is_loopback:
@@ -89,7 +91,7 @@ def check_static_pods(situation: Situation) -> Iterator[Problem]:
     for name, (pattern, instead) in OF_FILES.items():
         contrary = [flag for flag in flags if re.fullmatch(pattern, flag)] if getattr(situation.inputs, name) else []
         if contrary:
-            wrong = f"has the flag{'s' if len(contrary) > 1 else ''} {listed(contrary)}, with which no API server starts beside {PREFIX}{name}"
+            wrong = f"has the flag{'s' if len(contrary) > 1 else ''} {listed(contrary)}, which the API server does not accept together with {PREFIX}{name}"
             yield Problem(subject, wrong, f"write {instead} of {PREFIX}{name} in {'their' if len(contrary) > 1 else 'its'} place")
 
 
@@ -99,7 +101,7 @@ def check_leases(situation: Situation) -> Iterator[Problem]:
     flags_of = {name: _flags(config.get(name, {})) for name in ("scheduler", "controllerManager")}
     for name, flags in flags_of.items():
         if flags.get("leader-elect", "true").lower() in ("false", "f", "0") and len(situation.control_planes) > 1:
-            wrong = f"has leader-elect {flags['leader-elect']} in {name}.extraArgs, with which those of all control planes work at once"
+            wrong = f"has leader-elect {flags['leader-elect']} in {name}.extraArgs, so it would be active on all control planes at once"
             yield Problem(subject, wrong, "leave it out")
         # LeaderElectionConfiguration in config/v1alpha1/defaults.go of k8s.io/component-base.
         lease, renewal = flags.get("leader-elect-lease-duration", "15s"), flags.get("leader-elect-renew-deadline", "10s")
@@ -121,10 +123,10 @@ def check_validity(situation: Situation) -> Iterator[Problem]:
     config, subject = situation.inputs.kubeadm_config, "cluster_kubeadm_config"
     own, of_ca = (duration(str(config.get(name, ""))) for name in ("certificateValidityPeriod", "caCertificateValidityPeriod"))
     if own is not None and own < DAY:
-        wrong = f"has certificateValidityPeriod {config['certificateValidityPeriod']}, after which the cluster ends"
+        wrong = f"has certificateValidityPeriod {config['certificateValidityPeriod']}, after which the cluster stops working"
         yield Problem(subject, wrong, 'write a day or more, such as "8760h" for a year')
     elif (own or YEAR) > (of_ca or 10 * YEAR):
-        wrong = f"has certificates that are valid for longer than their CA, for which it has {config['caCertificateValidityPeriod']}"
+        wrong = f"has certificates that are valid for longer than their CA, whose validity is {config['caCertificateValidityPeriod']}"
         yield Problem(subject, wrong, 'write a longer caCertificateValidityPeriod, such as "87600h" for ten years')
 
 
@@ -144,7 +146,7 @@ def check_files(situation: Situation) -> Iterator[Problem]:
         try:
             Path(os.path.expanduser(source)).read_text(encoding="utf-8")
         except (OSError, UnicodeDecodeError) as error:
-            reason = getattr(error, "strerror", "it is no text in UTF-8")
+            reason = getattr(error, "strerror", "it is not UTF-8 text")
             yield Problem("cluster_files", f"{source} cannot be read on the controller: {reason}", "write the path of a text file")
 
 

@@ -66,16 +66,16 @@ def check_encryption_keys(situation: Situation) -> Iterator[Problem]:
     if not holders and restoration and restoration.snapshot:
         path = restoration.snapshot["path"]
         where = " and ".join(f"`tar -xf {path} files{file}` and `ansible-vault view files{file}` show it" for file in restoration.snapshot["encryption"])
-    stop = f"to encrypt nothing any more, write {PROVIDER}: {IDENTITY} beside it, and run `ansible-playbook quorum.kubeadm.rotate_encryption_key`"
+    stop = f"to turn encryption off, also set {PROVIDER}: {IDENTITY}, and run `ansible-playbook quorum.kubeadm.rotate_encryption_key`"
     for one in (one for number, one in enumerate(lacking) if one not in lacking[:number]):
         if one["kind"] == KMS:
             socket = encryption.socket_of(one) or one["name"]
-            yield Problem(SOCKET, f"is not {socket}, by which objects in etcd are encrypted", f"write it; {stop}")
+            yield Problem(SOCKET, f"is not {socket}, with which objects in etcd are encrypted", f"write it; {stop}")
         elif one["name"] in names:
-            other = f"has another secret for {one['name']} than the one by which objects in etcd are encrypted"
+            other = f"has another secret for {one['name']} than the one with which objects in etcd are encrypted"
             yield Problem(KEYS, other, f"give the new key a new name; {where}")
         else:
-            yield Problem(KEYS, f"lacks the key {one['name']}, by which objects in etcd are encrypted", f"add it after yours; {where}; {stop}")
+            yield Problem(KEYS, f"lacks the key {one['name']}, with which objects in etcd are encrypted", f"add it after yours; {where}; {stop}")
 
 
 def check_own_file(situation: Situation) -> Iterator[Problem]:

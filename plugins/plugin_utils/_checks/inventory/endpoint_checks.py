@@ -99,7 +99,7 @@ def warn_of_clouds(situation: Situation) -> Iterator[str]:
     ids = [proxy.found["condition"]["product_uuid"] for proxy in situation.proxies if proxy.found]
     if situation.course.initialise and situation.endpoint_type.floating and ids and all(one.startswith("ec2") for one in ids):
         yield (
-            "cluster_endpoint_address: the proxies are machines of Amazon's cloud, whose networks know nothing of an address that moves. "
+            "cluster_endpoint_address: the proxies run on AWS, whose networks do not support a VRRP virtual IP. "
             "Write cluster_endpoint_type: load_balancer or node_local."
         )
 
@@ -122,7 +122,7 @@ def _virtual_ip_advice(situation: Situation) -> str:
         return f"write an unused address of a network that all proxies share: {' or '.join(map(str, shared))}"
     group = " and the group proxies" if situation.request.groups.proxies else ""
     return (
-        f"the proxies share no network in which an address could move: write cluster_endpoint_type: node_local and remove cluster_endpoint_address{group}, "
+        f"the proxies share no network for a virtual IP: write cluster_endpoint_type: node_local and remove cluster_endpoint_address{group}, "
         "or use a load balancer with cluster_endpoint_type: load_balancer"
     )
 
@@ -230,8 +230,8 @@ def check_other_proxies(situation: Situation) -> Iterator[Problem]:
     for proxy in situation.proxies:
         found = proxy.found if proxy.in_run else None
         if found and f"{PROXY}.service" not in found["own_proxies"] and any(listener["process"] == PROXY for listener in found["listening"]):
-            wrong = "runs a HAProxy that this collection has not configured, and would replace its configuration"
-            yield Problem(proxy.host, wrong, "if nobody needs it, run `systemctl disable --now haproxy` there")
+            wrong = "runs a HAProxy that this collection has not configured, and the run would replace its configuration"
+            yield Problem(proxy.host, wrong, "if it is not needed, run `systemctl disable --now haproxy` there")
 
 
 def check_statistics(situation: Situation) -> Iterator[Problem]:
@@ -242,7 +242,7 @@ def check_statistics(situation: Situation) -> Iterator[Problem]:
         if wanted is not None and proxy.found and not wanted.is_unspecified and all(wanted != address for _name, address, _network in proxy.networks())
     ]
     for wanted, hosts in grouped(wrong, lambda proxy: proxy.inputs.statistics_address).items():
-        own = f"write one of its own, such as {situation.hosts[hosts[0]].address}" if len(hosts) == 1 else "write one of its own for each host"
+        own = f"write one of its addresses, such as {situation.hosts[hosts[0]].address}" if len(hosts) == 1 else "write a local address for each host"
         yield Problem(f"cluster_statistics_address of {listed(hosts)}", f"{wanted} is on none of its interfaces", f"{own}, or leave it out")
 
 

@@ -88,9 +88,12 @@ def _room_for_pods(situation: Situation) -> Iterator[str]:
     if all({"NoSchedule", "NoExecute"} & set(effects) for effects in wanted.values()):
         workers = [host.host for host in situation.nodes if not host.control_plane]
         if workers:
-            yield f"cluster_node_taints: every node has a taint, and pods that tolerate none run nowhere. Leave a node without, such as {workers[0]}."
+            yield (
+                f"cluster_node_taints: every node has a taint, so pods without a toleration cannot be scheduled. "
+                f"Leave one node untainted, such as {workers[0]}."
+            )
         else:
-            yield "workers: is empty, and control planes take no pods but those of Kubernetes. Add workers, or list the control planes in workers too."
+            yield "workers: is empty, and control planes run only system pods. Add workers, or list the control planes in workers too."
 
 
 def _partly_set(situation: Situation) -> Iterator[str]:
@@ -103,7 +106,7 @@ def _partly_set(situation: Situation) -> Iterator[str]:
         if having and not any({host.host for host in hosts} <= set(having) for hosts in (situation.control_planes, situation.proxies) if hosts):
             parts.setdefault(having, []).append(name)
     for having, names in parts.items():
-        yield f"{listed(names)}: set for {listed(having)} alone, and counts for the whole cluster. Set it for all hosts, or leave it out."
+        yield f"{listed(names)}: set for {listed(having)} only, but applies to the whole cluster. Set it for all hosts, or leave it out."
 
 
 def _overruled(situation: Situation) -> Iterator[str]:
@@ -114,22 +117,22 @@ def _overruled(situation: Situation) -> Iterator[str]:
         pairs = [(values.get(name), values.get(meant)) for values in situation.request.variables.values()]
         read = [(normalized(definition, other), normalized(definition, value)) for other, value in pairs] if definition else pairs
         if any(differs(other, value, definition.metadata["choices"] if definition else ()) for other, value in read):
-            yield f"{name}: says something else than {meant}, which alone counts here. Write into {meant} what is meant."
+            yield f"{name}: differs from {meant}, and is ignored. Set {meant} to the intended value."
 
 
 def _half_of_a_guide(situation: Situation) -> Iterator[str]:
     """What guides for hardening say, without the second half of it: a policy for the log, and somebody who signs the kubelets' certificates."""
     flags = _flags(situation.inputs.kubeadm_config.get("apiServer", {}))
     if "audit-log-path" in flags and "audit-policy-file" not in flags and not situation.inputs.audit_log:
-        yield "cluster_kubeadm_config: has the flag audit-log-path without a policy, so that nothing is logged. Write cluster_audit_log: true in its place."
+        yield "cluster_kubeadm_config: has the flag audit-log-path without a policy, so that nothing is logged. Write cluster_audit_log: true instead."
     # Whoever has the settings already has seen to the other half.
     serving = [host.found["kubelet_serving"] for host in situation.nodes if host.found]
     configs = [host.inputs.kubelet_config for host in situation.nodes]
-    lost = "`kubectl logs` and `kubectl exec` fail. Write cluster_kubelet_serving_certificates: true in its place."
+    lost = "`kubectl logs` and `kubectl exec` fail. Write cluster_kubelet_serving_certificates: true instead."
     if situation.inputs.kubelet_serving_certificates or any(one["requested"] or one["required"] for one in serving):
         return
     if any(config.get("serverTLSBootstrap") for config in configs):
-        yield f"cluster_kubelet_config: has serverTLSBootstrap, and until somebody approves the certificates that kubelets request, {lost}"
+        yield f"cluster_kubelet_config: has serverTLSBootstrap, and until the kubelets' certificate signing requests are approved, {lost}"
     elif REQUIRES in flags and not all(config.get("tlsCertFile") for config in configs):
         yield f"cluster_kubeadm_config: has the flag {REQUIRES}, and kubelets sign their own certificates: {lost}"
 
@@ -141,8 +144,8 @@ def _node_port_warnings(situation: Situation) -> Iterator[str]:
         taken = {port.number for host in situation.nodes for port in situation.ports(host)} & set(range(int(first), int(last) + 1))
         if taken:
             yield (
-                f"cluster_kubeadm_config: service-node-port-range {first}-{last} contains {listed(map(str, sorted(taken)))}, ports of the nodes themselves, "
-                "which a Service may take away from them. Write a range without them."
+                f"cluster_kubeadm_config: service-node-port-range {first}-{last} contains {listed(map(str, sorted(taken)))}, ports that the nodes use, "
+                "which a Service could take over. Write a range without them."
             )
 
 
@@ -160,7 +163,7 @@ def _input_warnings(situation: Situation) -> Iterator[str]:
     yield from _half_of_a_guide(situation)
     secrets = [key["secret"] for key in inputs.encryption_keys]
     for key in (key for number, key in enumerate(inputs.encryption_keys) if key["secret"] in secrets[:number]):
-        yield f"cluster_encryption_keys: {key['name']} has the secret of another key, and so protects nothing better. A new key needs one of its own."
+        yield f"cluster_encryption_keys: {key['name']} has the same secret as another key. A new key needs a new secret."
     mode = inputs.kube_proxy_config.get("mode") or "iptables"
     for other in ("ipvs", "nftables"):
         if inputs.kube_proxy_config.get(other) and other != mode:
@@ -171,7 +174,7 @@ def _input_warnings(situation: Situation) -> Iterator[str]:
     yield from _room_for_pods(situation)
     if len(situation.proxies) == 1 and len(situation.control_planes) > 1:
         alone, others = situation.proxies[0].host, len(situation.control_planes)
-        yield f"proxies: has {alone} alone, without which nobody reaches the {others} control planes. Add another host."
+        yield f"proxies: has only {alone}, a single point of failure for the {others} control planes. Add another host."
     if inputs.kube_proxy_config.get("mode") == "ipvs":
         # NewProxyServer in cmd/kube-proxy/app/server_linux.go.
         yield "cluster_kube_proxy_config: the mode ipvs is deprecated, and off by default from Kubernetes 1.40 on. Write mode: nftables."
@@ -181,7 +184,7 @@ def _input_warnings(situation: Situation) -> Iterator[str]:
         defaults = HOST_DEFAULTS["kernel_modules"]
         if modules and set(defaults).isdisjoint(modules):
             yield (
-                f"cluster_kernel_modules of {listed(hosts)}: {listed(modules)} take the place of {listed(defaults)}, which Kubernetes needs. "
+                f"cluster_kernel_modules of {listed(hosts)}: {listed(modules)} would replace {listed(defaults)}, which Kubernetes needs. "
                 f"Write [{', '.join([*defaults, *modules])}]."
             )
     yield from _node_port_warnings(situation)
@@ -204,9 +207,9 @@ def _input_warnings(situation: Situation) -> Iterator[str]:
             )
     for name, network in situation.subnets:
         if network.is_global:
-            yield f"{name}: {network} is a part of the internet, which nodes and pods will not reach. Is a private network meant, such as 10.244.0.0/16?"
+            yield f"{name}: {network} is a public range, which nodes and pods will be unable to reach. Did you mean a private one, such as 10.244.0.0/16?"
     if inputs.endpoint_name.endswith(f".{inputs.dns_domain}"):
-        lost = f"pods will find nothing in {inputs.dns_domain} but Services, and so not {inputs.endpoint_name}"
+        lost = f"pods will resolve only Services in {inputs.dns_domain}, and not {inputs.endpoint_name}"
         if inputs.dns_domain == "cluster.local":
             yield f"cluster_endpoint_name: {lost}. Write a name in another domain, such as api.example.org."
         else:
@@ -225,6 +228,7 @@ def _eviction_warnings(situation: Situation) -> Iterator[str]:
     ]
     for taint in dict.fromkeys(taint for taint, _host in evicting):
         yield (
-            f"{listed(host for one, host in evicting if one == taint)}: the taint {taint} ends every pod there that does not tolerate it, at once and whatever "
+            f"{listed(host for one, host in evicting if one == taint)}: the taint {taint} immediately evicts every pod there that does not tolerate it, "
+            "whatever "
             "its PodDisruptionBudget says."
         )

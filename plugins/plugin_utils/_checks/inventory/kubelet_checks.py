@@ -24,7 +24,7 @@ def check_component_configs(situation: Situation) -> Iterator[Problem]:
     for name, since in component_fields.SINCE.items() if any(host.inputs.kubelet_config for host in situation.nodes) else ():
         hosts = [host.host for host in situation.nodes if name in host.inputs.kubelet_config]
         if hosts and situation.kubernetes_minor < since:
-            wrong = f"has {name}, which the kubelet has since Kubernetes 1.{since}, and {situation.version} is wanted"
+            wrong = f"has {name}, which requires Kubernetes 1.{since}, but the version is {situation.version}"
             yield Problem(f"cluster_kubelet_config of {listed(hosts)}", wrong, "leave it out")
     for domain, hosts in grouped(situation.nodes, lambda host: host.inputs.kubelet_config.get("clusterDomain", inputs.dns_domain)).items():
         if domain != inputs.dns_domain:
@@ -86,7 +86,7 @@ def check_kernel_defaults(situation: Situation) -> Iterator[Problem]:
     if names:
         yield Problem(
             f"cluster_kubelet_config of {listed(host.host for host in hosts)}",
-            "has protectKernelDefaults, with which the kubelet only starts where the kernel has its values already",
+            "has protectKernelDefaults, so the kubelet starts only if the kernel parameters already have its values",
             f"write cluster_sysctls: {{{', '.join(f'{name}: {KERNEL_DEFAULTS[name]}' for name in names)}}} beside it",
         )
 

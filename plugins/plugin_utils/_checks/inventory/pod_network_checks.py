@@ -65,7 +65,7 @@ def check_pod_network(situation: Situation) -> Iterator[Problem]:
             try:
                 documents = manifest_source.documents(source, timeout=10)
                 if not documents:
-                    yield Problem(name, f"{source} holds no object", "write the path or URL of a manifest")
+                    yield Problem(name, f"{source} contains no object", "write the path or URL of a manifest")
                 elif settings:
                     # As the role does when there is a cluster already.
                     calico_manifest.edit_calico(documents, settings)
@@ -89,7 +89,7 @@ def check_kube_proxy(situation: Situation) -> Iterator[Problem]:
     disabled = inputs.kubeadm_config.get("proxy", {}).get("disabled")
     if inputs.pod_network == "calico" and situation.course.initialise and (disabled or {"addon", "addon/all", "addon/kube-proxy"} & set(phases)):
         subject, what = ("cluster_kubeadm_config", "proxy.disabled") if disabled else ("cluster_kubeadm_node_config", "skipPhases without kube-proxy")
-        write = "leave it out, or write cluster_pod_network: manifests, with a network that takes its place"
+        write = "leave it out, or write cluster_pod_network: manifests, with a pod network that replaces it"
         yield Problem(subject, f"has {what}, and Calico does not start without kube-proxy", write)
 
 
@@ -117,7 +117,7 @@ def check_pools(situation: Situation) -> Iterator[Problem]:
             patch = json.dumps({"spec": {name: described for name, (_there, described) in modes.items()}})
             yield Problem(
                 "cluster_calico_encapsulation",
-                f"is {inputs.calico_encapsulation}, but Calico keeps its pool {pool['name']} as it was made ({there})",
+                f"is {inputs.calico_encapsulation}, but Calico does not change its existing pool {pool['name']} ({there})",
                 f"write the cluster's value, or change the pool by `kubectl patch ippools.crd.projectcalico.org {pool['name']} --type merge --patch '{patch}'` "
                 "and run again at once: until that run has ended, pods on different nodes may not reach each other",
             )

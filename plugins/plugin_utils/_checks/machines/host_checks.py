@@ -71,5 +71,5 @@ def check_names(situation: Situation) -> Iterator[Problem]:
     for name, hosts in grouped(situation.nodes, lambda host: host.name).items():
         # Of a name that every machine has for itself, machine_checks says more.
         if len(hosts) > 1 and not is_loopback_name(name):
-            write = "give each its own by `hostnamectl hostname`, or in the inventory, with the address in ansible_host"
+            write = "give each a unique name with `hostnamectl hostname`, or in the inventory, with the address in ansible_host"
             yield Problem(listed(hosts), f"have the same name {name}", write)

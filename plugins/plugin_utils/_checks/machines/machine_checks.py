@@ -59,9 +59,9 @@ class Finding(NamedTuple):
 def _size(_situation: Situation, host: Host, found: Node) -> Iterator[Finding]:
     processors, memory = found["condition"]["processors"], found["memory_mb"]
     if host.control_plane and processors < PROCESSORS:
-        yield Finding(f"has {processors} processor, and kubeadm requires {PROCESSORS} of a control plane", "give the machine another one", "NumCPU")
+        yield Finding(f"has {processors} processor, and kubeadm requires {PROCESSORS} of a control plane", "add a CPU to the machine", "NumCPU")
     if host.control_plane and memory < MEMORY_MB:
-        yield Finding(f"has {memory} MiB of memory, and kubeadm requires {MEMORY_MB} of a control plane", "give the machine more", "Mem")
+        yield Finding(f"has {memory} MiB of memory, and kubeadm requires {MEMORY_MB} of a control plane", "add memory to the machine", "Mem")
     reserved = [host.inputs.kubelet_config.get(name, {}) for name in ("systemReserved", "kubeReserved")]
     evicting = _threshold(host, "memory.available", memory)
     for resource, unit, there, kept_free in (("memory", " MiB of memory", memory, evicting), ("cpu", " processors", processors, 0)):
@@ -75,7 +75,7 @@ def _processors(_situation: Situation, host: Host, found: Node) -> Iterator[Find
     """Processors that are to be kept for the system, and that a machine does not have (getReservedCPUs in cmd/kubelet/app/server.go)."""
     reserved, there = host.inputs.kubelet_config.get("reservedSystemCPUs", ""), found["condition"]["processors"]
     if reserved and max(map(int, re.findall("[0-9]+", reserved))) >= there:
-        wrong = f"has the processors 0 to {there - 1}, and cluster_kubelet_config reserves {reserved}, with which no kubelet starts"
+        wrong = f"has the processors 0 to {there - 1}, and cluster_kubelet_config reserves {reserved}, so the kubelet cannot start"
         yield Finding(wrong, "correct reservedSystemCPUs")
 
 
@@ -89,20 +89,20 @@ def _amount(text: str) -> float:
 def _system(_situation: Situation, host: Host, found: Node) -> Iterator[Finding]:
     condition = found["condition"]
     if not condition["systemd"]:
-        yield Finding("does not run systemd, which has to run containerd and the kubelet", "use a system that systemd boots")
+        yield Finding("does not run systemd, which is required for containerd and the kubelet", "use a system that boots with systemd")
     if not condition["cgroup_v2"] and host.inputs.kubelet_config.get("failCgroupV1") is not False:
         yield Finding(
-            "has control groups of version 1, with which the kubelet does not start",
+            "uses cgroup v1, on which the kubelet does not start",
             "boot it with systemd.unified_cgroup_hierarchy=1; or write failCgroupV1: false into cluster_kubelet_config, and SystemVerification into "
             "cluster_ignore_preflight_errors",
         )
     if condition["barred"] and not host.inputs.kubelet_config.get("featureGates", {}).get("KubeletInUserNamespace"):
-        wrong = f"is a container that may not use {listed(condition['barred'])}, without which no kubelet starts"
-        yield Finding(wrong, "give it the right to, or take a virtual machine")
+        wrong = f"is a container that may not use {listed(condition['barred'])}, so the kubelet cannot start"
+        yield Finding(wrong, "grant that permission, or use a virtual machine")
     if condition["read_only"]:
         yield Finding(f"{listed(condition['read_only'])} cannot be written", "see `findmnt --target` and `lsattr -d` of it there")
     if condition["few_inodes"] and not host.inputs.kubelet_config.get("evictionHard"):
-        yield Finding(f"{listed(condition['few_inodes'])} has next to no inodes left, and the kubelet runs no pods then", "delete files: see `df -i` there")
+        yield Finding(f"{listed(condition['few_inodes'])} has almost no inodes left, so the kubelet would run no pods", "delete files: see `df -i` there")
     if condition["hosts_file_problem"]:
         yield Finding(f"/etc/hosts {condition['hosts_file_problem']}", "make it a file there")
 
@@ -149,7 +149,7 @@ def _leftovers(situation: Situation, host: Host, found: Node) -> Iterator[Findin
         return
     if host.other_kubernetes:
         name, write = OTHER_KUBERNETES[host.other_kubernetes]
-        yield Finding(f"runs {name}, which is a Kubernetes of its own", f"if nobody needs it, run `{write}` there")
+        yield Finding(f"runs {name}, which is another Kubernetes distribution", f"if it is not needed, run `{write}` there")
         return
     left = found["condition"]["leftovers"]
     pods = [subnet for name, subnet in situation.subnets if name == "cluster_pod_subnets"]
@@ -160,16 +160,16 @@ def _leftovers(situation: Situation, host: Host, found: Node) -> Iterator[Findin
         delete = "; ".join(f"ip link delete {name}" for name in interfaces)
         yield Finding(f"has the interface {listed(interfaces)} of an earlier pod network", f"run `{delete}` there, or reboot it")
     if any(listener["process"] == "kubelet" for listener in found["listening"]):
-        yield Finding("runs a kubelet that belongs to no cluster of kubeadm", "run `systemctl disable --now kubelet` there, or stop what has started it")
+        yield Finding("runs a kubelet that does not belong to a kubeadm cluster", "run `systemctl disable --now kubelet` there, or stop what has started it")
     earlier = [name for name in left["cni"] if name < CALICO_CONFIGURATION] if situation.inputs.pod_network == "calico" else []
     if earlier:
         yield Finding(
-            f"/{CNI_CONFIGURATION} has {listed(earlier)}, which containerd would take before Calico's", "remove what is left there of another network"
+            f"/{CNI_CONFIGURATION} has {listed(earlier)}, which containerd would use instead of Calico's", "remove the files of the earlier pod network"
         )
     if host in situation.etcd_members and not host.etcd_is_empty:
         yield Finding(
             f"/{ETCD_DATA} is not empty: it has {listed(left['etcd'][:3])}",
-            f"if nobody needs the data of that earlier etcd, run `rm -r /{ETCD_DATA}/*` there",
+            f"if the data of that earlier etcd is not needed, run `rm -r /{ETCD_DATA}/*` there",
             ETCD_PREFLIGHT,
         )
     for name in left["static_pods"]:
@@ -231,21 +231,21 @@ def apart(seconds: float) -> str:
 def check_clocks(situation: Situation) -> Iterator[Problem]:
     for host, ahead in clocks(situation) if _newcomers(situation) else ():
         if abs(ahead) > APART:
-            yield Problem(host, apart(ahead), "let chrony or systemd-timesyncd set it: see `timedatectl` there")
+            yield Problem(host, apart(ahead), "synchronise it with chrony or systemd-timesyncd: see `timedatectl` there")
 
 
 def check_own_names(situation: Situation) -> Iterator[Problem]:
     """Names that lead to the machine that asks, and to no other."""
     name = situation.inputs.endpoint_name
     if is_loopback_name(name):
-        yield Problem("cluster_endpoint_name", f"{name} is every machine's name for itself", "write another one, such as api.example.org")
+        yield Problem("cluster_endpoint_name", f"{name} is a loopback name", "write another one, such as api.example.org")
     for host in situation.nodes:
         if is_loopback_name(host.name):
-            write = "write the machine's own in the inventory, and ansible_connection: local for it if Ansible runs there"
-            yield Problem(host.host, f"{host.name} is every machine's name for itself, and cannot be a node's", write)
+            write = "use the machine's host name in the inventory, and ansible_connection: local for it if Ansible runs there"
+            yield Problem(host.host, f"{host.name} is a loopback name, and cannot be the name of a node", write)
     owners = [host.host for host in situation.nodes if host.found and host.name != name and name in host.found["condition"]["names"]]
     if owners:
-        yield Problem("cluster_endpoint_name", f"{name} is a name of {listed(owners)} itself", "write one that no machine has")
+        yield Problem("cluster_endpoint_name", f"{name} is a host name of {listed(owners)}", "write a name that no host has")
 
 
 def check_unused_address(situation: Situation) -> Iterator[Problem]:
@@ -269,9 +269,9 @@ def check_unused_address(situation: Situation) -> Iterator[Problem]:
     if behind:
         yield Problem(subject, f"{vip} is the gateway of {listed(behind)}", write)
     elif foreign:
-        yield Problem(subject, f"{vip} is on an interface of {listed(foreign)} already, where no HAProxy runs", f"take it off there, or {write}")
+        yield Problem(subject, f"{vip} is on an interface of {listed(foreign)} already, where no HAProxy runs", f"remove it there, or {write}")
     elif neighbour and not holders:
-        yield Problem(subject, f"{vip} is in use: a machine that is none of these, {neighbour[0]}, answered {neighbour[1]} for it", write)
+        yield Problem(subject, f"{vip} is in use: a machine outside the inventory, {neighbour[0]}, answered {neighbour[1]} for it", write)
 
 
 def _contains(network: Network, other: Network) -> bool:
@@ -324,7 +324,7 @@ def check_same_network(situation: Situation) -> Iterator[Problem]:
             yield Problem(
                 f"cluster_node_address of {host.host}",
                 f"is not set, and {host.address_source} is {host.address}, while the other nodes are in {common}",
-                f"write {there}, or {host.address} if that is meant",
+                f"write {there}, or {host.address} if that is intended",
             )
 
 
@@ -338,12 +338,12 @@ def _copies(situation: Situation) -> Iterator[str]:
             "Run `rm /etc/machine-id && systemd-machine-id-setup` on all but one, and reboot them",
             [(host, one["machine_id"]) for host, one in ids],
         ),
-        ("product_uuid", "Let the hypervisor give each its own", [(host, one["product_uuid"]) for host, one in ids]),
+        ("product_uuid", "Assign unique ones in the hypervisor", [(host, one["product_uuid"]) for host, one in ids]),
     ):
         for value in dict.fromkeys(value for _host, value in read if value):
             hosts = [host for host, other in read if other == value]
             if len(hosts) > 1 and not set(new).isdisjoint(hosts):
-                yield f"{listed(hosts)} have the same {what}, as copies of one machine have: a DHCP server may give them one address. {write}."
+                yield f"{listed(hosts)} have the same {what}, as cloned machines do: a DHCP server may give them one address. {write}."
 
 
 def _firewalls(situation: Situation, new: list[Host]) -> Iterator[str]:
@@ -360,7 +360,7 @@ def _firewalls(situation: Situation, new: list[Host]) -> Iterator[str]:
             continue
         # A table of nftables cannot let in what another one drops.
         write = "Open them in its ruleset" if running == "nftables" else f"Open them there, or write cluster_firewall: {running}"
-        yield f"{listed(hosts)}: {running} runs there. Whether it lets in the pod network{' and VRRP' if moves else ''} cannot be tried beforehand. {write}."
+        yield f"{listed(hosts)}: {running} runs there. Whether it allows the pod network{' and VRRP' if moves else ''} cannot be tested in advance. {write}."
 
 
 def _packets(situation: Situation, new: list[Host]) -> Iterator[str]:
@@ -376,7 +376,10 @@ def _packets(situation: Situation, new: list[Host]) -> Iterator[str]:
         usual = max(alike.values(), key=list(alike.values()).count)
         other = [host for host, size in alike.items() if size != usual]
         if other and not {host.host for host in new}.isdisjoint(alike):
-            yield f"{listed(other)}: the MTU is {alike[other[0]]}, and {usual} on the others in {network}: large packets get lost. Give all the same."
+            yield (
+                f"{listed(other)}: the MTU is {alike[other[0]]}, and {usual} on the others in {network}: large packets will be dropped. "
+                "Use the same MTU on all hosts."
+            )
 
 
 def _swapped(situation: Situation, new: list[Host]) -> Iterator[str]:
@@ -384,7 +387,7 @@ def _swapped(situation: Situation, new: list[Host]) -> Iterator[str]:
     names = {host.host for host in situation.nodes}
     others = {host.host: host.found["hostname"] for host in new if host.found and host.found["hostname"] in names - {host.host}}
     if others:
-        yield f"{listed(others)}: there is a machine that calls itself {listed(others.values())}, as another host here is called. Is ansible_host right?"
+        yield f"{listed(others)}: the machine's host name is {listed(others.values())}, which is the name of another inventory host. Is ansible_host right?"
 
 
 def _kernels(new: list[Host]) -> Iterator[str]:
@@ -402,12 +405,12 @@ def _nameservers(new: list[Host]) -> Iterator[str]:
     if none:
         yield (
             f"{listed(none)}: /etc/resolv.conf has no name server, and the cluster's DNS does not start without one. Write one there; if there is none, "
-            "any address does, such as nameserver 192.0.2.53."
+            "any address will do, such as nameserver 192.0.2.53."
         )
     lost = [host.host for host, servers in asked if servers and all(text.startswith("127.") or text == "::1" for text in servers)]
     if lost:
         yield (
-            f"{listed(lost)}: /etc/resolv.conf names the machine itself as its only name server, and the cluster's DNS would ask itself there. Write a file "
+            f"{listed(lost)}: /etc/resolv.conf has only a loopback name server, so the cluster's DNS would forward queries to itself. Write a file "
             "with others on each, and its path into cluster_kubelet_config as resolvConf."
         )
 
@@ -430,14 +433,14 @@ def warnings_of_machines(situation: Situation) -> Iterator[str]:
         yield f"{problem.subject}: {problem.wrong}; kubeadm is told to ignore it."
     small = [host.host for host, found in new if not host.control_plane and found["memory_mb"] < WORKER_MEMORY_MB]
     if small:
-        yield f"{listed(small)}: less than {WORKER_MEMORY_MB} MiB of memory leave next to nothing for pods."
+        yield f"{listed(small)}: less than {WORKER_MEMORY_MB} MiB of memory leaves almost nothing for pods."
     for name, ahead in clocks(situation):
         if abs(ahead) > NOTABLY_APART:
-            yield f"{name}: {apart(ahead)}. Let chrony or systemd-timesyncd set it; etcd warns of more than one."
+            yield f"{name}: {apart(ahead)}. Synchronise it with chrony or systemd-timesyncd; etcd warns above one second."
     ahead_of_us = [found["clock_ahead"] for _host, found in new]
     if ahead_of_us and all(least > APART or most < -APART for least, most in ahead_of_us):
         yield (
-            f"The clocks of all new hosts are {abs(ahead_of_us[0][0]):.0f} s away from the controller's. Where theirs are wrong, certificates of "
+            f"The clocks of all new hosts are {abs(ahead_of_us[0][0]):.0f} s away from the controller's. If they are wrong, certificates of "
             "repositories and registries count as expired, or as not yet valid: see `timedatectl` there."
         )
     yield from _copies(situation)
@@ -451,7 +454,7 @@ def warnings_of_machines(situation: Situation) -> Iterator[str]:
         left = found["condition"]["leftovers"] if host.state == "clean" else None
         configurations = [name for name in left["cni"] if name > CALICO_CONFIGURATION or situation.inputs.pod_network == "manifests"] if left else []
         if configurations:
-            yield f"{host.host}: /{CNI_CONFIGURATION} has {listed(configurations)}, which pods that start before the pod network is there will get."
+            yield f"{host.host}: /{CNI_CONFIGURATION} has {listed(configurations)}, which applies to pods that start before the pod network is installed."
         static_pods = [name for name in left["static_pods"] if name.removesuffix(".yaml") not in STATIC_PODS] if left else []
         if static_pods:
             yield f"{host.host}: the kubelet will run {listed(static_pods)} in /{MANIFESTS}."

@@ -48,6 +48,6 @@ def check_packages(situation: Situation) -> Iterator[Problem]:
             continue
         there = package_repository.versions(wanted.url, wanted.form, wanted.package)
         if there == []:
-            yield Problem(wanted.url_input, f"there is no {wanted.package} at {wanted.url}", "write where upstream's is, or a mirror of it")
+            yield Problem(wanted.url_input, f"there is no {wanted.package} at {wanted.url}", "write the URL of the upstream repository, or of a mirror")
         elif there and wanted.version not in ("", *there):
             yield Problem(wanted.version_input, f"is {wanted.version}, which {wanted.url} does not have", f"write {there[-1]}, the newest that it has")

@@ -59,8 +59,8 @@ def check_containerd(situation: Situation) -> Iterator[Problem]:
             if docker and there["package"] != package and version != there["version"] and not situation.keeps_containerd(host):
                 yield Problem(
                     host.host,
-                    f"{package} {version} would take the place of the package {there['package']}, and {docker}, which needs that, would go with it",
-                    f"leave out cluster_containerd_version, which keeps containerd {there['version']}, or remove {docker} if nobody needs it",
+                    f"{package} {version} would replace the package {there['package']}, and remove {docker}, which depends on it",
+                    f"leave out cluster_containerd_version, which keeps containerd {there['version']}, or remove {docker} if it is not needed",
                 )
 
 
@@ -104,7 +104,7 @@ def check_repository(situation: Situation) -> Iterator[Problem]:
     if inputs.install_source == "packages" and written and int(written[1]) != situation.kubernetes_minor:
         yield Problem(
             "cluster_repository_url",
-            f"{inputs.repository_url} is for Kubernetes 1.{written[1]}, and {situation.version} is wanted",
+            f"{inputs.repository_url} is for Kubernetes 1.{written[1]}, but the version is {situation.version}",
             f"write {inputs.repository_url[: written.start()]}v{{minor}}{inputs.repository_url[written.end() :]}",
         )
 

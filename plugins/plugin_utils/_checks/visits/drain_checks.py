@@ -53,7 +53,7 @@ def check_destinations(situation: Situation, drained: Sequence[Host]) -> Iterato
         if pods["node"] in hosts and pods["ready"] > pods["spare"] and usable.isdisjoint(pods["destinations"]):
             yield Problem(
                 hosts[pods["node"]],
-                f"cannot be drained: PodDisruptionBudget {pods['budget']} lets {pods['spare']} of its {pods['ready']} pods there go, and no other node "
+                f"cannot be drained: PodDisruptionBudget {pods['budget']} lets {pods['spare']} of its {pods['ready']} pods there be evicted, and no other node "
                 "can run their replacements",
                 f"add or uncordon a node, or relax the budget; or add -e {SKIP_DRAIN}=yes, which drains no node and interrupts the pods where they are",
             )
@@ -75,5 +75,5 @@ def warn_of_budgets(situation: Situation, drained: Sequence[Host]) -> Iterator[s
     for budget in strict_budgets(situation, drained) if not situation.request.procedure.can_wait else ():
         yield (
             f"PodDisruptionBudget {budget['namespace']}/{budget['name']} allows no eviction now ({budget['healthy']} pods are healthy, {budget['required']} "
-            "have to be). If that lasts, the drain of a node with one of its pods fails after cluster_drain_timeout."
+            "are required). If that persists, the drain of a node with one of its pods fails after cluster_drain_timeout."
         )

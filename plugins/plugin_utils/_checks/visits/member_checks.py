@@ -32,7 +32,7 @@ def check_clocks(situation: Situation, visited: Sequence[Host]) -> Iterator[Prob
     procedure, hosts = situation.request.procedure, {host.host: host for host in visited}
     for name, ahead in clocks(situation):
         if name in hosts and procedure.refuses_clock(hosts[name], ahead):
-            yield Problem(name, apart(ahead), "let chrony or systemd-timesyncd set it: see `timedatectl` there")
+            yield Problem(name, apart(ahead), "synchronise it with chrony or systemd-timesyncd: see `timedatectl` there")
 
 
 def _disk_pressure(situation: Situation, host: Host) -> Iterator[Problem]:

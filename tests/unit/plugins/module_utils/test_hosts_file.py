@@ -130,8 +130,8 @@ def test_any_stage_after_any_file(lines: list[str], stages: list[str]) -> None:
         (Entry("api.example.org", "192.0.2.1/24"), "api.example.org: `192.0.2.1/24` is not an IP address"),
         (Entry("api example", "192.0.2.1"), "`api example` is not a host name: use letters, digits, dots and hyphens"),
         (Entry("api\n192.0.2.6 x", "192.0.2.1"), "`api\n192.0.2.6 x` is not a host name: use letters, digits, dots and hyphens"),
-        (Entry("localhost", "192.0.2.1"), "`localhost` is every machine's name for itself: write another one"),
-        (Entry("Localhost.localdomain", "::1"), "`Localhost.localdomain` is every machine's name for itself: write another one"),
+        (Entry("localhost", "192.0.2.1"), "`localhost` is a loopback name: write another one"),
+        (Entry("Localhost.localdomain", "::1"), "`Localhost.localdomain` is a loopback name: write another one"),
         (Entry("", "192.0.2.1"), "`` is not a host name: use letters, digits, dots and hyphens"),
     ],
 )

@@ -100,7 +100,7 @@ def test_a_name_of_the_machine_itself(run_module: RunModule, tmp_path: Path, mon
     arguments = {"path": str(hosts), "root": str(tmp_path), "owner": "endpoint", "entries": [{"name": "cp1.example.org", "address": "192.0.2.10"}]}
     assert not run_module("hosts_entries", **arguments)["changed"]
     refused = run_module("hosts_entries", refuse_own_names=True, **arguments)
-    assert refused["msg"] == "`cp1.example.org` is this machine's own name: write one that no machine has"
+    assert refused["msg"] == "`cp1.example.org` is this machine's own name: write a name that no host has"
 
 
 def test_a_file_that_is_not_there(run_module: RunModule, tmp_path: Path) -> None:

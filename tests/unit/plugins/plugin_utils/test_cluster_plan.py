@@ -547,7 +547,7 @@ def test_the_encapsulation_of_pools_that_are_there(encapsulation: str, patch: di
     inputs = {"cluster_calico_encapsulation": encapsulation}
     with pytest.raises(Refused) as refused:
         plan(found=living(), cluster={**CLUSTER, "calico_pools": [*CLUSTER["calico_pools"], own]}, inputs=inputs)
-    assert "Calico keeps its pool default-ipv4-ippool as it was made (vxlanMode Always, ipipMode Never)" in str(refused.value)
+    assert "Calico does not change its existing pool default-ipv4-ippool (vxlanMode Always, ipipMode Never)" in str(refused.value)
     command = f"kubectl patch ippools.crd.projectcalico.org default-ipv4-ippool --type merge --patch '{json.dumps({'spec': patch})}'"
     assert command in str(refused.value)
     patched = {**CLUSTER["calico_pools"][0], "vxlan": patch["vxlanMode"], "ipip": patch["ipipMode"]}
@@ -986,7 +986,7 @@ def test_a_cluster_that_does_not_answer_is_not_taken_for_none(name: str) -> None
 def test_where_no_api_server_is_ready_the_verdict_says_so(name: str, refused: bool) -> None:
     silent = {host: control_plane(host, api_ready=False, api_problem="etcd failed") for host in CONTROL_PLANES}
     if refused:
-        with pytest.raises(Refused, match="no API server of it is ready"):
+        with pytest.raises(Refused, match="none of its API servers is ready"):
             plan(found={**living(), **silent}, procedure=name)
     else:
         assert plan(found={**living(), **silent}, procedure=name)["primary"] == "cp1"
@@ -994,7 +994,7 @@ def test_where_no_api_server_is_ready_the_verdict_says_so(name: str, refused: bo
 
 def test_a_cluster_that_does_not_tell_of_itself_stops_a_run() -> None:
     asked = {"found": living(), "cluster": {**CLUSTER, "reachable": False, "reason": "kubectl took longer than 15 s"}}
-    with pytest.raises(Refused, match="cp1: its API server is ready, but does not describe the cluster: kubectl took longer than 15 s"):
+    with pytest.raises(Refused, match="cp1: its API server is ready, but the cluster's state could not be read: kubectl took longer than 15 s"):
         plan(**asked)
     assert plan(**asked, procedure="verify")["primary"] == "cp1"
 
@@ -1102,9 +1102,9 @@ REFUSED = [
         "a budget smaller than what no input changes", {"inputs": {"cluster_failover_budget": 0.04}}, "cluster_failover_budget",
         "api_server_killed can cost 0.05 s, and the budget is 0.04 s; raise the budget",
     ),
-    ("a budget without an end", {"inputs": {"cluster_failover_budget": float("inf")}}, "cluster_failover_budget", "inf is no duration"),
+    ("a budget without an end", {"inputs": {"cluster_failover_budget": float("inf")}}, "cluster_failover_budget", "inf is not a valid duration"),
     ("checks that are too quick", {"inputs": {"cluster_proxy_check_interval": 20}}, "cluster_proxy_check_interval", "too small for a TLS handshake"),
-    ("no budget", {"inputs": {"cluster_failover_budget": 0}}, "cluster_failover_budget", "0 is no duration"),
+    ("no budget", {"inputs": {"cluster_failover_budget": 0}}, "cluster_failover_budget", "0 is not a valid duration"),
     ("text for a budget", {"inputs": {"cluster_failover_budget": "1 s"}}, "cluster_failover_budget", 'is the text "1 s"; write a number'),
     ("an election before the heartbeats", {"inputs": {"cluster_etcd_election_timeout": 400}}, "cluster_etcd_election_timeout", "from 500 to 50000"),
     ("adverts between the steps", {"inputs": {"cluster_vrrp_advert_interval": 105}}, "cluster_vrrp_advert_interval", "in steps of ten"),
@@ -1237,7 +1237,7 @@ REFUSED = [
         "somebody else's HAProxy",
         {"found": on("cp2", 8080, "haproxy", own_proxies=["keepalived.service"])},
         "cp2",
-        "and would replace its configuration; if nobody needs it, run `systemctl disable --now haproxy`",
+        "and the run would replace its configuration; if it is not needed, run `systemctl disable --now haproxy`",
     ),
     ("the port of what etcd says taken", {"found": on("cp2", 16445, "squid")}, "cp2", "port 16445, which api-health needs, is taken by squid"),
     ("statistics' port taken", {"found": on("cp2", 1080, "squid")}, "cp2", "port 1080"),
@@ -1338,11 +1338,11 @@ REFUSED = [
         "a file that is no text",
         {"inputs": {"cluster_files": [{"path": "/etc/kubernetes/audit/ca.der", "source": sys.executable}]}},
         "cluster_files",
-        "cannot be read on the controller: it is no text in UTF-8",
+        "cannot be read on the controller: it is not UTF-8 text",
     ),
     ("files without a list", {"inputs": {"cluster_files": {"not-for": "print"}}}, "cluster_files", "is not a list of mappings"),
     ("a file without a path", {"inputs": {"cluster_files": [{"content": "not-for-print"}]}}, "cluster_files", "its file 1 has no path"),
-    ("a file elsewhere", {"inputs": {"cluster_files": [{"path": "/etc/../root/x", "content": ""}]}}, "cluster_files", "which is no absolute path of a file"),
+    ("a file elsewhere", {"inputs": {"cluster_files": [{"path": "/etc/../root/x", "content": ""}]}}, "cluster_files", "which is not an absolute file path"),
     (
         "a file among the static pods",
         {"inputs": {"cluster_files": [{"path": "/etc/kubernetes/manifests/audit.yaml", "content": ""}]}},
@@ -1379,7 +1379,7 @@ REFUSED = [
         "no API server answers",
         {"found": {host: control_plane(host, api_ready=False, api_problem="refused") for host in CONTROL_PLANES}},
         "cp1, cp2 and cp3",
-        "no API server of it is ready (cp1: refused;",
+        "none of its API servers is ready (cp1: refused;",
     ),
     (
         "all certificates have expired",

@@ -246,16 +246,16 @@ def refused(**differs: Any) -> str:
 @pytest.mark.parametrize(
     ("inputs", "problem"),
     [
-        (keys({"name": "a", "secret": "not-for-print"}), "the secret of a is not base64; make one by `head -c 32"),
+        (keys({"name": "a", "secret": "not-for-print"}), "the secret of a is not base64; generate one with `head -c 32"),
         (keys(key("a", 31)), "the secret of a has 31 bytes instead of 32"),
         (keys(key("a", 16)), "the secret of a has 16 bytes, and secretbox takes 32"),
         (keys(OLD, OLD), "old is listed more than once"),
-        (keys({**OLD, "name": "a:b"}), "its key 1 has no plain name"),
-        (keys({"name": "a"}), "its key 1 has no plain name, no secret"),
+        (keys({**OLD, "name": "a:b"}), "its key 1 has an invalid name"),
+        (keys({"name": "a"}), "its key 1 has an invalid name, no secret"),
         (keys(provider="kms"), "cluster_encryption_kms_socket: is not set, and cluster_encryption_provider is kms"),
         (keys(kms_socket="/run/kms/a.sock"), "cluster_encryption_keys: is not set, and cluster_encryption_provider is secretbox"),
-        (keys(kms_socket="/a.sock", provider="kms"), "is no path of a socket in a directory of its own"),
-        (keys(OLD, resources=["*.*"]), "has '*.*', which is no resource that can be encrypted"),
+        (keys(kms_socket="/a.sock", provider="kms"), "is not the path of a socket in a dedicated directory"),
+        (keys(OLD, resources=["*.*"]), "has '*.*', which is not a resource that can be encrypted"),
         (keys(OLD, resources=[]), "cluster_encryption_resources: is empty"),
         (
             {**keys(OLD), "cluster_kubeadm_config": {"apiServer": {"extraArgs": [{"name": "encryption-provider-config", "value": "/etc/a"}], "extraVolumes": [
@@ -277,20 +277,20 @@ def test_an_old_key_may_be_shorter_than_the_new_provider_wants() -> None:
 def test_a_key_that_objects_need_must_stay_in_the_inventory(procedure: str) -> None:
     given: dict[str, Any] = {"found": encrypting(secrets("old", "identity")), "cluster": CLUSTER, "procedure": procedure}
     where = f"{FILE} on cp1, cp2 and cp3 has it"
-    stop = "write cluster_encryption_provider: identity beside it, and run `ansible-playbook quorum.kubeadm.rotate_encryption_key`"
+    stop = "also set cluster_encryption_provider: identity, and run `ansible-playbook quorum.kubeadm.rotate_encryption_key`"
     for inputs in (keys(NEW), {}):
         text = refused(**given, inputs=inputs)
-        assert "cluster_encryption_keys: lacks the key old, by which objects in etcd are encrypted; add it after yours" in text
+        assert "cluster_encryption_keys: lacks the key old, with which objects in etcd are encrypted; add it after yours" in text
         assert where in text and stop in text
     other = {"name": "old", "secret": NEW["secret"]}
-    assert "has another secret for old than the one by which objects in etcd are encrypted" in refused(**given, inputs=keys(other))
+    assert "has another secret for old than the one with which objects in etcd are encrypted" in refused(**given, inputs=keys(other))
 
 
 def test_a_kms_must_stay_until_nothing_needs_it() -> None:
     socket = "/run/kms/kms.sock"
     found = encrypting({"secrets": [Provider(kind="kms", name=f"secrets@{socket}", mark=""), *by("identity")]})
     given: dict[str, Any] = {"found": found, "cluster": CLUSTER, "procedure": "rotate_encryption_key"}
-    assert f"cluster_encryption_kms_socket: is not {socket}, by which objects in etcd are encrypted" in refused(**given, inputs=keys(NEW))
+    assert f"cluster_encryption_kms_socket: is not {socket}, with which objects in etcd are encrypted" in refused(**given, inputs=keys(NEW))
     assert plan(**given, inputs=keys(NEW, kms_socket=socket))["todo"] == list(CONTROL_PLANES)
     assert plan(**given, inputs=keys(kms_socket=socket, provider="kms"))["todo"] == []
 

@@ -54,14 +54,14 @@ def moved(known: str, **taken_by: str) -> dict[str, Any]:
 
 
 REFUSED = [
-    ("one processor", {"found": having("cp1", "cp2", processors=1)}, "cp1 and cp2: has 1 processor, and kubeadm requires 2 of a control plane; give"),
-    ("half a gigabyte", {"found": {"cp1": node("cp1", memory_mb=481)}}, "cp1: has 481 MiB of memory, and kubeadm requires 1700 of a control plane; give"),
-    ("no systemd", {"found": having("w1", systemd=False)}, "w1: does not run systemd, which has to run containerd and the kubelet; use a system"),
-    ("control groups of version 1", {"found": having(*SIX, cgroup_v2=False)}, "cp1, cp2, cp3, w1, w2 and w3: has control groups of version 1, with which"),
+    ("one processor", {"found": having("cp1", "cp2", processors=1)}, "cp1 and cp2: has 1 processor, and kubeadm requires 2 of a control plane; add"),
+    ("half a gigabyte", {"found": {"cp1": node("cp1", memory_mb=481)}}, "cp1: has 481 MiB of memory, and kubeadm requires 1700 of a control plane; add"),
+    ("no systemd", {"found": having("w1", systemd=False)}, "w1: does not run systemd, which is required for containerd and the kubelet; use a system"),
+    ("control groups of version 1", {"found": having(*SIX, cgroup_v2=False)}, "cp1, cp2, cp3, w1, w2 and w3: uses cgroup v1, on which"),
     (
         "a container that may do little",
         {"found": having("w1", barred=["/dev/kmsg", "/proc/sys/kernel/panic"])},
-        "w1: is a container that may not use /dev/kmsg and /proc/sys/kernel/panic, without which no kubelet starts; give it the right to, or take a virtual",
+        "w1: is a container that may not use /dev/kmsg and /proc/sys/kernel/panic, so the kubelet cannot start; grant that permission, or use a virtual",
     ),
     ("read-only /etc", {"found": having("w1", read_only=["/etc", "/etc/hosts"])}, "w1: /etc and /etc/hosts cannot be written; see `findmnt --target`"),
     (
@@ -126,9 +126,9 @@ REFUSED = [
     (
         "another network's configuration",
         {"found": left("w1", cni=["05-cilium.conflist", "10-calico.conflist"])},
-        "w1: /etc/cni/net.d has 05-cilium.conflist, which containerd would take before Calico's; remove",
+        "w1: /etc/cni/net.d has 05-cilium.conflist, which containerd would use instead of Calico's; remove",
     ),
-    ("the data of another etcd", {"found": left("cp2", etcd=["member"])}, "cp2: /var/lib/etcd is not empty: it has member; if nobody needs the data"),
+    ("the data of another etcd", {"found": left("cp2", etcd=["member"])}, "cp2: /var/lib/etcd is not empty: it has member; if the data of that"),
     (
         "a static pod of another cluster",
         {"found": {**left("cp2", static_pods=["etcd.yaml"]), **left("w1", static_pods=["etcd.yaml"])}},
@@ -137,30 +137,30 @@ REFUSED = [
     (
         "another kubelet",
         {"found": {"w1": node("w1", listening=[{"port": 10250, "address": "::", "process": "kubelet"}])}},
-        "w1: runs a kubelet that belongs to no cluster of kubeadm; run `systemctl disable --now kubelet` there",
+        "w1: runs a kubelet that does not belong to a kubeadm cluster; run `systemctl disable --now kubelet` there",
     ),
-    ("a clock that is slow", {"found": {"w2": node("w2", clock_ahead=[-61.2, -60.1])}}, "w2: its clock is 60 s behind the others; let chrony"),
-    ("a clock that is fast", {"found": {"cp1": node("cp1", clock_ahead=[59.1, 60.1])}}, "cp1: its clock is 60 s ahead of the others; let chrony"),
+    ("a clock that is slow", {"found": {"w2": node("w2", clock_ahead=[-61.2, -60.1])}}, "w2: its clock is 60 s behind the others; synchronise it"),
+    ("a clock that is fast", {"found": {"cp1": node("cp1", clock_ahead=[59.1, 60.1])}}, "cp1: its clock is 60 s ahead of the others; synchronise it"),
     (
         "an endpoint with a node's full name",
         {"found": having("cp1", names=["cp1", "cp1.example.org"]), "inputs": {"cluster_endpoint_name": "cp1.example.org"}},
-        "cluster_endpoint_name: cp1.example.org is a name of cp1 itself; write one that no machine has",
+        "cluster_endpoint_name: cp1.example.org is a host name of cp1; write a name that no host has",
     ),
-    ("an endpoint named localhost", {"inputs": {"cluster_endpoint_name": "localhost"}}, "cluster_endpoint_name: localhost is every machine's name for itself"),
+    ("an endpoint named localhost", {"inputs": {"cluster_endpoint_name": "localhost"}}, "cluster_endpoint_name: localhost is a loopback name"),
     (
         "a worker named localhost",
         {"workers": ("localhost",), "found": {"localhost": node("w1")}},
-        "localhost: localhost is every machine's name for itself, and cannot be a node's; write the machine's own in the inventory",
+        "localhost: localhost is a loopback name, and cannot be the name of a node; use the machine's host name in the inventory",
     ),
     (
         "a virtual IP that somebody has",
         {"found": {"cp2": node("cp2", taken_by="02:42:c6:12:40:63")}},
-        "cluster_endpoint_address: 198.18.64.10 is in use: a machine that is none of these, 02:42:c6:12:40:63, answered cp2 for it; write an unused address",
+        "cluster_endpoint_address: 198.18.64.10 is in use: a machine outside the inventory, 02:42:c6:12:40:63, answered cp2 for it; write an unused address",
     ),
     (
         "another virtual IP for a cluster that is there, which somebody has",
         {"found": moved("198.18.64.9", cp2="02:42:c6:12:40:63"), "cluster": CLUSTER},
-        "cluster_endpoint_address: 198.18.64.10 is in use: a machine that is none of these, 02:42:c6:12:40:63, answered cp2 for it; write an unused address",
+        "cluster_endpoint_address: 198.18.64.10 is in use: a machine outside the inventory, 02:42:c6:12:40:63, answered cp2 for it; write an unused address",
     ),
     (
         "the gateway as virtual IP",
@@ -170,7 +170,7 @@ REFUSED = [
     (
         "a virtual IP that a host has for itself",
         {"found": {"cp1": node("cp1", interfaces=interfaces("cp1", ("eth0", "198.18.64.10", 24)))}},
-        "cluster_endpoint_address: 198.18.64.10 is on an interface of cp1 already, where no HAProxy runs; take it off there, or write",
+        "cluster_endpoint_address: 198.18.64.10 is on an interface of cp1 already, where no HAProxy runs; remove it there, or write",
     ),
     (
         "a route into the pods' network",
@@ -190,7 +190,7 @@ REFUSED = [
         {"found": managed("cp2")},
         (
             "cluster_node_address of cp2: is not set, and the address of the default route is 192.168.9.12, while the other nodes are in 198.18.64.0/24; write "
-            "198.18.64.12, or 192.168.9.12 if that is meant"
+            "198.18.64.12, or 192.168.9.12 if that is intended"
         ),
     ),
 ]
@@ -298,20 +298,20 @@ def test_kubeadm_does_not_mind_a_disk_of_its_own_for_etcd() -> None:
 @pytest.mark.parametrize(
     ("differs", "warning"),
     [
-        ({"found": {"w1": node("w1", memory_mb=481)}}, "w1: less than 900 MiB of memory leave next to nothing for pods."),
-        ({"found": {"w1": node("w1", clock_ahead=[4.2, 5.4])}}, "w1: its clock is 5 s ahead of the others. Let chrony"),
-        ({"found": {**living(), "w1": worker("w1", clock_ahead=[-99.2, -98.1])}, "cluster": CLUSTER}, "w1: its clock is 98 s behind the others. Let chrony"),
-        ({"found": having("cp2", "w1", machine_id="3d12")}, "cp2 and w1 have the same /etc/machine-id, as copies of one machine have"),
+        ({"found": {"w1": node("w1", memory_mb=481)}}, "w1: less than 900 MiB of memory leaves almost nothing for pods."),
+        ({"found": {"w1": node("w1", clock_ahead=[4.2, 5.4])}}, "w1: its clock is 5 s ahead of the others. Synchronise it"),
+        ({"found": {**living(), "w1": worker("w1", clock_ahead=[-99.2, -98.1])}, "cluster": CLUSTER}, "w1: its clock is 98 s behind the others. Synchronise"),
+        ({"found": having("cp2", "w1", machine_id="3d12")}, "cp2 and w1 have the same /etc/machine-id, as cloned machines do"),
         ({"found": having("cp2", "w1", product_uuid="4c4c")}, "cp2 and w1 have the same product_uuid"),
-        ({"found": left("w1", cni=["87-podman-bridge.conflist"])}, "w1: /etc/cni/net.d has 87-podman-bridge.conflist, which pods that start before"),
+        ({"found": left("w1", cni=["87-podman-bridge.conflist"])}, "w1: /etc/cni/net.d has 87-podman-bridge.conflist, which applies to pods that start"),
         (
             {"found": having("cp1", "cp2", firewall="firewalld")},
-            "cp1 and cp2: firewalld runs there. Whether it lets in the pod network and VRRP cannot be tried beforehand. Open them there, or write",
+            "cp1 and cp2: firewalld runs there. Whether it allows the pod network and VRRP cannot be tested in advance. Open them there, or write",
         ),
-        ({"found": having("w1", firewall="nftables")}, "Whether it lets in the pod network cannot be tried beforehand. Open them in its ruleset."),
+        ({"found": having("w1", firewall="nftables")}, "Whether it allows the pod network cannot be tested in advance. Open them in its ruleset."),
         (
             {"found": having("w1", "w2", nameservers=["127.0.0.1"])},
-            "w1 and w2: /etc/resolv.conf names the machine itself as its only name server, and the cluster's DNS would ask itself there.",
+            "w1 and w2: /etc/resolv.conf has only a loopback name server, so the cluster's DNS would forward queries to itself.",
         ),
         ({"found": left("w1", static_pods=["kube-vip.yaml"])}, "w1: the kubelet will run kube-vip.yaml in /etc/kubernetes/manifests."),
     ],

@@ -59,5 +59,5 @@ def test_a_taint_that_empties_nodes_is_told_before() -> None:
     hosts = {host: {"cluster_node_taints": ["a=b:NoExecute", "c:NoSchedule", "a/agent-not-ready:NoExecute"]} for host in ("w1", "w2", "w3")}
     made = plan(hosts=hosts, found=living(), cluster={**CLUSTER, "nodes": nodes}, procedure="reconfigure")
     assert made["warnings"] == [
-        "w2 and w3: the taint a=b:NoExecute ends every pod there that does not tolerate it, at once and whatever its PodDisruptionBudget says."
+        "w2 and w3: the taint a=b:NoExecute immediately evicts every pod there that does not tolerate it, whatever its PodDisruptionBudget says."
     ]

@@ -56,7 +56,7 @@ def test_a_pod_without_a_controller_is_no_obstacle_where_it_stays() -> None:
 
 @pytest.mark.parametrize("procedure", DRAINING)
 def test_a_drain_with_nowhere_to_go(procedure: str) -> None:
-    with pytest.raises(Refused, match="w1: cannot be drained: PodDisruptionBudget shop/web lets 1 of its 2 pods there go, .* -e skip_drain=yes"):
+    with pytest.raises(Refused, match="w1: cannot be drained: PodDisruptionBudget shop/web lets 1 of its 2 pods there be evicted, .* -e skip_drain=yes"):
         plan(**with_pods(asked(procedure), "web", schedulable=("w1",)))
     assert not plan(**with_pods(asked(procedure, skip_drain="yes"), "web", schedulable=("w1",)))["drains"]
     assert plan(**with_pods(asked(procedure), "web", schedulable=("w1", "w2")))["drains"]

@@ -320,7 +320,7 @@ def test_without_quorum_it_is_a_restore(name: str | None, procedure: str) -> Non
         problems[-1]
         == "etcd: has lost its quorum (cp2 and cp3 are gone, of 3 members), and without it no member can be removed or added; start one of these machines"
         " again; "
-        "if their disks are lost, restore the cluster from a snapshot by `ansible-playbook quorum.kubeadm.restore`"
+        "if their disks are lost, restore the cluster from a snapshot with `ansible-playbook quorum.kubeadm.restore`"
     )
 
 
@@ -366,8 +366,8 @@ def test_a_control_plane_that_comes_back_to_an_etcd_without_its_member_does_not_
     }
     for procedure in ("site", "reboot", "restore"):
         assert refused(None, procedure=procedure, **returned) == [
-            "cp3: etcd on cp1 knows no member there: the cluster was restored, or the member was removed, while the machine was away; if nobody needs the data "
-            "that are left there, run `ansible-playbook quorum.kubeadm.remove_node -e remove=cp3`, and then `ansible-playbook quorum.kubeadm.site`, which "
+            "cp3: etcd on cp1 has no member for this host: the cluster was restored, or the member was removed, while the machine was down; if its remaining "
+            "data is not needed, run `ansible-playbook quorum.kubeadm.remove_node -e remove=cp3`, and then `ansible-playbook quorum.kubeadm.site`, which "
             "joins it again"
         ]
     assert removing("cp3", **returned)["todo"] == ["cp3"]

@@ -279,7 +279,7 @@ def test_a_schedule_is_in_systemds_words(when: str) -> None:
 
 @pytest.mark.parametrize("when", ["every hour", "0 3 * * *;reboot", "often"])
 def test_what_is_no_schedule_is_refused(when: str) -> None:
-    with pytest.raises(Refused, match="cluster_snapshot_schedule: .* is no time that systemd knows"):
+    with pytest.raises(Refused, match="cluster_snapshot_schedule: .* is not a systemd calendar expression"):
         make_plan(request(inputs={"cluster_snapshot_schedule": when}))
 
 
