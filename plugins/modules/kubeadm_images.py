@@ -33,6 +33,12 @@ options:
     type: list
     elements: str
     default: []
+  images:
+    description: Images to pull instead of those that kubeadm lists.
+    type: list
+    elements: str
+    default: []
+    version_added: 0.3.0
   address:
     description: containerd's socket.
     type: path
@@ -93,9 +99,9 @@ def lacking(params: Mapping[str, Any], runner: Runner) -> list[str]:
     ctr = ["ctr", "--address", params["address"], "--namespace", "k8s.io"]
     own = {name: fields for name, fields in params["cluster_configuration"].items() if name in ("dns", "etcd")}
     document = cluster_configuration({**own, "kubernetesVersion": f"v{params['version']}", "imageRepository": params["repository"]})
-    listed = kubeadm(runner, ["config", "images", "list"], [document]).stdout
+    listed = params.get("images") or kubeadm(runner, ["config", "images", "list"], [document]).stdout.split()
     there = set(ask(runner, *ctr, "images", "ls", "--quiet").split())
-    return [image for image in listed.split() if image not in there and component(image) not in params["exclude"]]
+    return [image for image in listed if image not in there and component(image) not in params["exclude"]]
 
 
 def pull(params: Mapping[str, Any], image: str, runner: Runner) -> None:
@@ -115,6 +121,7 @@ def main() -> None:
             "repository": {"type": "str", "default": "registry.k8s.io"},
             "cluster_configuration": {"type": "dict", "default": {}},
             "exclude": {"type": "list", "elements": "str", "default": []},
+            "images": {"type": "list", "elements": "str", "default": []},
             "address": {"type": "path", "default": "/run/containerd/containerd.sock"},
             "mirrors": {"type": "path", "default": "/etc/containerd/certs.d"},
         },

@@ -1,5 +1,5 @@
 ---
 cluster_kubernetes_version: 1.36.5
-# Its kubeadm names etcd 3.6.8, and the etcd of the next minor asks for 3.6.11.
+# Saves `upgrade` the step of raising etcd from kubeadm's 3.6.8, which the long test etcd_step covers.
 cluster_kubeadm_config:
   etcd: {local: {imageTag: 3.6.14-0}}

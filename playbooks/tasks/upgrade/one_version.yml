@@ -53,6 +53,24 @@
   environment: *found
   tasks: *preparation
 
+# All members, before kubeadm brings the next minor version of etcd to the first one.
+- name: Raise etcd, one member at a time
+  hosts: "{{ groups['visited_control_planes' ~ round | default('')] | default([]) }}"
+  gather_facts: false
+  serial: 1
+  ignore_unreachable: true
+  vars: *prepared
+  tasks:
+    - name: Work on the etcd member
+      ansible.builtin.include_tasks: ../maintenance/visit.yml
+      vars:
+        procedure: upgrade
+        work: ../upgrade/etcd.yml
+        visit_keeps_pods: true
+      when:
+        - plan.upgrade.etcd is not none and inventory_hostname in plan.upgrade.etcd.images
+        - walk.visits.nodes | quorum.kubeadm.failed_visits(hostvars) | length == 0
+
 - name: Upgrade one node at a time
   ansible.builtin.import_playbook: ../../visits.yml
   vars:

@@ -10,6 +10,23 @@
     entry_point: prepare
   when: not node.keeps_containerd
 
+- name: Provide the image to which etcd is raised first
+  when: plan.upgrade.etcd is not none and inventory_hostname in plan.upgrade.etcd.images
+  block:
+    - name: Load etcd's image from the bundle
+      quorum.kubeadm.bundle_images:
+        path: "{{ plan.upgrade.etcd.bundle }}"
+        exclude: "{{ plan.upgrade.etcd.others }}"
+      when: plan.upgrade.etcd.bundle | length > 0
+      register: __visit_etcd_loaded
+
+    - name: Pull etcd's image
+      quorum.kubeadm.kubeadm_images:
+        version: "{{ node.version }}"
+        images: ["{{ plan.upgrade.etcd.images[inventory_hostname] }}"]
+      when: plan.upgrade.etcd.bundle | length == 0
+      register: __visit_etcd_pulled
+
 - name: Write the kubeadm patches
   ansible.builtin.include_role:
     name: quorum.kubeadm.kubeadm_patches

@@ -57,6 +57,17 @@ class Visit(TypedDict):
     drain: bool
 
 
+class EtcdStep(TypedDict):
+    """The patch release of etcd that members get, one at a time, before the first node is upgraded."""
+
+    images: dict[str, str]
+    """By host."""
+    bundle: str
+    """The bundle that has the image; empty where it is pulled."""
+    others: list[str]
+    """The other components with images in that bundle, which are not loaded."""
+
+
 class Upgrade(TypedDict):
     """What an upgrade does next; `nodes` holds those that have something to do, and is empty where all is done."""
 
@@ -69,6 +80,7 @@ class Upgrade(TypedDict):
     snapshot: str
     """The name of the snapshot of etcd. Once an API server has the version, it may have converted what is stored, so those from before go by another name."""
     nodes: dict[str, Visit]
+    etcd: EtcdStep | None
 
 
 def older(version: str | None, than: str) -> bool:

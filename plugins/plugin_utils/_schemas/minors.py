@@ -31,6 +31,8 @@ class Minor(NamedTuple):
     oldest_etcd: Mapping[tuple[int, ...], tuple[int, ...]] = {}
     """For an upgrade to it: a minor of etcd, and the oldest release that members of that minor must have first."""
     removed_settings: tuple[RemovedSetting, ...] = ()
+    etcd_before: str = ""
+    """A published tag of etcd's image that satisfies `oldest_etcd`, where the kubeadm before installs an older one: `upgrade` raises the members to it."""
 
 
 MINORS: Mapping[int, Minor] = {
@@ -57,6 +59,8 @@ MINORS: Mapping[int, Minor] = {
         oldest_containerd=(2, 0, 0),
         # etcd 3.7 wants every member to be at least 3.6.11 (etcd's upgrade_3_7 guide); kubeadm does not check.
         oldest_etcd={(3, 5): (3, 6, 11), (3, 6): (3, 6, 11)},
+        # Not every release of etcd is promoted to registry.k8s.io. This one was, for kubeadm (kubernetes#138746).
+        etcd_before="3.6.11-0",
         removed_settings=(
             RemovedSetting("kubeadm.k8s.io/v1beta3", "the API version v1beta3", "write it anew in v1beta4 by `kubeadm config migrate` of Kubernetes 1.36"),
             RemovedSetting(

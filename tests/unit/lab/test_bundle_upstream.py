@@ -16,6 +16,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.minors import MINORS
 from ansible_collections.quorum.kubeadm.lab.bundle import upstream
 from ansible_collections.quorum.kubeadm.lab.bundle.progress import BundleError, Progress
 from ansible_collections.quorum.kubeadm.lab.bundle.versions import RELEASES
@@ -194,6 +195,7 @@ def test_every_image_of_kubeadm_and_of_the_pod_network_is_wanted() -> None:
         "kube-scheduler": "registry.k8s.io/kube-scheduler:v1.37.2",
         "kube-proxy": "registry.k8s.io/kube-proxy:v1.37.2",
         "etcd": "registry.k8s.io/etcd:3.7.0-0",
+        "etcd-later": f"registry.k8s.io/etcd:{MINORS[37].etcd_before}",
         "coredns": "registry.k8s.io/coredns/coredns:v1.14.6",
         "pause": "registry.k8s.io/pause:3.10.2",
         "agnhost": "registry.k8s.io/e2e-test-images/agnhost:2.66.1",

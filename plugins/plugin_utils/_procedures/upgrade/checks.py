@@ -19,6 +19,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import cal
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model import upgrade
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import DESPITE_BUDGETS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade import etcd_step
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade.steps import etcd_problems, path_problems
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas import feature_gates
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.minors import MINORS
@@ -94,8 +95,8 @@ def check_upgrade_budgets(situation: Situation) -> Iterator[Problem]:
 def check_upgrade_etcd(situation: Situation) -> Iterator[Problem]:
     following = situation.upgrade
     if following:
-        tags = {one.host: one.components[upgrade.ETCD] for one in situation.versions if upgrade.ETCD in one.components}
-        yield from etcd_problems(tags, [following["version"], *following["further"]])
+        yield from etcd_problems(etcd_step.tags(situation), [following["version"], *following["further"]], etcd_step.is_automatic(situation, following))
+        yield from etcd_step.check_bundles(situation)
 
 
 def check_upgrade_settings(situation: Situation) -> Iterator[Problem]:

@@ -9,6 +9,7 @@ from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.upgrade import Upgrade
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade import etcd_step
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade.steps import next_upgrade
 
 
@@ -19,7 +20,9 @@ def next_step(situation: Situation) -> Upgrade | None:
     # A worker that is down does not hold the others at its next version.
     down = [host.host for host in situation.left_behind if not host.control_plane]
     walked = sorted((one for one in situation.versions if one.host not in down), key=lambda versions: order.index(versions.host))
-    return next_upgrade(walked, situation.configured_version, situation.inputs.kubernetes_version, situation.inputs.upgrade_path, situation.etcd_tag)
+    following = next_upgrade(walked, situation.configured_version, situation.inputs.kubernetes_version, situation.inputs.upgrade_path, situation.etcd_tag)
+    following["etcd"] = etcd_step.step(situation, following)
+    return following
 
 
 def todo(situation: Situation) -> list[str]:
@@ -53,4 +56,14 @@ def summary(situation: Situation) -> list[str]:
     begun = "goes on with the upgrade of" if situation.upgrade_under_way else "upgrades"
     there = situation.configured_version
     way = f"to Kubernetes {following['version']}" if there == following["version"] else f"from Kubernetes {there} to {following['version']}"
-    return [f"Plan: {begun} the cluster {situation.inputs.name} {way}{further}."]
+    return [f"Plan: {begun} the cluster {situation.inputs.name} {way}{further}.", *_etcd_lines(situation, following)]
+
+
+def _etcd_lines(situation: Situation, following: Upgrade) -> list[str]:
+    step = following["etcd"]
+    if step is None:
+        return []
+    old = etcd_step.raised(etcd_step.tags(situation), following["version"])
+    hosts = [host for host in situation.order["control_planes"] if host in old]
+    tag = step["images"][hosts[0]].rpartition(":")[2]
+    return [f"Plan: etcd is first raised to {tag}, which its next minor version requires, one member at a time and without a drain: {', '.join(hosts)}."]

@@ -18,6 +18,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.upgrade impo
     minor,
     older,
 )
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade.etcd_step import raised
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.minors import MINORS
 
 # By the target's minor: a minor of etcd, and the oldest release of it that may be there.
@@ -93,6 +94,7 @@ def next_upgrade(nodes: Sequence[NodeVersions], configured: str, wanted: str, li
             node.host: Visit(mode="apply" if node is first and not applied else "node", drain=_drained(node, version))
             for node in behind
         },
+        etcd=None,
     )
 
 
@@ -102,28 +104,34 @@ def _drained(node: NodeVersions, version: str) -> bool:
     return any(minor(kubelet) != minor(version) for kubelet in kubelets)
 
 
-def etcd_problems(members: Mapping[str, str], versions: Sequence[str]) -> list[Problem]:
-    """The members of etcd, by host with their versions, that stand in the way of one of these versions of Kubernetes, which follow each other."""
+def etcd_problems(members: Mapping[str, str], versions: Sequence[str], automatic: bool = False) -> list[Problem]:
+    """The members of etcd, by host with their versions, that stand in the way of one of these versions of Kubernetes, which follow each other.
+
+    automatic: whether the upgrade raises those members itself that it can.
+    """
     for version in versions:
+        passing = raised(members, version) if automatic else []
         floors = OLDEST_ETCD.get(minor(version), {})
         needed: dict[tuple[int, ...], dict[str, str]] = {}
         for host, text in members.items():
             there = etcd_release(text)
             floor = floors.get(there[:2]) if there else None
-            if there and floor and there < floor:
+            if there and floor and there < floor and host not in passing:
                 needed.setdefault(floor, {})[host] = text.partition("-")[0]
         if needed:
-            return [_too_old(hosts, version, ".".join(map(str, floor))) for floor, hosts in needed.items()]
+            return [_too_old(hosts, version, ".".join(map(str, floor)), not automatic and bool(raised(hosts, version))) for floor, hosts in needed.items()]
         # What kubeadm brings on the way, where that is newer.
         brought = KUBEADM_ETCD.get(minor(version), "")
         members = {host: brought if (etcd_release(text) or ()) < (etcd_release(brought) or ()) else text for host, text in members.items()}
     return []
 
 
-def _too_old(hosts: Mapping[str, str], version: str, floor: str) -> Problem:
+def _too_old(hosts: Mapping[str, str], version: str, floor: str, by_tag: bool) -> Problem:
+    """by_tag: whether only a tag in the inventory may keep the upgrade from raising them."""
+    instead = "delete etcd.local.imageTag from cluster_kubeadm_config, and the upgrade raises etcd itself; or " if by_tag else ""
     return Problem(
         ", ".join(hosts),
         f"etcd {', '.join(dict.fromkeys(hosts.values()))} stands in the way of Kubernetes {version}, whose etcd wants every member to be {floor} or later",
-        f"raise etcd first: write cluster_kubeadm_config: {{etcd: {{local: {{imageTag: {floor}-0}}}}}}, or a later tag, with the version that the cluster has, "
-        "run `ansible-playbook quorum.kubeadm.reconfigure`, and take the tag out again when you raise the version",
+        f"{instead}raise etcd first: write cluster_kubeadm_config: {{etcd: {{local: {{imageTag: {floor}-0}}}}}}, or a later tag, with the version that the "
+        "cluster has, run `ansible-playbook quorum.kubeadm.reconfigure`, and take the tag out again when you raise the version",
     )

@@ -70,3 +70,8 @@ def test_a_registry_that_does_not_have_it_is_told(pulls: list[Sequence[str]], ru
     pulls += [[], []]
     result = run_module("kubeadm_images", **{**ARGUMENTS, "exclude": []})
     assert result["msg"] == "Failed to pull image registry.example.org/k8s/coredns:v1.14.6: ctr: failed to resolve image: not found"
+
+
+def test_named_images_are_pulled_instead(pulls: list[Sequence[str]], run_module: Callable[..., dict[str, Any]]) -> None:
+    images = ["registry.example.org/k8s/etcd:3.6.11-0", "registry.example.org/k8s/pause:3.10.2"]
+    assert run_module("kubeadm_images", version="1.37.2", images=images)["pulled"] == images[:1] == [pull[-1] for pull in pulls]

@@ -32,7 +32,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.registr
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import cluster_bundle
 
 from ...machines import FIXTURES
-from ...samples import clean_machine
+from ...samples import clean_machine, image_archive
 
 OURS, OTHERS = (f"sha256:{digit * 64}" for digit in "ab")
 ADDRESSES = {
@@ -1847,6 +1847,64 @@ def test_etcd_of_the_version_comes_where_the_user_has_no_tag() -> None:
     assert own is not None and own["own_etcd"] and tagged is not None and not tagged["own_etcd"]
 
 
+def with_etcd(*tags: str, version: str = "1.36.5") -> dict[str, Any]:
+    cluster = at(version)
+    for host, tag in zip(CONTROL_PLANES, tags):
+        cluster["found"][host]["images"] = images(version, etcd=tag)
+    return cluster
+
+
+KUBEADMS_ETCD = ("3.6.8-0",) * 3
+
+
+def test_etcd_is_raised_before_the_first_node() -> None:
+    made = upgrade(with_etcd(*KUBEADMS_ETCD))
+    assert made["upgrade"]["etcd"] == {"images": dict.fromkeys(CONTROL_PLANES, "registry.k8s.io/etcd:3.6.11-0"), "bundle": "", "others": []}
+    assert made["summary"][1].startswith("Plan: etcd is first raised to 3.6.11-0,")
+    assert made["summary"][1].endswith(", ".join(made["order"]["control_planes"]) + ".")
+    assert upgrade(with_etcd("3.6.11-0", "3.6.14-0", "3.6.11-0"))["upgrade"]["etcd"] is None
+    assert upgrade(with_etcd(*KUBEADMS_ETCD), "1.36.9")["upgrade"]["etcd"] is None
+
+
+def test_raising_etcd_goes_on_where_it_was_killed() -> None:
+    cluster = with_etcd("3.6.11-0", "3.6.12-0", "3.6.8-0")
+    assert list(upgrade(cluster)["upgrade"]["etcd"]["images"]) == ["cp3"]
+    cluster["cluster"]["nodes"][1]["annotations"] = {"quorum.kubeadm/maintenance": RUN}
+    made = upgrade(cluster)
+    assert made["upgrade"]["etcd"]["images"] == {"cp2": "registry.k8s.io/etcd:3.6.12-0", "cp3": "registry.k8s.io/etcd:3.6.11-0"}
+    assert made["order"]["control_planes"][0] == "cp2" and made["summary"][1].endswith(": cp3.")
+
+
+def test_etcd_is_raised_in_the_second_round_of_a_path() -> None:
+    made = upgrade(with_etcd(*["3.6.6-0"] * 3, version="1.35.8"), inputs={"cluster_upgrade_path": ["1.36.5", "1.37.2"]})
+    assert made["upgrade"]["etcd"] is None and made["upgrade"]["further"] == ["1.37.2"]
+
+
+def test_etcd_is_not_raised_against_a_tag_of_the_users() -> None:
+    (said,) = refusals(with_etcd(*KUBEADMS_ETCD), inputs={"cluster_kubeadm_config": {"etcd": {"local": {"imageTag": "3.6.8-0"}}}})
+    assert "etcd 3.6.8 stands in the way" in said and "delete etcd.local.imageTag" in said
+
+
+@pytest.mark.parametrize("holder", ["1.37.2", "1.36.5", None])
+def test_etcd_is_raised_to_what_a_bundle_has(holder: str | None, tmp_path: Path) -> None:
+    for version, own in (("1.36.5", "3.6.8-0"), ("1.37.2", "3.7.0-0")):
+        named = {"etcd": f"etcd:{own}", "pause": "pause:3.10.2", **({"etcd-later": "etcd:3.6.14-0"} if version == holder else {})}
+        (tmp_path / version / "images").mkdir(parents=True)
+        for name, image in named.items():
+            (tmp_path / version / f"images/{name}.tar").write_bytes(image_archive(f"registry.k8s.io/{image}"))
+        (tmp_path / version / "SHA256SUMS").write_text("".join(f"{'0' * 64}  images/{name}.tar\n" for name in named), encoding="utf-8")
+    inputs = {"cluster_kubernetes_version": "1.37.2", "cluster_install_source": "bundle", "cluster_bundle_path": f"{tmp_path}/{{version}}"}
+    cluster = with_etcd(*KUBEADMS_ETCD)
+    with pytest.MonkeyPatch.context() as patched:
+        patched.setattr(cluster_bundle, "faults", lambda *_arguments, **_options: [])
+        if holder is None:
+            (said,) = refusals(cluster, inputs=inputs)
+            assert said.startswith("cluster_bundle_path: etcd must be raised to 3.6.11") and "registry.k8s.io/etcd:3.6.11-0" in said
+        else:
+            step = upgrade(cluster, inputs=inputs)["upgrade"]["etcd"]
+            assert step == {"images": dict.fromkeys(CONTROL_PLANES, "registry.k8s.io/etcd:3.6.14-0"), "bundle": str(tmp_path / holder), "others": ["pause"]}
+
+
 def test_a_flag_that_the_next_minor_has_removed_stops_the_upgrade() -> None:
     config = {"controllerManager": {"extraArgs": [{"name": "concurrent-service-syncs", "value": "2"}]}}
     assert refusals(at("1.36.5"), inputs={"cluster_kubeadm_config": config}) == [
@@ -1859,7 +1917,7 @@ def test_what_stands_in_the_way_of_an_upgrade_is_told_all_at_once() -> None:
     found, living_cluster = cluster["found"], cluster["cluster"]
     found["cp2"] |= {"api_ready": False, "api_problem": "refused"}
     for host in CONTROL_PLANES:
-        found[host]["images"] = images("1.36.5", etcd="3.6.8-0")
+        found[host]["images"] = images("1.36.5", etcd="3.5.24-0")
     removed = [("networking.k8s.io", "v1beta1", "ipaddresses", "1.37"), ("resource.k8s.io", "v1beta1", "devices", "1.40")]
     found["cp1"]["upgrade"] = {**FACTS, "deprecated_apis": removed}
     found["w1"]["condition"]["space"] = [{"path": "/var/lib/containerd", "device": 1, "size_mb": 9000, "free_mb": 120}]
@@ -1878,7 +1936,7 @@ def test_what_stands_in_the_way_of_an_upgrade_is_told_all_at_once() -> None:
         "PodDisruptionBudget shop/web: lets none of its 2 pods go (0 are healthy, 1 have to be), so no node that has one can be drained; repair its pods",
         "cp2: its API server is not ready (refused)",
         "etcd member cp3: is not healthy",
-        "cp1, cp2, cp3: etcd 3.6.8 stands in the way of Kubernetes 1.37.2",
+        "cp1, cp2, cp3: etcd 3.5.24 stands in the way of Kubernetes 1.37.2",
         "cp1: a client uses ipaddresses of networking.k8s.io/v1beta1 (removed in 1.37), which Kubernetes 1.37.2 does not have",
         "cluster_calico_version: the cluster has Calico 3.32.1, which is not tested with Kubernetes 1.37.2; raise it to 3.33 first",
         "w1: /var/lib/containerd has 120 MB left, and the upgrade takes up to 300 MB",

@@ -1,0 +1,101 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The step of an upgrade that raises etcd to the patch release which the next minor of etcd requires, and which no kubeadm installs."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from pathlib import Path
+from typing import NamedTuple
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_files import BundleError, read_sums
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_images import component, read_archive
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.upgrade import ETCD, EtcdStep, Upgrade, etcd_release, minor
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.minors import MINORS
+
+
+class Bundled(NamedTuple):
+    """An image of etcd in a bundle, and the other components whose images that bundle has."""
+
+    image: str
+    bundle: str
+    others: list[str]
+
+
+def tags(situation: Situation) -> dict[str, str]:
+    """The tag of etcd's image on each control plane."""
+    return {one.host: one.components[ETCD] for one in situation.versions if ETCD in one.components}
+
+
+def _floor(version: str) -> tuple[int, ...]:
+    """The release to which members are raised before this version of Kubernetes; empty where there is no such step."""
+    row = MINORS.get(minor(version))
+    return (etcd_release(row.etcd_before) if row else None) or ()
+
+
+def raised(members: Mapping[str, str], version: str) -> list[str]:
+    """The hosts whose members the step raises before this version: those with an earlier patch release of the same minor."""
+    floor = _floor(version)
+    return [host for host, tag in members.items() if (there := etcd_release(tag)) and there[:2] == floor[:2] and there < floor]
+
+
+def is_automatic(situation: Situation, following: Upgrade) -> bool:
+    """Not against a tag of the user's, and not on a control plane that has its upgrade behind it."""
+    return following["own_etcd"] and set(raised(tags(situation), following["version"])) <= set(following["nodes"])
+
+
+def _images(bundle: str) -> list[str]:
+    """The images of a bundle; none where it cannot be read, which is another check's to say."""
+    try:
+        return [image.name for path in read_sums(bundle) if path.startswith("images/") for image in read_archive(str(Path(bundle) / path))]
+    except BundleError:
+        return []
+
+
+def _from_bundles(situation: Situation, version: str, before: str) -> Bundled | None:
+    """A suitable image in the bundle of the version, or else in that of the version before it."""
+    floor = _floor(version)
+    for bundle in dict.fromkeys(map(situation.bundle_path, (version, before))):
+        images = _images(bundle)
+        for image in images:
+            found = etcd_release(image.rpartition(":")[2]) if component(image) == ETCD else None
+            if found and found[:2] == floor[:2] and found >= floor:
+                return Bundled(image, bundle, sorted({component(one) for one in images} - {ETCD}))
+    return None
+
+
+def step(situation: Situation, following: Upgrade) -> EtcdStep | None:
+    """What is done to etcd before the first node is upgraded; None for nothing."""
+    version, members = following["version"], tags(situation)
+    hosts = raised(members, version) if is_automatic(situation, following) else []
+    if not hosts:
+        return None
+    there = {host: found["images"][ETCD] for host in members if (found := situation.hosts[host].found)}
+    # A control plane that a killed run has left out of service is put back first, also if its member is done.
+    done = {host: there[host] for host in situation.left_in_maintenance if host in there}
+    if situation.inputs.install_source != "bundle":
+        tag = MINORS[minor(version)].etcd_before
+        return EtcdStep(images={**done, **{host: f"{there[host].rpartition(':')[0]}:{tag}" for host in hosts}}, bundle="", others=[])
+    source = _from_bundles(situation, version, following["there"])
+    return EtcdStep(images={**done, **dict.fromkeys(hosts, source.image)}, bundle=source.bundle, others=source.others) if source else None
+
+
+def check_bundles(situation: Situation) -> Iterator[Problem]:
+    """Also for the later versions of a path."""
+    following = situation.upgrade
+    if following is None or situation.inputs.install_source != "bundle" or not is_automatic(situation, following):
+        return
+    versions = [following["version"], *following["further"]]
+    releases = [found for tag in tags(situation).values() if (found := etcd_release(tag))]
+    for before, version in zip([following["there"], *versions], versions, strict=False):
+        floor = _floor(version)
+        if any(there < floor for there in releases) and _from_bundles(situation, version, before) is None:
+            yield Problem(
+                "cluster_bundle_path",
+                f"etcd must be raised to {'.'.join(map(str, floor))} or a later patch release before Kubernetes {version}, and "
+                f"no such image is in {' or '.join(dict.fromkeys(map(situation.bundle_path, (version, before))))}",
+                f"add registry.k8s.io/etcd:{MINORS[minor(version)].etcd_before} to the bundle as images/etcd-later.tar, with its line in SHA256SUMS",
+            )

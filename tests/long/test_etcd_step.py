@@ -1,0 +1,48 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""From the minor before, with default inputs: `upgrade` raises etcd by itself."""
+
+from __future__ import annotations
+
+import re
+
+import pytest
+from harness import client, wording
+from harness.checks import assert_upgraded, assert_version
+from harness.commands import report
+from harness.inventory import PREVIOUS_VERSION
+from harness.kills import kill_everything
+from harness.machines import CONTROL_PLANES, W1
+
+DEFAULTS = {"cluster_kubernetes_version": PREVIOUS_VERSION}
+NODES = (*CONTROL_PLANES, W1)
+# That of kubeadm 1.36, and the later one in its bundle.
+OLD, RAISED = "3.6.8-0", "3.6.14-0"
+
+
+def tags():
+    return sorted(re.search(r"image: \S+/etcd:(\S+)", node.read("/etc/kubernetes/manifests/etcd.yaml"))[1] for node in CONTROL_PLANES)
+
+
+@pytest.mark.needs(DEFAULTS, nodes=NODES)
+def test_one_command_and_no_tag(cluster):
+    cluster.inventory.describe({})
+    cluster.run("upgrade", "--check").says(f"etcd is first raised to {RAISED}")
+    assert tags() == [OLD] * 3
+    run = cluster.start("upgrade")
+    run.wait_for("every member is raised before any has the next minor", lambda: tags() == [RAISED] * 3)
+    report(*run.succeeds().lines(wording.FAILED_TWICE))
+    assert_upgraded(cluster, NODES)
+
+
+@pytest.mark.needs(DEFAULTS, nodes=NODES)
+def test_killed_at_the_second_member_it_is_completed(cluster):
+    cluster.inventory.describe({})
+    run = cluster.start("upgrade")
+    run.wait_for("the second member restarts", lambda: tags().count(RAISED) == 2)
+    kill_everything(run)
+    assert client.serving() and OLD in tags()
+    assert_version(PREVIOUS_VERSION, NODES)
+    cluster.run("upgrade").says(f"etcd is first raised to {RAISED}")
+    assert_upgraded(cluster, NODES)
