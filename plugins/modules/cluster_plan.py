@@ -331,6 +331,9 @@ plan:
     calico_manifest:
       description: Calico's manifest, the user's or the bundle's; empty when it is upstream's of the release.
       type: str
+    calico_version:
+      description: The release of upstream's manifest of Calico. Empty where only the restored cluster will tell whether it has a later one than the default.
+      type: str
     calico_installed:
       description: Whether the cluster has that release of Calico already, so that the manifest can be done without; of a user's own manifest, any release.
       type: bool

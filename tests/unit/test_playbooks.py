@@ -19,7 +19,6 @@ from ansible.template import Templar, trust_as_template
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import SECRETS, ClusterInputs, HostInputs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import PREFIX
 
-from .ansible_programs import run_in
 from .task_files import FILES, ROOT, included, read, tasks
 
 INPUTS = {PREFIX + definition.name for kind in (ClusterInputs, HostInputs) for definition in fields(kind)}
@@ -126,3 +125,13 @@ def test_two_control_planes_have_the_snapshot_from_before_an_upgrade() -> None:
     order = ["cp2", "cp3", "cp1", "w1"]
     given: dict[str, Any] = {"walk": {"visits": {"nodes": order}}, "plan": {"upgrade": {"nodes": order}}}
     assert [host for host in order if holds(task["when"], inventory_hostname=host, node={"control_plane": host != "w1"}, **given)] == ["cp2", "cp3"]
+
+
+@pytest.mark.parametrize(
+    ("given", "image", "release"),
+    [("", "quay.io/calico/node:v3.33.0", "3.33.0"), ("", "quay.io/calico/node:v3.31.7", "3.32.1"), ("", "", "3.32.1"), ("3.31.7", None, "3.31.7")],
+)
+def test_the_default_of_the_role_calico_replaces_no_later_release(given: str, image: str | None, release: str) -> None:
+    own = {name: trust_as_template(value) for name, value in read(ROOT / "roles/calico/vars/main.yml").items()}
+    variables = {**own, "calico_version": given, "__calico_image": {"skipped": True} if image is None else {"stdout": image}}
+    assert f"/v{release}/" in Templar(loader=DataLoader(), variables=variables).template(own["__calico_upstream"])

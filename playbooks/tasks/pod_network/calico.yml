@@ -3,7 +3,7 @@
   ansible.builtin.include_role:
     name: quorum.kubeadm.calico
   vars:
-    calico_version: "{{ plan.inputs.calico_version }}"
+    calico_version: "{{ plan.calico_version }}"
     calico_manifest: "{{ plan.calico_manifest }}"
     calico_installed: "{{ plan.calico_installed }}"
     calico_pod_subnets: "{{ plan.inputs.pod_subnets }}"

@@ -49,6 +49,8 @@ MTU = "__CNI_MTU__"
 
 # Kubernetes minors that upstream tests a Calico release with.
 TESTED: Dict[Tuple[int, int], Tuple[int, int]] = {(3, 30): (31, 35), (3, 31): (32, 35), (3, 32): (34, 36), (3, 33): (35, 37)}
+# Beyond those, the pairs of a release and a Kubernetes minor that have run together in this project's lab.
+RUN_IN_LAB = (((3, 32), 37),)
 
 # Kept for importers.
 CalicoManifestError = RefusedValue
@@ -98,7 +100,7 @@ def calico_version(documents: Sequence[Dict[str, Any]]) -> str:
 
 
 def untested(calico: str, kubernetes: str) -> str:
-    """A warning when upstream does not test this Calico with this Kubernetes; nothing when it does, or when neither can be known."""
+    """A warning when this Calico is tested with this Kubernetes neither by upstream nor in the lab; nothing when it is, or when neither can be known."""
     found = [re.match(r"v?(\d+)\.(\d+)", version) for version in (calico, kubernetes)]
     if not found[0] or not found[1]:
         return ""
@@ -107,7 +109,7 @@ def untested(calico: str, kubernetes: str) -> str:
     if release > max(TESTED):
         return ""
     low, high = TESTED.get(release, (0, TESTED[min(TESTED)][0] - 1))
-    if low <= minor <= high:
+    if low <= minor <= high or (release, minor) in RUN_IN_LAB:
         return ""
     fitting = [f"{major}.{number}" for (major, number), (first, last) in TESTED.items() if first <= minor <= last]
     advice = f"; {' and '.join(fitting)} {'is' if len(fitting) == 1 else 'are'}" if fitting else ""

@@ -277,11 +277,16 @@ class ClusterInputs:
     )
     pod_network_timeout: int = option(
         300,
-        "Timeout in seconds for applying the pod network's manifests, and again for its workloads and the nodes to become ready. In `reconfigure`, also the "
-        "timeout for restarting kube-proxy on each node.",
+        "Timeout in seconds for applying the pod network's manifests, and for a wait for its workloads and the nodes that makes no progress. "
+        "In `reconfigure`, the same for the rollout of kube-proxy.",
         check=_positive,
     )
-    calico_version: str = option("3.33.0", "Calico release to install, unless `cluster_calico_manifest` is set.", check=_calico_version, spelling=without_v)
+    calico_version: str = option(
+        "3.32.1",
+        "Calico release to install, unless `cluster_calico_manifest` is set. Without this input, a cluster that has a later release keeps it.",
+        check=_calico_version,
+        spelling=without_v,
+    )
     calico_manifest: str = option(
         "",
         "Calico's manifest, as a path on the controller or a URL. Not set: `manifests/calico.yaml` of the bundle, otherwise the upstream manifest.",

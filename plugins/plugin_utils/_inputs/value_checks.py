@@ -140,7 +140,7 @@ def _containerd_version(value: str) -> Iterator[Fault]:
 def _calico_version(value: str) -> Iterator[Fault]:
     parts, oldest, newest = release(value), min(CALICO_RELEASES), max(CALICO_RELEASES)
     if parts is None:
-        yield f"{value!r} is not an exact Calico release", "write major.minor.patch, such as 3.33.0"
+        yield f"{value!r} is not an exact Calico release", "write major.minor.patch, such as 3.32.1"
     elif not oldest <= parts[:2] <= newest:
         yield f"Calico {value} is not supported", f"write a release from {oldest[0]}.{oldest[1]} to {newest[0]}.{newest[1]}"
 

@@ -18,7 +18,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_st
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import ports
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import On, Port
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import MEMBER_STATES
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import Address, Network, as_address
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import Address, Network, as_address, release
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import calico_manifest
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import ENDPOINT_TYPES, EndpointType, Groups
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import ClusterInputs, HostInputs
@@ -322,12 +322,26 @@ class Situation:
         wanted = self.containerd_version if self.request.procedure.replaces_packages else None
         return [host.host for host in self.nodes if wanted and host.in_run and host.found and host.found["containerd"]["version"] not in (None, wanted)]
 
+    @property
+    def calico_there(self) -> str:
+        """The release of Calico that the cluster runs; empty where it has none, or its image does not tell."""
+        return calico_manifest.node_release(self.request.cluster["addons"].get("calico-node", "")) if self.request.cluster else ""
+
+    @property
+    def calico_version(self) -> str:
+        """The release of upstream's manifest. The default never replaces a later one; empty where only the restored cluster will tell which it has."""
+        if any(values.get("cluster_calico_version") is not None for values in self.request.variables.values()):
+            return self.inputs.calico_version
+        if self.request.restoration and self.request.cluster is None:
+            return ""
+        return max(self.inputs.calico_version, self.calico_there, key=lambda version: release(version) or ())
+
     @cached_property
     def calico_release(self) -> str:
         """The release of that manifest; empty where a path or a URL does not tell."""
         manifest = self.calico_manifest
         if not manifest:
-            return self.inputs.calico_version
+            return self.calico_version
         if os.path.isfile(manifest):
             return calico_manifest.node_release(Path(manifest).read_text(encoding="utf-8", errors="replace"))
         named = re.search(r"/v([0-9]+\.[0-9]+\.[0-9]+)/", manifest)
@@ -350,8 +364,7 @@ class Situation:
     @property
     def calico_installed(self) -> bool:
         """Whether the cluster has the release of Calico that is described; of a manifest of the user's own, whether it has any."""
-        there = calico_manifest.node_release(self.request.cluster["addons"].get("calico-node", "")) if self.request.cluster else ""
-        return bool(there) and (bool(self.calico_manifest) or there == self.inputs.calico_version)
+        return bool(self.calico_there) and (bool(self.calico_manifest) or self.calico_there == self.calico_version)
 
     def joining_as(self, control_plane: bool) -> list[str]:
         """The hosts that join as control planes, or those that join as workers."""

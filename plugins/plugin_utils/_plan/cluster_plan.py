@@ -222,7 +222,7 @@ def make_plan(request: Request) -> Plan:
     if refusal:
         raise RefusedPlan([refusal], request.procedure)
     shared = Plan(
-        inputs=without_secrets(inputs),
+        inputs=without_secrets(inputs) | {"calico_version": situation.calico_version or inputs.calico_version},
         endpoint=Endpoint(
             port=situation.endpoint_port,
             host_port=situation.endpoint_host_port,
@@ -284,6 +284,7 @@ def make_plan(request: Request) -> Plan:
         kubeadm=kubeadm,
         kubelet_certificates=kubelet_certificates(situation),
         fetch_kubeconfig_server="" if situation.endpoint_type.from_outside else f"{url_host(str(primary.address))}:{ports.API_SERVER}",
+        calico_version=situation.calico_version,
         calico_manifest=situation.calico_manifest,
         calico_installed=situation.calico_installed,
         upgrade=situation.upgrade,

@@ -216,6 +216,7 @@ class Plan(TypedDict):
     kubeadm: Kubeadm
     kubelet_certificates: KubeletCertificates
     fetch_kubeconfig_server: str
+    calico_version: str
     calico_manifest: str
     calico_installed: bool
     upgrade: Upgrade | None

@@ -55,7 +55,8 @@ MINORS: Mapping[int, Minor] = {
     37: Minor(
         pause="3.10.2",
         etcd="3.7.0-0",
-        oldest_calico=(3, 33),
+        # Upstream tests 3.33; 3.32.1 has run with it in the lab.
+        oldest_calico=(3, 32),
         oldest_containerd=(2, 0, 0),
         # etcd 3.7 wants every member to be at least 3.6.11 (etcd's upgrade_3_7 guide); kubeadm does not check.
         oldest_etcd={(3, 5): (3, 6, 11), (3, 6): (3, 6, 11)},

@@ -1,6 +1,6 @@
 ---
-# Upstream's release whose manifest is taken when calico_manifest is empty.
-calico_version: 3.33.0
+# Upstream's release whose manifest is taken when calico_manifest is empty. Empty: 3.32.1, or the cluster's own if that is later.
+calico_version: ""
 
 # Where calico.yaml is: a path on the controller, or a URL that the controller can read. Empty: upstream's of calico_version.
 calico_manifest: ""

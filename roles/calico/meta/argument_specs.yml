@@ -8,9 +8,9 @@ argument_specs:
     author: [Quorum contributors]
     options:
       calico_version:
-        description: The upstream release whose manifest is used if O(calico_manifest) is empty.
+        description: The upstream release whose manifest is used if O(calico_manifest) is empty. If empty, 3.32.1, or the cluster's release if that is later.
         type: str
-        default: 3.33.0
+        default: ""
       calico_manifest:
         description: >-
           The location of C(calico.yaml), as a path on the controller or a URL that the controller can read. If empty, upstream's for O(calico_version).

@@ -45,6 +45,7 @@ def test_the_plan(tmp_path):
     hosts = inventory(
         vaulted_password="a password",
         cluster_calico_image_registry="registry.example.com",
+        cluster_calico_version=released["pod_network"]["calico"]["version"],
         cluster_kube_proxy_config={"mode": "nftables"},
         cluster_proxy_dead_interval=released["proxy_timings"]["dead_interval"],
     )

@@ -79,11 +79,11 @@ cluster_containerd_repository_url: https://download.docker.com/linux
 
 # calico, manifests (listed in cluster_pod_network_manifests), or none (you install one afterwards).
 cluster_pod_network: calico
-cluster_calico_version: 3.33.0
+cluster_calico_version: 3.32.1
 # VXLAN needs UDP 4789 between all nodes: allow it in the security group.
 cluster_calico_encapsulation: vxlan
 # A mirror's manifest and registry, if upstream's are not reachable.
-# cluster_calico_manifest: https://mirror.example.org/calico/v3.33.0/calico.yaml
+# cluster_calico_manifest: https://mirror.example.org/calico/v3.32.1/calico.yaml
 # cluster_calico_image_registry: registry.example.org/calico
 
 # Nodes.

@@ -57,7 +57,7 @@ def check_pod_network(situation: Situation) -> Iterator[Problem]:
         subject = _names_calico(situation)
         # Reading one takes a second, so those of bundles and of upstream are read for a new cluster alone.
         if inputs.calico_manifest or (situation.course.initialise and subject not in situation.refused_inputs):
-            local.append((subject, situation.calico_manifest or calico_manifest.UPSTREAM.format(version=inputs.calico_version)))
+            local.append((subject, situation.calico_manifest or calico_manifest.UPSTREAM.format(version=situation.calico_version or inputs.calico_version)))
     for name, source in local:
         if source.startswith("/") and not os.path.exists(source):
             yield Problem(name, f"there is no {source} on the controller", "write the path of an existing file")
@@ -95,8 +95,7 @@ def check_kube_proxy(situation: Situation) -> Iterator[Problem]:
 
 def check_calico(situation: Situation) -> Iterator[Problem]:
     """A living cluster's Calico is raised by two releases at a time."""
-    living, inputs = situation.request.cluster, situation.inputs
-    there = calico_manifest.node_release(living["addons"].get("calico-node", "")) if living else ""
+    inputs, there = situation.inputs, situation.calico_there
     subject, wanted = _names_calico(situation), situation.calico_release
     if inputs.pod_network != "calico" or not there or not wanted or subject in situation.refused_inputs:
         return

@@ -38,7 +38,7 @@ def test_it_is_there_by_its_name(documents: list[dict[str, Any]], warnings: list
 
 
 @pytest.mark.parametrize(
-    ("version", "expected"), [("1.37.2", ["Calico 3.32.1 is not tested by its makers with Kubernetes 1.37; 3.33 is"]), ("1.36.3", []), ("", [])]
+    ("version", "expected"), [("1.38.0", ["Calico 3.32.1 is not tested by its makers with Kubernetes 1.38"]), ("1.37.2", []), ("", [])]
 )
 def test_it_warns_of_pairs_that_are_not_tested(documents: list[dict[str, Any]], warnings: list[str], version: str, expected: list[str]) -> None:
     calico_manifest.calico_manifest(documents, kubernetes_version=version)

@@ -251,7 +251,7 @@ def test_who_measures(options: dict[str, Any], clients: dict[str, str]) -> None:
         ("3.31.4", {}, ""),
         (
             "3.30.2",
-            {},
+            {"cluster_calico_version": "3.33.0"},
             "- cluster_calico_version: Calico 3.33.0 cannot take the place of the cluster's 3.30.2: upstream upgrades from the two releases before alone; "
             "take the newest 3.32 first, run `ansible-playbook quorum.kubeadm.site`, and raise it again",
         ),
@@ -275,6 +275,27 @@ def test_calico_is_raised_by_two_releases_at_a_time(there: str, inputs: dict[str
         with pytest.raises(Refused) as refused:
             make_plan(asked)
         assert str(refused.value).splitlines()[1:] == [problem]
+
+
+@pytest.mark.parametrize(
+    ("there", "inputs", "applied"),
+    [("3.33.0", {}, "3.33.0"), ("3.31.7", {}, "3.32.1"), ("", {}, "3.32.1"), ("3.32.4", {"cluster_calico_version": "3.32.1"}, "3.32.1")],
+)
+def test_the_default_calico_never_replaces_a_later_one(there: str, inputs: dict[str, Any], applied: str) -> None:
+    made = plan(found=living(), cluster={**CLUSTER, "addons": {"calico-node": f"quay.io/calico/node:v{there}"} if there else {}}, inputs=inputs)
+    assert (made["calico_version"], made["calico_installed"]) == (applied, applied == there)
+    # What the playbooks of users pass to the role.
+    assert made["inputs"]["calico_version"] == applied
+
+
+def test_the_role_has_the_same_default_calico() -> None:
+    assert f"__calico_default: {plan()['calico_version']}\n" in (Path(__file__).parents[4] / "roles/calico/vars/main.yml").read_text(encoding="utf-8")
+
+
+def test_a_cluster_with_the_default_calico_can_be_upgraded() -> None:
+    cluster = at("1.36.5")
+    cluster["cluster"]["addons"] = {"calico-node": f"quay.io/calico/node:v{plan()['calico_version']}"}
+    assert upgrade(cluster)["todo"]
 
 
 def test_calico_of_a_manifest_is_what_its_image_says(tmp_path: Path) -> None:
@@ -1923,7 +1944,7 @@ def test_what_stands_in_the_way_of_an_upgrade_is_told_all_at_once() -> None:
     found["w1"]["condition"]["space"] = [{"path": "/var/lib/containerd", "device": 1, "size_mb": 9000, "free_mb": 120}]
     living_cluster["etcd_members"][2]["healthy"] = False
     living_cluster["nodes"][4]["ready"] = False
-    living_cluster["addons"] = {"calico-node": "quay.io/calico/node:v3.32.1"}
+    living_cluster["addons"] = {"calico-node": "quay.io/calico/node:v3.31.7"}
     living_cluster["strict_budgets"] = [{"namespace": "shop", "name": "web", "pods": 2, "healthy": 0, "required": 1}]
     living_cluster["documents"]["cluster"] = (
         "apiVersion: kubeadm.k8s.io/v1beta3\nfeatureGates:\n  ControlPlaneKubeletLocalMode: true\n"
@@ -1938,7 +1959,7 @@ def test_what_stands_in_the_way_of_an_upgrade_is_told_all_at_once() -> None:
         "etcd member cp3: is not healthy",
         "cp1, cp2, cp3: etcd 3.5.24 stands in the way of Kubernetes 1.37.2",
         "cp1: a client uses ipaddresses of networking.k8s.io/v1beta1 (removed in 1.37), which Kubernetes 1.37.2 does not have",
-        "cluster_calico_version: the cluster has Calico 3.32.1, which is not tested with Kubernetes 1.37.2; raise it to 3.33 first",
+        "cluster_calico_version: the cluster has Calico 3.31.7, which is not tested with Kubernetes 1.37.2; raise it to 3.32 first",
         "w1: /var/lib/containerd has 120 MB left, and the upgrade takes up to 300 MB",
         "kubeadm-config in kube-system: the feature gate ControlPlaneKubeletLocalMode",
         "kubeadm-config in kube-system: the API version v1beta3",
@@ -1960,7 +1981,7 @@ def test_what_stands_in_the_way_of_an_upgrade_is_told_all_at_once() -> None:
 )
 def test_what_a_minor_version_takes_away_is_no_reason_to_stop(cluster: dict[str, Any]) -> None:
     cluster = copy.deepcopy(cluster)
-    cluster["cluster"]["addons"] = {"calico-node": "quay.io/calico/node:v3.32.1"}
+    cluster["cluster"]["addons"] = {"calico-node": "quay.io/calico/node:v3.31.7"}
     cluster["found"]["cp2"]["upgrade"] = {**FACTS, "deprecated_apis": [("networking.k8s.io", "v1beta1", "ipaddresses", "1.37")]}
     assert upgrade(cluster)["todo"]
 

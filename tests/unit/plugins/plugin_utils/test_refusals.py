@@ -86,7 +86,7 @@ WRITTEN = [
     ("cluster_containerd_version: 2.3.７", "write major.minor.patch, such as 2.3.7"),
     ("cluster_calico_version: 3.20.0", "Calico 3.20.0 is not supported; write a release from 3.30 to 3.33"),
     ("cluster_calico_version: 4.0.0", "Calico 4.0.0 is not supported"),
-    ("cluster_calico_version: 3.33.00", "write major.minor.patch, such as 3.33.0"),
+    ("cluster_calico_version: 3.33.00", "write major.minor.patch, such as 3.32.1"),
     ("cluster_repository_url: https://pkgs.k8s.io/core:/stable:/v1.36", "but the version is 1.37.2; write https://pkgs.k8s.io/core:/stable:/v{minor}"),
     ("cluster_repository_url: 'https://pkgs.k8s.io/core:/stable:/v{minor}/deb/'", "ends with the package format"),
     ("cluster_repository_url: 'https://mirror.example.org/v{version}'", "has {version}, which is not a known placeholder; write {minor}"),
@@ -1191,7 +1191,7 @@ def test_a_repository_of_rpm_packages() -> None:
 
 def test_upstreams_manifest_is_that_of_the_role() -> None:
     (written,) = yaml.safe_load((ROOT / "roles/calico/vars/main.yml").read_text(encoding="utf-8")).values()
-    assert written.replace("{{ calico_version }}", "3.33.0") == calico_manifest.UPSTREAM.format(version="3.33.0")
+    assert written.replace("{{ __calico_release }}", "3.33.0") == calico_manifest.UPSTREAM.format(version="3.33.0")
 
 
 BUNDLE = {"cluster_install_source": "bundle", "cluster_bundle_path": "/srv/bundle"}
