@@ -41,7 +41,7 @@ def test_killed_at_the_second_member_it_is_completed(cluster):
     cluster.inventory.describe({})
     run = cluster.start("upgrade")
     run.wait_for("the second member restarts", lambda: tags().count(RAISED) == 2)
-    kill_everything(run)
+    kill_everything(run, NODES)
     assert client.serving() and OLD in tags()
     assert_version(PREVIOUS_VERSION, NODES)
     cluster.run("upgrade").says(f"etcd is first raised to {RAISED}")

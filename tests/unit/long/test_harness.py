@@ -5,6 +5,8 @@
 
 from __future__ import annotations
 
+import ast
+import inspect
 import os
 import sys
 from functools import partial
@@ -12,7 +14,7 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.tests.long.harness import checks, rounds, runs, wording
+from ansible_collections.quorum.kubeadm.tests.long.harness import checks, kills, rounds, runs, wording
 from ansible_collections.quorum.kubeadm.tests.long.harness.commands import ROOT, CommandFailed, command
 from ansible_collections.quorum.kubeadm.tests.long.harness.inventory import PREVIOUS, Inventory
 from ansible_collections.quorum.kubeadm.tests.long.harness.lab import Needs
@@ -167,3 +169,14 @@ def test_the_collection_has_the_phrase(phrase):
 )
 def test_the_playbooks_have_the_play_or_task(name):
     assert "{{" not in name()
+
+
+def test_a_test_with_fewer_machines_names_them():
+    """Helpers default to all six machines, and fail on one that does not exist."""
+    functions = [member for module in (checks, kills) for member in inspect.getmembers(module, inspect.isfunction)]
+    helpers = {name for name, function in functions if NODES in (function.__defaults__ or ())}
+    texts = [file.read_text() for file in ROOT.glob("tests/long/test_*.py")]
+    smaller = [ast.parse(text) for text in texts if "\nNODES = " in text]
+    calls = [ast.unparse(one) for tree in smaller for one in ast.walk(tree) if isinstance(one, ast.Call) and ast.unparse(one.func) in helpers]
+    assert calls
+    assert [call for call in calls if "NODES" not in call] == []
