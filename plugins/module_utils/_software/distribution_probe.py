@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import re
+import urllib.request
 from collections.abc import Sequence
 from pathlib import Path
 
@@ -36,6 +37,9 @@ def apt_cannot_get(packages: Sequence[str], given: Proxies, exceptions: Sequence
 def dnf_cannot_get(packages: Sequence[str], given: Proxies, runner: Runner, root: Path) -> dict[str, str]:
     """Return the packages that are neither installed nor offered to DNF, each with the reason; none while this run may still change DNF's proxy."""
     if (root / APT_GET).exists() or not (root / DNF).exists() or given.https or is_configured(root):
+        return {}
+    # The task that installs them has the proxies of the environment, and the commands here do not.
+    if {"http", "https", "all"} & set(urllib.request.getproxies()):
         return {}
     reasons = {}
     for name in packages:

@@ -5,6 +5,8 @@
 
 from __future__ import annotations
 
+import os
+
 import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
@@ -17,6 +19,12 @@ SOURCES = (
     "'http://a.example/debian/dists/trixie/InRelease' a.example_debian_dists_trixie_InRelease 0 \n"
     "'http://b.example/debian/dists/trixie/InRelease' b.example_debian_dists_trixie_InRelease 0 \n"
 )
+
+
+@pytest.fixture(autouse=True)
+def without_proxies(monkeypatch):
+    for name in [name for name in os.environ if name.lower().endswith("_proxy")]:
+        monkeypatch.delenv(name)
 
 
 def having(root, program):
@@ -54,3 +62,10 @@ def test_dnf_is_asked_for_what_is_not_installed(tmp_path, installed, answer, pro
         return Result(int(not installed), "", "") if argv[0] == "rpm" else answer
 
     assert bool(distribution_probe.dnf_cannot_get(["iptables-nft"], proxies, runner, having(tmp_path, "dnf"))) is lacking
+
+
+@pytest.mark.parametrize(("variable", "lacking"), [("https_proxy", False), ("http_proxy", False), ("ALL_PROXY", False), ("no_proxy", True)])
+def test_dnf_may_reach_its_repositories_through_the_proxy_of_the_environment(tmp_path, monkeypatch, variable, lacking):
+    monkeypatch.setenv(variable, "http://proxy.example:3128")
+    found = distribution_probe.dnf_cannot_get(["haproxy"], DIRECT, lambda _argv: Result(1, "", ""), having(tmp_path, "dnf"))
+    assert bool(found) is lacking
