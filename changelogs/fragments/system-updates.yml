@@ -2,7 +2,8 @@
 minor_changes:
   - >-
     ``site`` exempts containerd, the kubelet, HAProxy, keepalived and the collection's own daemons from needrestart, and their packages from
-    unattended-upgrades. HAProxy and keepalived are now updated by ``reboot -e reboot_update=yes``. See ``docs/operations/system-updates.md``.
+    unattended-upgrades. HAProxy and keepalived therefore no longer get unattended security updates. Install those with ``reboot -e reboot_update=yes``, and
+    yourself on proxies that are not nodes. See ``docs/operations/system-updates.md``.
   - "``verify`` warns of a daemon that runs with a replaced library or program, and ``reboot`` reboots such a node."
   - >-
     ``site``, ``upgrade`` and ``reboot`` renew the keys of the repositories of Kubernetes and containerd from 30 days before they expire, and ``verify`` warns
