@@ -12,8 +12,10 @@ import os
 from collections.abc import Callable, Iterator, Mapping
 from pathlib import Path
 from typing import Any
+from unittest import mock
 
 import pytest
+from ansible.module_utils.basic import AnsibleModule
 from ansible.module_utils.testing import patch_module_args
 from ansible.release import __version__
 
@@ -76,10 +78,12 @@ def module_runner(capsys: pytest.CaptureFixture[str]) -> RunModule:
 
     def run(name: str, /, check_mode: bool = False, **arguments: Any) -> dict[str, Any]:
         module = importlib.import_module(f"ansible_collections.quorum.kubeadm.plugins.modules.{name}")
-        with patch_module_args({**arguments, **SHOWS_ARGUMENTS, "_ansible_check_mode": check_mode}), pytest.raises(SystemExit):
-            module.main()
+        # Once a test has imported the controller's code, Ansible displays a module's warnings instead of returning them.
+        with mock.patch.object(AnsibleModule, "warn", autospec=True) as warn:
+            with patch_module_args({**arguments, **SHOWS_ARGUMENTS, "_ansible_check_mode": check_mode}), pytest.raises(SystemExit):
+                module.main()
         printed: dict[str, Any] = json.loads(capsys.readouterr().out)
-        return printed
+        return {**printed, "warnings": [call.args[1] for call in warn.call_args_list]} if warn.called else printed
 
     return run
 

@@ -9,7 +9,6 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state import backups
 
@@ -25,11 +24,7 @@ def write(run_module: RunModule, module: str, path: Path, content: str, check_mo
 
 
 @pytest.mark.parametrize("module", ["config_files", "bundle_files"])
-def test_a_foreign_file_is_copied_with_its_mode_away_from_its_directory(
-    run_module: RunModule, tmp_path: Path, backup_directory: Path, module: str, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    warnings: list[str] = []
-    monkeypatch.setattr(AnsibleModule, "warn", lambda _self, text: warnings.append(text))
+def test_a_foreign_file_is_copied_with_its_mode_away_from_its_directory(run_module: RunModule, tmp_path: Path, backup_directory: Path, module: str) -> None:
     path = tmp_path / "haproxy.cfg"
     path.write_text("the owner's\n")
     path.chmod(0o640)
@@ -38,7 +33,7 @@ def test_a_foreign_file_is_copied_with_its_mode_away_from_its_directory(
     done = write(run_module, module, path, "ours\n")
     copy = Path(done["backups"][str(path)])
     assert (copy.read_text(), copy.stat().st_mode & 0o777, path.read_text()) == ("the owner's\n", 0o640, "ours\n")
-    assert checked["backups"] == done["backups"] and warnings[-1].endswith(f"a copy is kept as {copy}")
+    assert checked["backups"] == done["backups"] and done["warnings"][-1].endswith(f"a copy is kept as {copy}")
     assert list(tmp_path.iterdir()) == [path] and (backup_directory / "backups").stat().st_mode & 0o777 == 0o700
 
 

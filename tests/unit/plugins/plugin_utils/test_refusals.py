@@ -1190,7 +1190,7 @@ def test_a_repository_of_rpm_packages() -> None:
 
 
 def test_upstreams_manifest_is_that_of_the_role() -> None:
-    (written,) = yaml.safe_load((ROOT / "roles/calico/vars/main.yml").read_text(encoding="utf-8")).values()
+    written = yaml.safe_load((ROOT / "roles/calico/vars/main.yml").read_text(encoding="utf-8"))["__calico_upstream"]
     assert written.replace("{{ __calico_release }}", "3.33.0") == calico_manifest.UPSTREAM.format(version="3.33.0")
 
 
