@@ -197,7 +197,8 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl impor
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.bootstrap_tokens import SECRET_TYPE
 
 ROOT = Path("/")
-NODES, BUDGETS = "/api/v1/nodes", "/apis/policy/v1/poddisruptionbudgets"
+NODES = "/api/v1/nodes"
+BUDGETS = "/apis/policy/v1/poddisruptionbudgets"
 # Seconds for a page of pods, at least.
 PODS_TIMEOUT = 120
 
