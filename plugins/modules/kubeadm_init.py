@@ -43,6 +43,7 @@ options:
     description:
       - Fields of kubeadm's InitConfiguration, such as C(localAPIEndpoint), C(nodeRegistration) and C(timeouts).
       - By default, C(nodeRegistration.criSocket) is containerd's, and C(nodeRegistration.imagePullPolicy) is V(IfNotPresent).
+      - C(timeouts.kubernetesAPICall), which includes the start of the API server, is V(4m0s) by default.
     type: dict
     default: {}
   kubelet_configuration:

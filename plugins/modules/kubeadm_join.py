@@ -58,6 +58,7 @@ options:
         C(discovery) and C(controlPlane.certificateKey) come from O(credentials).
       - By default, C(nodeRegistration.criSocket) is containerd's, C(nodeRegistration.imagePullPolicy) is V(IfNotPresent), and
         C(timeouts.etcdAPICall) of a control plane, how long it waits for its turn when others join at the same time, is V(5m0s).
+      - C(timeouts.kubernetesAPICall) of a control plane is V(4m0s).
     type: dict
     default: {}
   ready_timeout:

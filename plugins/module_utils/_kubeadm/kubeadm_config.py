@@ -17,8 +17,10 @@ API = "kubeadm.k8s.io/v1beta4"
 TOKEN_DESCRIPTION = "quorum.kubeadm: join, revoked afterwards"
 # Images that a bundle has brought are never asked for again; the socket is where our role containerd has it.
 REGISTRATION = {"criSocket": "unix:///run/containerd/containerd.sock", "imagePullPolicy": "IfNotPresent"}
+# kubeadm's first request is made while the API server still starts, but gets one minute by default, not the four of controlPlaneComponentHealthCheck.
+STARTING_TIMEOUTS = {"kubernetesAPICall": "4m0s"}
 # How long a control plane waits for its turn in etcd, which takes in one member at a time; kubeadm's own default is two minutes.
-CONTROL_PLANE_TIMEOUTS = {"etcdAPICall": "5m0s"}
+CONTROL_PLANE_TIMEOUTS = {**STARTING_TIMEOUTS, "etcdAPICall": "5m0s"}
 # The fields of its documents that let somebody into the cluster, or read its keys.
 SECRETS = ("token", "tlsBootstrapToken", "certificateKey")
 # Environment variables, in its documents and in the manifests that it makes of them: their values can be secrets.
@@ -52,6 +54,7 @@ def init_configuration(fields: Fields, certificate_key: str | None = None, token
         "kind": "InitConfiguration",
         "bootstrapTokens": [{"description": TOKEN_DESCRIPTION, "ttl": token_ttl}],
         "nodeRegistration": registration(fields),
+        "timeouts": {**STARTING_TIMEOUTS, **(fields.get("timeouts") or {})},
         **({"certificateKey": certificate_key} if certificate_key else {}),
     }
 

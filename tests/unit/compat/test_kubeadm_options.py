@@ -29,15 +29,21 @@ def flags(**values):
     return [{"name": name.replace("_", "-"), "value": value} for name, value in values.items()]
 
 
+def released(kind):
+    """The documents of the first release, which left a starting API server only kubeadm's default of one minute."""
+    first, *others = RELEASED[kind]["documents"]
+    return [first if kind == "worker" else {**first, "timeouts": {"kubernetesAPICall": "4m0s", **first.get("timeouts", {})}}, *others]
+
+
 def test_init_makes_the_documents_of_the_first_release():
     assert set(RELEASED["init"]["options"]) == set(INIT) - {"shutdown_delay"}
-    assert kubeadm_init.documents({**EMPTY, **RELEASED["init"]["options"]}) == RELEASED["init"]["documents"]
+    assert kubeadm_init.documents({**EMPTY, **RELEASED["init"]["options"]}) == released("init")
 
 
 @pytest.mark.parametrize("kind", ["control_plane", "worker"])
 def test_join_makes_the_document_of_the_first_release(kind):
     params = join_params({"configuration": {}, **RELEASED[kind]["options"]})
-    assert [kubeadm_config.join_configuration(params["configuration"], params["credentials"], params["control_plane"])] == RELEASED[kind]["documents"]
+    assert [kubeadm_config.join_configuration(params["configuration"], params["credentials"], params["control_plane"])] == released(kind)
 
 
 def test_documents_alone_stay_as_they_are():

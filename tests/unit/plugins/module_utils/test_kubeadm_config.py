@@ -42,13 +42,13 @@ def test_init_configuration() -> None:
         "certificateKey": KEY,
         **ENDPOINT,
         "nodeRegistration": {**NODE, **OURS},
-        "timeouts": {"kubeletHealthCheck": "2m0s"},
+        "timeouts": {"kubeletHealthCheck": "2m0s", "kubernetesAPICall": "4m0s"},
     }
 
 
 def test_what_is_not_said_is_left_to_kubeadm() -> None:
     document = config.init_configuration({})
-    assert sorted(document) == ["apiVersion", "bootstrapTokens", "kind", "nodeRegistration"]
+    assert sorted(document) == ["apiVersion", "bootstrapTokens", "kind", "nodeRegistration", "timeouts"]
     assert document["nodeRegistration"] == OURS
     assert config.cluster_configuration({"kubernetesVersion": "v1.37.2"}) == {
         "apiVersion": "kubeadm.k8s.io/v1beta4",
@@ -58,10 +58,10 @@ def test_what_is_not_said_is_left_to_kubeadm() -> None:
 
 
 def test_our_defaults_give_way() -> None:
-    fields = {"nodeRegistration": {"imagePullPolicy": "Always"}, "timeouts": {"etcdAPICall": "1m0s", "discovery": "2m0s"}}
+    fields = {"nodeRegistration": {"imagePullPolicy": "Always"}, "timeouts": {"etcdAPICall": "1m0s", "kubernetesAPICall": "9s", "discovery": "2m0s"}}
     assert config.init_configuration(fields)["nodeRegistration"] == {**OURS, "imagePullPolicy": "Always"}
     joins = config.join_configuration(fields, CREDENTIALS, control_plane=True)
-    assert joins["nodeRegistration"]["imagePullPolicy"] == "Always" and joins["timeouts"] == {"etcdAPICall": "1m0s", "discovery": "2m0s"}
+    assert joins["nodeRegistration"]["imagePullPolicy"] == "Always" and joins["timeouts"] == config.init_configuration(fields)["timeouts"] == fields["timeouts"]
 
 
 def test_the_kind_is_not_the_callers() -> None:
@@ -80,7 +80,7 @@ def test_join_configuration_of_a_worker() -> None:
 def test_join_configuration_of_a_control_plane() -> None:
     document = config.join_configuration({"controlPlane": ENDPOINT}, CREDENTIALS, control_plane=True)
     assert document["controlPlane"] == {"certificateKey": KEY, **ENDPOINT}
-    assert document["timeouts"] == {"etcdAPICall": "5m0s"}
+    assert document["timeouts"] == {"etcdAPICall": "5m0s", "kubernetesAPICall": "4m0s"}
     assert config.join_configuration({}, CREDENTIALS, control_plane=True)["controlPlane"] == {"certificateKey": KEY}
 
 

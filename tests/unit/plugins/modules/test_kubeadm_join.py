@@ -100,7 +100,7 @@ def test_a_clean_machine_joins_once(kubeadm: Kubeadm, control_plane: bool) -> No
     }
     assert TOKEN not in shown and KEY not in shown
     assert kubeadm.document["discovery"]["bootstrapToken"] == {"apiServerEndpoint": "api.lab.test:16443", "token": TOKEN, "caCertHashes": [PIN]}
-    assert kubeadm.document.get("timeouts") == ({"etcdAPICall": "5m0s"} if control_plane else None)
+    assert kubeadm.document.get("timeouts") == ({"etcdAPICall": "5m0s", "kubernetesAPICall": "4m0s"} if control_plane else None)
     assert kubeadm.document.get("controlPlane") == (
         {"certificateKey": KEY, "localAPIEndpoint": {"advertiseAddress": "198.18.79.12", "bindPort": 6443}} if control_plane else None
     )
