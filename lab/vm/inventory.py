@@ -42,6 +42,8 @@ def write(directory: Path, guests: Iterable[Guest], source: str, bundle: Path) -
         groups[guest.group]["hosts"][guest.name] = {"ansible_host": guest.address}
     _write(directory / "hosts.yml", groups)
     connection = {"ansible_ssh_private_key_file": str(KEYS / "id_ed25519"), "ansible_ssh_common_args": f"-o UserKnownHostsFile={KEYS / 'known_hosts'}"}
+    # It also limits the wait for sudo, for which a busy emulated guest needs more than the default of 10 seconds.
+    connection["ansible_ssh_timeout"] = "60"
     # Ansible reads it after cluster.yml and connection.yml.
     _write(directory / "group_vars/all/lab.yml", inputs(source, bundle) | connection)
     _write(directory / "group_vars/all/vault.yml", {"vault_statistics_password": secrets.token_hex(12)})
