@@ -525,7 +525,3 @@ def markdown() -> str:
             "",
         ]
     )
-
-
-if __name__ == "__main__":
-    print(markdown(), end="")
