@@ -462,3 +462,124 @@ releases:
         name: lost_connections
         namespace: null
     release_date: '2026-12-26'
+  0.3.0:
+    changes:
+      bugfixes:
+      - A control plane that is too slow for HAProxy's fastest checks is returned
+        to service after a visit.
+      - A restart of the API server no longer ends a run. Requests are repeated after
+        5xx and 429 answers, and for 90 seconds after the ``Forbidden`` or ``Unauthorized``
+        of a server that has just started. The default ``timeout`` of ``join_credentials``
+        and ``node_marks`` is now 240 seconds.
+      - An unchanged ``site`` no longer restarts containerd, the kubelet or the proxies
+        because systemd has a pending ``daemon-reload``, which systemd 255 and later
+        report for all units after any unit was enabled without a reload. Nor does
+        it restart or reload the proxies after a system update has replaced Python,
+        HAProxy or keepalived.
+      - Before a node is taken out of service, procedures wait up to ``node_maintenance_timeout``
+        (300 seconds) for the other control planes, instead of 60 seconds.
+      - Holding a package and fetching package lists wait for another package manager.
+        The wait for DNF has a timeout. The error names the holder of the lock.
+      - On a slow machine, ``kubeadm init`` no longer gives up one minute after the
+        API server was started. The default of ``timeouts.kubernetesAPICall`` is four
+        minutes for control planes.
+      - Python code written for 0.1.0 works again. All of its ``module_utils`` can
+        be imported in a module on a node, and functions and classes take their original
+        arguments.
+      - The playbooks ``drift.preserve``, ``upgrade_tasks.one_version`` and ``reconfigure_tasks.one_step``
+        can be imported by these names again.
+      - Waits for Calico, manifests and nodes fail only when nothing has advanced
+        for ``cluster_pod_network_timeout`` seconds. Before, that was the limit for
+        the whole rollout, which a healthy one exceeded on a large cluster.
+      - '``reboot -e reboot_update=yes`` and ``upgrade`` fetch the package lists before
+        a node is drained, so a repository that fails leaves all nodes in service.'
+      - '``site`` installs ``iptables`` on new nodes, also with a bundle, and ``kernel-modules-extra``
+        on EL 10. A host that cannot get a package of its distribution is reported
+        before any change.'
+      - '``site`` loads the kernel modules of kube-proxy''s mode and of Calico''s
+        encapsulation, now and at boot, unless ``cluster_kernel_modules`` is empty.
+        Without ``nf_conntrack``, kube-proxy crashed on minimal systems.'
+      - '``site`` no longer reports success while kube-proxy or CoreDNS crash on a
+        node of the run. After ``cluster_pod_network_timeout`` it fails with each
+        pod, its node and the last lines of its log.'
+      - cluster_info - a large cluster is no longer reported as unreachable. Nodes,
+        pods and budgets are read in pages, ``timeout`` applies to each request, and
+        of ``kube-system`` only the objects that are needed are read.
+      - containerd, haproxy, keepalived - the handlers of 0.1.0 can be notified again.
+      - containerd, node_reset - an ``/etc/crictl.yaml`` that the collection did not
+        write is neither replaced nor removed.
+      - kubeadm_init, control_plane_join, worker_join - the default variables of 0.1.0,
+        such as ``kubeadm_init_bind_port``, are defined again. So are the task file
+        ``fetch`` and its result ``kubeadm_init_admin``.
+      - node - raises ``fs.inotify.max_user_instances`` to 8192 and ``fs.inotify.max_user_watches``
+        to 524288, and never lowers them. Nodes with cgroup v2 ran out of inotify
+        instances at some 60 pods.
+      - node - swap no longer returns at boot through ``zram-config`` or a swap unit
+        that another target than ``swap.target`` wants.
+      - node_drain - reads the owners of the node's pods by name, and no longer lists
+        all workloads of the cluster for each node.
+      - reconfigure - ``initial-cluster-token`` in etcd's ``extraArgs`` is no longer
+        repeated in etcd's manifest, which then differed from the inventory after
+        every run.
+      major_changes:
+      - '``site`` exempts containerd, the kubelet, HAProxy, keepalived and the collection''s
+        own daemons from needrestart, and their packages from unattended-upgrades.
+        HAProxy and keepalived therefore no longer get unattended security updates.
+        Install those with ``reboot -e reboot_update=yes``, and yourself on proxies
+        that are not nodes. See ``docs/operations/system-updates.md``.'
+      minor_changes:
+      - Many messages about inputs and machines are reworded, and so are the descriptions
+        of inputs and module options.
+      - The default of ``cluster_calico_version`` and of the role ``calico`` is 3.32.1,
+        whose published manifest has been applied, instead of 3.33.0. A cluster that
+        has a later release than the default keeps it. ``upgrade`` accepts Calico
+        3.32 with Kubernetes 1.37.
+      - The roles no longer need ``python3-apt``.
+      - '``site``, ``upgrade`` and ``reboot`` renew the keys of the repositories of
+        Kubernetes and containerd from 30 days before they expire, and ``verify``
+        warns of such a key.'
+      - '``verify`` warns of a daemon that runs with a replaced library or program,
+        and ``reboot`` reboots such a node.'
+      - bundle_files - ``files[].optional`` skips a file that the bundle lacks.
+      - kubeadm_images - the new option ``images`` pulls named images instead of those
+        that kubeadm lists.
+      - kubernetes - installs ``crictl``, which error messages and the manual name,
+        from the package ``cri-tools`` or from the bundle. New bundles contain it;
+        bundles without it keep working.
+      - upgrade - from 1.36 to 1.37 is one command. The run raises etcd to 3.6.11
+        first, one member at a time, with the tag ``3.6.11-0`` or the image in the
+        bundle. An ``imageTag`` in the inventory and a ``reconfigure`` are no longer
+        needed, and still work.
+      release_summary: 'This release prepares machines with the default settings of
+        Debian, Ubuntu and EL: kernel modules and limits, automatic updates, locks
+        of the package manager, and repository keys that expire. After updating, run
+        ``site`` once. From then on HAProxy and keepalived get their updates from
+        ``reboot -e reboot_update=yes``, and no longer from unattended-upgrades.'
+    fragments:
+    - 0.3.0.yml
+    - api-server-restarts.yml
+    - calico-default.yml
+    - crashing-addons.yml
+    - crictl.yml
+    - earlier_names.yml
+    - etcd_initial_cluster_token.yml
+    - host-needs.yml
+    - large-clusters.yml
+    - pending-daemon-reload.yml
+    - system-updates.yml
+    - upgrade-raises-etcd.yml
+    - wording.yml
+    modules:
+    - description: Install, hold, remove or update packages with APT
+      name: apt_packages
+      namespace: ''
+    - description: Run a control plane's etcd member from another image
+      name: etcd_upgrade
+      namespace: ''
+    - description: Exempt daemons from automatic restarts, and renew repository keys
+      name: package_manager
+      namespace: ''
+    - description: Wait until kube\-proxy and CoreDNS run
+      name: wait_for_addons
+      namespace: ''
+    release_date: '2026-12-26'
