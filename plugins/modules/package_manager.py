@@ -31,7 +31,7 @@ options:
     type: dict
     default: {}
   wait:
-    description: Whether to wait until no package manager holds a lock. For use before M(ansible.builtin.dnf), which would wait without a timeout.
+    description: Whether to wait until no package manager holds a lock. For use before C(ansible.builtin.dnf), which would wait without a timeout.
     type: bool
     default: false
   patience:
