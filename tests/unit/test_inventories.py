@@ -157,7 +157,7 @@ def test_kubeadm_is_told_what_the_first_release_told_it(monkeypatch: pytest.Monk
     plan = make_plan(request("lab"))
     node, kubeadm = plan["nodes"][host], plan["kubeadm"]
     if node["step"] == "init":
-        # The one thing that has come since: an API server ends its watches when it stops.
+        # What has come since: an API server ends its watches when it stops.
         assert kubeadm["cluster_configuration"]["apiServer"]["extraArgs"].pop() == {"name": "shutdown-watch-termination-grace-period", "value": "10s"}
         told = [
             kubeadm_config.init_configuration(node["init_configuration"]),
@@ -167,6 +167,10 @@ def test_kubeadm_is_told_what_the_first_release_told_it(monkeypatch: pytest.Monk
         ]
     else:
         told = [kubeadm_config.join_configuration(node["join_configuration"], CREDENTIALS, node["control_plane"])]
+    if node["control_plane"]:
+        # A starting API server has four minutes, where the first release left it kubeadm's one.
+        assert told[0]["timeouts"].pop("kubernetesAPICall") == "4m0s"
+        told[0] = {field: value for field, value in told[0].items() if (field, value) != ("timeouts", {})}
     assert told == RELEASED[host]
 
 

@@ -19,10 +19,10 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._compat.release_0_1
 
 from ..ansible_programs import run_in
 from ..machines import lay_out
+from .test_kubeadm_options import RELEASED, released
 
 ROOT = Path(__file__).parents[3]
 PACKAGE = "ansible_collections.quorum.kubeadm.plugins.module_utils"
-RELEASED = json.loads((ROOT / "tests/unit/fixtures/release_0_1/kubeadm_documents.json").read_text(encoding="utf-8"))
 
 
 def run_task(directory, task):
@@ -70,14 +70,14 @@ def test_the_documents_of_init_from_the_old_arguments():
     options = {**RELEASED["init"]["options"], "shutdown_delay": "5s", "name": RELEASED["init"]["options"]["cluster_name"]}
     init = kubeadm_config.init_configuration(registration(options), options["advertise_address"], options["bind_port"], timeouts=options["timeouts"])
     cluster = kubeadm_config.cluster_configuration(kubeadm_config.Cluster(**{name: options[name] for name in kubeadm_config.Cluster._fields}))
-    assert [init, cluster] == RELEASED["init"]["documents"][:2]
+    assert [init, cluster] == released("init")[:2]
 
 
 @pytest.mark.parametrize("kind", ["control_plane", "worker"])
 def test_the_document_of_join_from_the_old_arguments(kind):
     options = RELEASED[kind]["options"]
     more = {name: options[name] for name in ("control_plane", "advertise_address", "bind_port", "timeouts")}
-    assert [kubeadm_config.join_configuration(registration(options), **options["credentials"], **more)] == RELEASED[kind]["documents"]
+    assert [kubeadm_config.join_configuration(registration(options), **options["credentials"], **more)] == released(kind)
 
 
 def test_the_same_functions_take_the_arguments_of_later_releases():
