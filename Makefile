@@ -31,7 +31,7 @@ setup: ## Install what the lab and the tests need (the other commands do it them
 check: setup ## Before a commit: ruff, shellcheck, mypy and the Python tests
 	tests/run_linters
 	mypy
-	pytest --numprocesses=logical
+	pytest --numprocesses=logical --dist=worksteal
 
 test: setup ## Everything that CI runs: lint, docs, unit, and the scenarios of the endpoint and of a cluster's life
 	@$(MAKE) --no-print-directory --jobs=2 --output-sync=target sanity linters unit docs
