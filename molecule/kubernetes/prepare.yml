@@ -25,6 +25,10 @@
   hosts: quorum-kubernetes-packages
   gather_facts: false
   tasks:
+    - name: Install iptables, on which the kubelet's package depends
+      quorum.kubeadm.apt_packages:
+        packages: [iptables]
+
     - name: Forget the distribution's archive, which a lab's nodes need not reach
       ansible.builtin.copy:
         content: ""

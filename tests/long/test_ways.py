@@ -54,6 +54,7 @@ def serve_images():
 
 
 def mislead(node):
+    node.install("iptables")
     # The proxy need not know a way to the distribution's archive, without which apt updates nothing.
     node.run("truncate", "--size=0", "/etc/apt/sources.list")
     node.run(
