@@ -94,8 +94,9 @@ def _type_fault(definition: Field[Any], kind: Kind, value: Any) -> Fault:
     example = definition.metadata["example"] if secret else _instead(definition, value)
     if isinstance(value, str) and value.startswith(("/", "~")) and kind.name.startswith("mapping"):
         return seen, f"write what is in that file: \"{{{{ lookup('ansible.builtin.file', '{value}') | from_yaml }}}}\""
-    fraction = next((item for item in (value if isinstance(value, list) else [value]) if isinstance(item, float)), None)
-    if fraction is not None and not secret and definition.type in ("str", "list[str]"):
+    items = list(value.values()) if isinstance(value, dict) and definition.type == "dict[str, str]" else value if isinstance(value, list) else [value]
+    fraction = next((item for item in items if isinstance(item, float)), None)
+    if fraction is not None and not secret and definition.type in ("str", "list[str]", "dict[str, str]"):
         seen += f", which is ambiguous: Ansible reads {fraction} and {fraction}0 as the same number"
         if definition.metadata["spelling"] is without_v:
             return seen, f"write major.minor.patch, such as {example}"
