@@ -64,11 +64,18 @@ class _Dumper(yaml.SafeDumper):
 
 def _text(dumper: yaml.SafeDumper, text: str) -> yaml.ScalarNode:
     """What was read on a node is no template."""
-    return dumper.represent_scalar("!unsafe", text, '"') if re.search("{[{%#]", text) else dumper.represent_str(text)
+    if re.search("{[{%#]|^#jinja2:", text):
+        return dumper.represent_scalar("!unsafe", text, '"')
+    return dumper.represent_scalar("tag:yaml.org,2002:str", text, "|" if "\n" in text else None)
 
 
 _Dumper.add_representer(str, _text)
 _Dumper.add_representer(Template, lambda dumper, text: dumper.represent_scalar("tag:yaml.org,2002:str", str(text), '"'))
+
+
+def dump(variables: Mapping[str, Any]) -> str:
+    """Variables as a file of an inventory has them."""
+    return str(yaml.dump(dict(variables), Dumper=_Dumper, sort_keys=False, width=10**6))
 
 
 def blocks(files: Mapping[str, Mapping[str, Any]]) -> Iterable[str]:
@@ -76,6 +83,6 @@ def blocks(files: Mapping[str, Mapping[str, Any]]) -> Iterable[str]:
     for name, content in files.items():
         yield f"{BEGIN}{name}"
         # Ansible does not read kubeadm's patches.
-        dumper = _Dumper if name.startswith(("group_vars/", "host_vars/")) else yaml.SafeDumper
-        yield from yaml.dump(dict(content), Dumper=dumper, sort_keys=False, width=10**6).splitlines()
+        text = dump(content) if name.startswith(("group_vars/", "host_vars/")) else yaml.safe_dump(dict(content), sort_keys=False, width=10**6)
+        yield from text.splitlines()
     yield END

@@ -39,7 +39,7 @@ def _entries(document: Mapping[str, Any], edit: Edit) -> list[Any]:
     return [entry for entry in leaves(document).get(_place(edit)) or [] if entry.get("name") == edit.path[0]]
 
 
-def _with(document: Mapping[str, Any], edit: Edit, value: Any) -> dict[str, Any]:
+def with_edit(document: Mapping[str, Any], edit: Edit, value: Any) -> dict[str, Any]:
     """A document with another value for an edit's setting; all else stays, also what is empty."""
     changed = table = copy.deepcopy(dict(document))
     *parents, name = _place(edit)
@@ -74,7 +74,7 @@ def _is_same(edit: Edit, value: Any) -> bool:
     return bool(drift.by_name(edit.value) == drift.by_name(value))
 
 
-def _obstacle(plan: Mapping[str, Any], edit: Edit, found: Sequence[HostEdit]) -> str:
+def why_not_kept(plan: Mapping[str, Any], edit: Edit, found: Sequence[HostEdit]) -> str:
     """Why no line of the inventory keeps a setting; empty where one does."""
     if edit.component != KUBELET and any(other[:3] == edit[:3] and other.value != edit.value for _host, other in found):
         return "its value differs between control planes, which share one configuration: make it the same on all"
@@ -91,7 +91,7 @@ def _obstacle(plan: Mapping[str, Any], edit: Edit, found: Sequence[HostEdit]) ->
         if re.fullmatch("authorization-(mode|webhook-.*)", name) and inputs["authorization_config"]:
             return "write authorizers into cluster_authorization_config, and run reconfigure"
     of_kubelet = KUBELET_CONFIGURATION if edit.kind == "field" else kubeadm_fields.NODE_CONFIGURATION
-    fault = next(kubeadm_fields.faults(_with({}, edit, edit.value), of_kubelet if edit.component == KUBELET else kubeadm_fields.CLUSTER_CONFIGURATION), None)
+    fault = next(kubeadm_fields.faults(with_edit({}, edit, edit.value), of_kubelet if edit.component == KUBELET else kubeadm_fields.CLUSTER_CONFIGURATION), None)
     return fault[1] if fault else ""
 
 
@@ -106,7 +106,7 @@ def _without_secrets(value: Any, path: tuple[str, ...] = ()) -> Any:
     return from_vault(*(name for name in path if name not in (*LISTS, "value"))) if is_secret and not isinstance(value, Template) else value
 
 
-def _add_to_patch(plan: Mapping[str, Any], edit: Edit, findings: Findings) -> None:
+def add_to_patch(plan: Mapping[str, Any], edit: Edit, findings: Findings) -> None:
     directory = plan["inputs"]["kubeadm_patches"]
     if not directory:
         findings.variables()["cluster_kubeadm_patches"] = Template("{{ inventory_dir }}/patches")
@@ -128,17 +128,17 @@ def refuse(plan: Mapping[str, Any], lost: Sequence[HostEdit], findings: Findings
         if edit.kind == "unreadable":
             findings.add(host, f"{edit.path[0]} cannot be read as kubeadm's file, so what it sets is unknown; correct it")
             continue
-        obstacle = _obstacle(plan, edit, lost)
+        obstacle = why_not_kept(plan, edit, lost)
         if obstacle:
             findings.add(host, f"{edit}, which the inventory cannot keep as it is; {obstacle}")
             continue
         findings.add(host, f"{edit}{' with a value that' if edit.replaced else ', which'} the inventory does not have")
         if edit.kind == "pod":
-            _add_to_patch(plan, edit, findings)
+            add_to_patch(plan, edit, findings)
             continue
         name = "kubelet_config" if edit.kind == "field" else "kubeadm_node_config" if edit.component == KUBELET else "kubeadm_config"
         variables, inputs = (findings.variables(host), plan["nodes"][host]["inputs"]) if edit.component == KUBELET else (findings.variables(), plan["inputs"])
-        variables[f"cluster_{name}"] = _without_secrets(_with(variables.get(f"cluster_{name}", inputs[name]), edit, edit.value))
+        variables[f"cluster_{name}"] = _without_secrets(with_edit(variables.get(f"cluster_{name}", inputs[name]), edit, edit.value))
 
 
 def _edits_of(host: str, seen: drift.Seen) -> Iterator[tuple[Edit, bool]]:
@@ -206,7 +206,7 @@ def check_upgrade(seen: drift.Seen, discards: bool, findings: Findings) -> dict[
         # What one kubelet has alone is in its patch.
         elif edit.kind != "field" or edit.path in shared:
             name = "kubelet" if edit.kind == "field" else "cluster"
-            documents[name] = _with(documents.get(name) or drift.parse(seen.cluster["documents"][name]), edit, described)
+            documents[name] = with_edit(documents.get(name) or drift.parse(seen.cluster["documents"][name]), edit, described)
             _check_files(seen, edit, findings)
     refuse(seen.plan, [] if discards else lost, findings)
     return {name: yaml.dump(document, Dumper=_GoDumper, width=10**6) for name, document in documents.items()}

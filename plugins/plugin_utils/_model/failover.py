@@ -163,6 +163,11 @@ def skew(timings: Timings, priority: int) -> float:
     return (256 - priority) * (timings.advertisement if timings.vrrp_version >= 3 else 1000) / 256
 
 
+def router_id(address: int) -> int:
+    """A VRRP router id out of the endpoint's address: two addresses less than 255 apart never share one."""
+    return address % 255 + 1
+
+
 def priorities(count: int) -> list[int]:
     """VRRP priorities, highest first, as far apart as they can be.
 

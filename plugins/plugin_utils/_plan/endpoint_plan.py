@@ -11,11 +11,6 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation im
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.plan_types import Balancer, HostsEntry, Proxy
 
 
-def router_id(address: int) -> int:
-    """A VRRP router id out of the endpoint's address: two addresses less than 255 apart never share one."""
-    return address % 255 + 1
-
-
 def _balancer(situation: Situation) -> Balancer:
     course = situation.course
     # What an interrupted `init` left behind listens where the test would.

@@ -8,7 +8,7 @@ from __future__ import annotations
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._compat.modules.before_hooks import HOSTS_WITH_WORK
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.restoration import PlannedRestore
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import PAUSE_TAGS, RefusedPlan as Refused, make_plan
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.endpoint_plan import router_id
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.failover import router_id
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.plan_types import (
     Balancer,
     ContainerRuntime,
