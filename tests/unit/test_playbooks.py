@@ -133,5 +133,5 @@ def test_two_control_planes_have_the_snapshot_from_before_an_upgrade() -> None:
 )
 def test_the_default_of_the_role_calico_replaces_no_later_release(given: str, image: str | None, release: str) -> None:
     own = {name: trust_as_template(value) for name, value in read(ROOT / "roles/calico/vars/main.yml").items()}
-    variables = {**own, "calico_version": given, "__calico_image": {"skipped": True} if image is None else {"stdout": image}}
+    variables = {**own, "calico_version": given, "__calico_image": {"skipped": True} if image is None else {"image": image}}
     assert f"/v{release}/" in Templar(loader=DataLoader(), variables=variables).template(own["__calico_upstream"])

@@ -1,28 +1,10 @@
 ---
 # Calico has no way back, so the default must not replace a later release.
 - name: Read the cluster's release of Calico
-  ansible.builtin.command:
-    argv:
-      - kubectl
-      - --kubeconfig={{ calico_kubeconfig }}
-      - --request-timeout=15s
-      - --namespace=kube-system
-      - get
-      - daemonset/calico-node
-      - --ignore-not-found
-      - --output=jsonpath={.spec.template.spec.containers[0].image}
-    # In check mode there may be no cluster yet.
-    removes: "{{ calico_kubeconfig }}"
-  environment:
-    # sudo's path on EL lacks the directory of a bundle's programs.
-    PATH: /usr/local/bin:/usr/bin:/bin
-    NO_PROXY: "*"
+  quorum.kubeadm.calico_info:
+    kubeconfig: "{{ calico_kubeconfig }}"
+    timeout: "{{ calico_timeout }}"
   register: __calico_image
-  until: __calico_image is succeeded
-  retries: "{{ calico_timeout | int // 5 }}"
-  delay: 5
-  changed_when: false
-  check_mode: false
   when: calico_version | length == 0 and calico_manifest | length == 0
 
 - name: Apply Calico's manifest

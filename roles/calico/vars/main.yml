@@ -1,5 +1,5 @@
 ---
 __calico_default: 3.32.1
-__calico_there: "{{ __calico_image.stdout | default('') | regex_findall('node:v([0-9]+[.][0-9]+[.][0-9]+)') | first | default(__calico_default) }}"
+__calico_there: "{{ __calico_image.image | default('') | regex_findall('node:v([0-9]+[.][0-9]+[.][0-9]+)') | first | default(__calico_default) }}"
 __calico_release: "{{ calico_version or (__calico_there if __calico_there is version(__calico_default, '>') else __calico_default) }}"
 __calico_upstream: https://raw.githubusercontent.com/projectcalico/calico/v{{ __calico_release }}/manifests/calico.yaml
