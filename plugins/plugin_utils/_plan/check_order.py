@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
+from dataclasses import replace
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
@@ -145,6 +146,8 @@ OF_ENDPOINT_TYPE = (
     endpoint_checks.check_ports,
     endpoint_checks.check_statistics,
 )
+# What asks URLs, and so runs last.
+DOWNLOADING = (check_pod_network, package_checks.check_packages)
 
 
 def checks_of(procedure: Procedure) -> Iterator[Check]:
@@ -156,11 +159,15 @@ def checks_of(procedure: Procedure) -> Iterator[Check]:
     yield from procedure.checks
 
 
-def problems_of(situation: Situation) -> list[Problem]:
-    """Everything that must not be, as far as it concerns the procedure."""
+def problems_of(situation: Situation, refused: bool = False) -> list[Problem]:
+    """Everything that must not be, as far as it concerns the procedure. Nothing is downloaded for a run that is refused already."""
     procedure = situation.request.procedure
     moot = OF_ENDPOINT_TYPE if "cluster_endpoint_type" in situation.refused_inputs else ()
-    found = (problem for check in checks_of(procedure) if check not in moot for problem in check(situation))
+    results: dict[Check, list[Problem]] = {check: [] for check in checks_of(procedure) if check not in moot}
+    for check in [*(one for one in results if one not in DOWNLOADING), *(one for one in DOWNLOADING if one in results)]:
+        offline = check in DOWNLOADING and (refused or any(results.values()))
+        results[check] = list(check(replace(situation, request=replace(situation.request, online=False)) if offline else situation))
+    found = (problem for problems in results.values() for problem in problems)
     # New machines tend to have a fault in common; of a node that is in service each is a case of its own.
     everywhere = f" of {listed(host.host for host in situation.nodes)}"
     shorter = (problem._replace(subject=problem.subject.removesuffix(everywhere)) for problem in found)

@@ -203,7 +203,7 @@ def make_plan(request: Request) -> Plan:
         empty = Problem("control_planes", "there is no control plane in the inventory", "put an odd number of hosts into this group, usually three")
         raise RefusedPlan([empty, *read.problems], request.procedure)
     situation = look(request, read)
-    problems = [*read.problems, *problems_of(situation)] or obstacles.problems(situation, _todo(situation), _drains(situation))
+    problems = [*read.problems, *problems_of(situation, bool(read.problems))] or obstacles.problems(situation, _todo(situation), _drains(situation))
     if problems:
         raise RefusedPlan(problems, request.procedure)
 

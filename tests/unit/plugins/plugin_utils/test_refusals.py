@@ -1122,6 +1122,21 @@ def test_urls_are_tried_before_a_cluster_is_made(monkeypatch: pytest.MonkeyPatch
     assert told(replace(request(inputs=inputs, found=living(), cluster=CLUSTER), online=True)) == told(request(inputs=inputs)) == [] and len(asked_for) == 1
 
 
+@pytest.mark.parametrize(
+    "inputs",
+    [
+        {"cluster_drain_timeout": "soon"},
+        {"cluster_endpoint_address": "10.96.0.1"},
+        {"cluster_calico_encapsulation": "ipip", "cluster_calico_backend": "vxlan"},
+        {**SOURCES, "cluster_pod_network_manifests": ["https://mirror.example.org/podnet.yaml", "/nowhere/podnet.yaml"]},
+    ],
+)
+def test_nothing_is_downloaded_for_an_inventory_that_is_refused(monkeypatch: pytest.MonkeyPatch, inputs: dict[str, Any]) -> None:
+    monkeypatch.setattr(manifest_source, "download", lambda url, timeout: pytest.fail(url))
+    monkeypatch.setattr(package_repository, "read", pytest.fail)
+    assert told(replace(request(inputs=inputs), online=True)) == told(request(inputs=inputs)) != []
+
+
 @pytest.fixture(name="repositories", autouse=True)
 def fixture_repositories(monkeypatch: pytest.MonkeyPatch) -> dict[str, bytes | None]:
     """What repositories of packages answer, by URL; nobody answers for others."""
