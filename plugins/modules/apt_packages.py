@@ -38,9 +38,14 @@ options:
     type: bool
     default: false
   download_only:
-    description: Whether V(present) and V(updated) only fill APT's cache, which is reported as no change.
+    description: Whether V(present), V(latest) and V(updated) only fill APT's cache, which is reported as no change.
     type: bool
     default: false
+  optional:
+    description: Whether V(present) and V(latest) only warn of a package that no repository has.
+    type: bool
+    default: false
+    version_added: 0.4.0
   fetch_lists:
     description: Whether V(updated) fetches the package lists first, and fails if any repository does. Check mode fetches none.
     type: bool
@@ -85,9 +90,20 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._software.apt_packa
 ROOT = Path("/")
 
 
+def available(module: AnsibleModule, apt: Apt, packages: list[str]) -> list[str]:
+    """Return the packages that a repository has, and warn of the others."""
+    problem = apt.fetch_lists() if apt.unavailable(packages) and not module.check_mode else ""
+    unavailable = apt.unavailable(packages)
+    if unavailable:
+        cause = f". `apt-get update` failed: {problem}" if problem else ""
+        module.warn(f"{socket.gethostname()}: not installed, because no repository has it: {', '.join(unavailable)}{cause}")
+    return [package for package in packages if package not in unavailable]
+
+
 def install(module: AnsibleModule, apt: Apt) -> list[str]:
     """Install what is missing, and return it."""
     packages = (apt.outdated if module.params["state"] == "latest" else apt.missing)(module.params["packages"])
+    packages = available(module, apt, packages) if module.params["optional"] else packages
     problem = apt.install(packages, module.params["download_only"]) if packages and not module.check_mode else ""
     if problem:
         module.warn(f"{socket.gethostname()}: `apt-get update` failed, so the existing package lists were used: {problem}")
@@ -129,6 +145,7 @@ def main() -> None:
             "state": {"type": "str", "choices": ["present", "latest", "absent", "updated"], "default": "present"},
             "hold": {"type": "bool", "default": False},
             "download_only": {"type": "bool", "default": False},
+            "optional": {"type": "bool", "default": False},
             "fetch_lists": {"type": "bool", "default": True},
             "patience": {"type": "float", "default": 600},
         },

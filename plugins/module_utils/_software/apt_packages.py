@@ -87,11 +87,21 @@ class Apt:
         done = self.get("--error-on=any", "update")
         return (" ".join(done.stderr.split()) or errors(done)) if done.rc else ""
 
+    def _versions(self, package: str) -> list[str]:
+        """Return the versions of `name` or `name=pattern` in the present lists, the newest first."""
+        name, _equals, pattern = package.partition("=")
+        rows = (line.split("|") for line in self._run(["apt-cache", "madison", name]).stdout.splitlines())
+        return [row[1].strip() for row in rows if row[-1].endswith("Packages") and fnmatchcase(row[1].strip(), pattern or "*")]
+
+    def unavailable(self, packages: Sequence[str]) -> list[str]:
+        """Return the packages that the present lists do not have."""
+        return [package for package in packages if not self._versions(package)]
+
     def _exact(self, package: str) -> str:
         """Replace a version's pattern by the newest version in the lists that matches: apt-get takes one that ends in `*` for a plain prefix."""
         name, _equals, pattern = package.partition("=")
-        rows = (line.split("|") for line in self._run(["apt-cache", "madison", name]).stdout.splitlines()) if pattern else ()
-        return next((f"{name}={row[1].strip()}" for row in rows if row[-1].endswith("Packages") and fnmatchcase(row[1].strip(), pattern)), package)
+        versions = self._versions(package) if pattern else []
+        return f"{name}={versions[0]}" if versions else package
 
     def install(self, packages: Sequence[str], download_only: bool) -> str:
         """Install or download packages, and return why the lists were not fetched. What is in APT's cache needs no network."""

@@ -1,6 +1,6 @@
 ---
 # Empty where nobody has asked: what is configured already needs no package manager.
-__haproxy_packages: "{{ (haproxy_node | default(__haproxy_found.node | default({}), true)).system.packages | default('') }}"
+__haproxy_packages: "{{ haproxy_node.system.packages | default('') }}"
 
 __haproxy_programs: /usr/local/libexec/quorum-kubeadm
 # Plain HTTP, for this host alone (listen-metrics-urls in cmd/kubeadm/app/phases/etcd/local.go).

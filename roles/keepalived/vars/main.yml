@@ -1,7 +1,4 @@
 ---
-# Empty where nobody has asked: what is configured already needs no package manager.
-__keepalived_packages: "{{ (keepalived_node | default(__keepalived_found.node | default({}), true)).system.packages | default('') }}"
-
 # What one point in the state file weighs: -1 puts a host below all healthy ones, -2 and less make it give the address up at once.
 __keepalived_weight: 127
 

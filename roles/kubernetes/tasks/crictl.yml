@@ -9,26 +9,12 @@
   register: __kubernetes_crictl_copied
 
 # The repository has one minor version of it, so the latest is the right one.
-- name: Crictl | Install cri-tools with APT
-  quorum.kubeadm.apt_packages:
+- name: Crictl | Install cri-tools
+  quorum.kubeadm.host_packages:
     packages: [cri-tools]
+    package_format: "{{ __kubernetes_node.system.packages }}"
     state: latest
-  when: __kubernetes_installs_cri_tools and __kubernetes_node.system.packages == 'deb'
-  register: __kubernetes_crictl_deb
-  ignore_errors: true
-
-- name: Crictl | Wait for other package managers
-  quorum.kubeadm.package_manager:
-    wait: true
-  when: __kubernetes_installs_cri_tools and __kubernetes_node.system.packages != 'deb'
-  register: __kubernetes_crictl_waited
-
-- name: Crictl | Install cri-tools with DNF
-  ansible.builtin.dnf:
-    name: cri-tools
-    state: latest  # noqa: package-latest
+    optional: true
     disable_excludes: kubernetes
-    lock_timeout: 600
-  when: __kubernetes_installs_cri_tools and __kubernetes_node.system.packages != 'deb'
-  register: __kubernetes_crictl_rpm
-  ignore_errors: true
+  when: __kubernetes_installs_cri_tools
+  register: __kubernetes_crictl_installed

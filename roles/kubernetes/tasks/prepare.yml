@@ -10,6 +10,15 @@
   vars:
     __kubernetes_programs: [kubeadm]
 
+- name: Download cri-tools, which is installed after the drain
+  quorum.kubeadm.apt_packages:
+    packages: [cri-tools]
+    state: latest
+    optional: true
+    download_only: true
+  when: __kubernetes_installs_cri_tools and __kubernetes_outdated and __kubernetes_node.system.packages == 'deb'
+  register: __kubernetes_crictl_downloaded
+
 - name: Load the bundle's images
   ansible.builtin.import_tasks: images.yml
 
@@ -26,6 +35,6 @@
 # For a user's own play that ignores unreachable hosts.
 - name: Check that no connection was lost
   ansible.builtin.assert:
-    that: not query('quorum.kubeadm.lost_connections', '__kubernetes_(loaded|pulled)')
+    that: not query('quorum.kubeadm.lost_connections', '__kubernetes_(crictl_downloaded|loaded|pulled)')
     fail_msg: "The connection to {{ inventory_hostname }} was lost while it received its images; run again."
     quiet: true

@@ -101,6 +101,16 @@ def test_the_latest_version(run_module):
     assert installed() == ["containerd 2.3.70-1 install"]
 
 
+def test_only_a_package_that_no_repository_has_is_optional(run_module, root):
+    wanted = {"state": "latest", "optional": True}
+    done = run_module("apt_packages", packages=["cri-tools", "containerd"], **wanted)
+    assert done["packages"] == ["containerd"] and "no repository has it: cri-tools" in str(done["warnings"])
+    for check_mode in (False, True):
+        assert not run_module("apt_packages", check_mode=check_mode, packages=["cri-tools"], **wanted)["changed"]
+    (root / "repository/kubeadm_1.37.29-1.1.deb").unlink()
+    assert run_module("apt_packages", packages=["kubeadm"], **wanted)["failed"]
+
+
 def test_what_was_downloaded_is_installed_while_the_repository_is_down(run_module, root):
     run_module("apt_packages", packages=["containerd=2.3.7~*"])
     assert not run_module("apt_packages", state="updated", download_only=True)["changed"]

@@ -1,0 +1,63 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Controller side of host_packages: runs apt_packages, or ansible.builtin.dnf once no other package manager holds a lock."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from ansible.plugins.action import ActionBase
+from ansible.plugins.action.dnf import ActionModule as Dnf
+
+OPTIONS = {
+    "packages": {"type": "list", "elements": "str", "required": True},
+    "package_format": {"type": "str", "default": ""},
+    "state": {"type": "str", "choices": ["present", "latest"], "default": "present"},
+    "optional": {"type": "bool", "default": False},
+    "disable_excludes": {"type": "str"},
+}
+# Seconds, as apt_packages and package_manager wait by default.
+LOCK_TIMEOUT = 600
+
+
+class ActionModule(Dnf):  # type: ignore[misc]  # the base class is untyped
+    """The base class chooses between DNF 4 and DNF 5. Check mode is that of the modules."""
+
+    def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
+        ActionBase.run(self, tmp, task_vars)
+        _validation, given = self.validate_argument_spec(argument_spec=OPTIONS)
+        package_format = given["package_format"]
+        if not package_format:
+            found = self._module("node_info", {}, task_vars)
+            if found.get("failed"):
+                return found
+            package_format = found["node"]["system"]["packages"]
+        if package_format == "deb":
+            return self._module("apt_packages", {name: given[name] for name in ("packages", "state", "optional")}, task_vars)
+        # DNF itself would wait without a timeout.
+        waited = self._module("package_manager", {"wait": True}, task_vars)
+        if waited.get("failed"):
+            return waited
+        done = self._dnf(given, task_vars)
+        return {**done, "changed": bool(waited.get("changed") or done.get("changed"))}
+
+    def _module(self, name: str, arguments: dict[str, Any], task_vars: dict[str, Any] | None) -> dict[str, Any]:
+        return dict(self._execute_module(module_name=f"quorum.kubeadm.{name}", module_args=arguments, task_vars=task_vars))
+
+    def _dnf(self, given: dict[str, Any], task_vars: dict[str, Any] | None) -> dict[str, Any]:
+        """Install with DNF, which installs nothing if one of the packages is not available."""
+        own = self._task.args
+        self._task.args = {"name": given["packages"], "state": given["state"], "lock_timeout": LOCK_TIMEOUT}
+        if given["disable_excludes"]:
+            self._task.args["disable_excludes"] = given["disable_excludes"]
+        try:
+            done: dict[str, Any] = super().run(task_vars=task_vars)
+        finally:
+            self._task.args = own
+        unavailable = [name for name in given["packages"] if f"No package {name} available." in (done.get("failures") or [])]
+        if not (given["optional"] and unavailable):
+            return done
+        self._display.warning(f"{(task_vars or {}).get('inventory_hostname')}: not installed, because no repository has it: {', '.join(unavailable)}")
+        others = [name for name in given["packages"] if name not in unavailable]
+        return self._dnf({**given, "packages": others}, task_vars) if others else {"changed": False}
