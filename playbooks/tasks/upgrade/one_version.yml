@@ -18,31 +18,11 @@
   vars: &prepared
     plan: "{{ planned.plan }}"
     node: "{{ plan.nodes[inventory_hostname] }}"
-  environment: &found
-    # As in ../maintenance/visit.yml.
-    QUORUM_KUBEADM_RUN: "{{ plan.lease.run }}"
   tasks: &preparation
-    - name: Prepare the node
-      block:
-        - name: Prepare the node while it is in service
-          when: not query('quorum.kubeadm.lost_connections')
-          block:
-            - name: Install the new kubeadm and its images
-              ansible.builtin.include_tasks: prepare.yml
-              when: walk.visits.nodes | quorum.kubeadm.failed_visits(hostvars) | length == 0
-
-        - name: Fail after a lost connection
-          ansible.builtin.import_tasks: ../maintenance/none_lost.yml
-
-        # The tasks above may all have been skipped or delegated.
-        - name: Wait until the host is reachable
-          ansible.builtin.wait_for_connection:
-            timeout: 30
-      rescue:
-        # The host has to stay in the run until the last play has said what is left; no node is visited then.
-        - name: Record the failure
-          ansible.builtin.set_fact:
-            visit_failed: "{{ ansible_failed_task.name }}: {{ ansible_failed_result | quorum.kubeadm.why_failed }}"
+    - name: Install the new kubeadm and its images
+      ansible.builtin.include_tasks: ../maintenance/preparation.yml
+      vars:
+        work: ../upgrade/prepare.yml
 
 - name: Prepare the workers for the upgrade
   hosts: "{{ groups['visited_workers' ~ round | default('')] | default([]) }}"
@@ -50,7 +30,6 @@
   serial: "{{ hostvars | default({}) | quorum.kubeadm.visited_at_once }}"
   ignore_unreachable: true
   vars: *prepared
-  environment: *found
   tasks: *preparation
 
 # All members, before kubeadm brings the next minor version of etcd to the first one.

@@ -8,3 +8,5 @@ reboot_timeout: 600
 reboot_boot_id_command: cat /proc/sys/kernel/random/boot_id
 # Run on the controller, a list of words; empty for the machine's own means.
 reboot_command: []
+# What node_info returned as `node`. Empty: the role gathers it.
+reboot_facts: {}

@@ -35,6 +35,11 @@ argument_specs:
         type: list
         elements: str
         default: []
+      reboot_facts:
+        description: What M(quorum.kubeadm.node_info) returned as C(node). If empty, the role gathers it.
+        type: dict
+        default: {}
+        version_added: 0.4.0
   prepare:
     short_description: Fetch the package lists and download the system's updates
     description:
@@ -45,3 +50,8 @@ argument_specs:
         description: Seconds within which the host must be reachable again, and for which another package manager is waited for.
         type: int
         default: 600
+      reboot_facts:
+        description: What M(quorum.kubeadm.node_info) returned as C(node). If empty, the role gathers it.
+        type: dict
+        default: {}
+        version_added: 0.4.0

@@ -4,6 +4,7 @@
   quorum.kubeadm.node_info:
   become: true
   register: __reboot_system
+  when: reboot_facts | length == 0
 
 - name: Updates | Update with APT
   quorum.kubeadm.apt_packages:
@@ -12,7 +13,7 @@
     fetch_lists: "{{ __reboot_downloads or not reboot_updates_downloaded }}"
     patience: "{{ reboot_timeout }}"
   become: true
-  when: __reboot_system.node.system.packages == 'deb'
+  when: __reboot_packages == 'deb'
   register: __reboot_deb
 
 - name: Updates | Wait for other package managers
@@ -20,7 +21,7 @@
     wait: true
     patience: "{{ reboot_timeout }}"
   become: true
-  when: __reboot_system.node.system.packages == 'rpm'
+  when: __reboot_packages == 'rpm'
   register: __reboot_waited
 
 - name: Updates | Update with DNF
@@ -31,5 +32,5 @@
     update_cache: "{{ __reboot_downloads }}"
     lock_timeout: "{{ reboot_timeout }}"
   become: true
-  when: __reboot_system.node.system.packages == 'rpm'
+  when: __reboot_packages == 'rpm'
   register: __reboot_rpm

@@ -1,0 +1,2 @@
+---
+__reboot_packages: "{{ (reboot_facts | default(__reboot_system.node, true)).system.packages }}"
