@@ -27,6 +27,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift import wordi
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.wording import SERVED_NAME
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import kubeadm_patches
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.node_marks import CONTROL_PLANE_TAINT, is_passing
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import split_endpoint
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render import api_server_files, encryption
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas import api_server_fields
 
@@ -396,14 +397,14 @@ def api_server_names(planned: Mapping[str, Any], configuration: Mapping[str, Any
     planned: a control plane of the plan. configuration: the ClusterConfiguration.
     """
     networking = configuration["networking"]
-    endpoint = str(configuration["controlPlaneEndpoint"]).rpartition(":")[0].strip("[]")
+    endpoint = split_endpoint(configuration.get("controlPlaneEndpoint"))
     service = ipaddress.ip_network(networking["serviceSubnet"].partition(",")[0])
     names = [
         planned["name"],
         *("kubernetes", "kubernetes.default", "kubernetes.default.svc", f"kubernetes.default.svc.{networking['dnsDomain']}"),
         str(service[1]),
         planned["address"],
-        endpoint,
+        *(endpoint[:1] if endpoint else ()),
         *configuration.get("apiServer", {}).get("certSANs", []),
     ]
     return list(dict.fromkeys(map(_canonical, names)))

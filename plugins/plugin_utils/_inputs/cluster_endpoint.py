@@ -9,6 +9,7 @@ from dataclasses import dataclass
 from typing import Callable, Literal, NamedTuple, Sequence
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import ports
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import as_address
 
 Need = Literal["required", "optional", "unused"]
 Mover = Literal["keepalived", ""]
@@ -57,10 +58,23 @@ class EndpointType:
     """The address on which our HAProxy takes connections; `*`: all of the host's."""
     from_outside: bool = True
     """Whether the endpoint means the same beyond the nodes; else a kubeconfig that leaves them names an API server."""
+    named: bool = True
+    """Whether the cluster has a controlPlaneEndpoint; else clients know the address of its one API server, and no other can join."""
     proxies: Callable[[Groups], Sequence[str]] = lambda groups: ()
     """The hosts on which our HAProxy serves the endpoint; none: somebody else serves it."""
     resolves_to: Callable[[View], str]
     """The address of the endpoint's name on one host; empty: we do not touch the name."""
+
+
+def split_endpoint(endpoint: str | None) -> tuple[str, int] | None:
+    """The host and port of a controlPlaneEndpoint, in which kubeadm takes the API servers' port for a missing one; None for no endpoint."""
+    if not endpoint:
+        return None
+    host, _colon, port = endpoint.rpartition(":")
+    if as_address(endpoint) is not None or not port.isdigit():
+        host, port = endpoint, str(ports.API_SERVER)
+    host = host.strip("[]")
+    return str(as_address(host) or host.lower()), int(port)
 
 
 def _nodes(groups: Groups) -> Sequence[str]:
@@ -112,6 +126,13 @@ ENDPOINT_TYPES: dict[str, EndpointType] = {
         address="unused",
         balanced=True,
         needs_hairpin=True,
+        resolves_to=lambda view: "",
+    ),
+    "none": EndpointType(
+        meaning="no endpoint, for an existing cluster with one control plane",
+        port=ports.API_SERVER,
+        address="unused",
+        named=False,
         resolves_to=lambda view: "",
     ),
 }

@@ -6,13 +6,14 @@
 from __future__ import annotations
 
 import ipaddress
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import datetime
 from typing import Any, TypeVar
 from urllib.parse import urlsplit
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import Cluster
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import MAINTENANCE
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import Member
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.pod_interfaces import is_pod_interface
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certificates import has_expired
@@ -233,3 +234,41 @@ def grouped(hosts: Iterable[Host], key: Callable[[Host], Key]) -> dict[Key, list
     for host in hosts:
         groups.setdefault(key(host), []).append(host.host)
     return groups
+
+
+def _stranger(name: str, cluster: Cluster) -> Host | None:
+    """A node that the cluster alone knows, by its name; a member of etcd that never started has none but its address."""
+    node = next((node for node in cluster["nodes"] if node["name"] == name), None)
+    peers = {member["name"] or address: address for member in cluster["etcd_members"] for address in peer_addresses(member)[:1]}
+    if node is None and name not in peers:
+        return None
+    return Host(
+        host=name,
+        control_plane=name in peers or bool(node and node["control_plane"]),
+        node=True,
+        in_run=False,
+        inputs=HostInputs(),
+        found=None,
+        name=name,
+        address=as_address((node["addresses"] if node else [peers[name]])[0]),
+        address_source=address_choice.RECORD,
+    )
+
+
+def _as_last_known(host: Host, cluster: Cluster | None) -> Host:
+    """A machine that a killed removal has cleaned no longer has the name of its Node, which has its address and is still out of service."""
+    nodes = cluster["nodes"] if cluster and host.found and not host.found["node_name"] else []
+    return next((replace(host, name=node["name"]) for node in nodes if MAINTENANCE in node["annotations"] and str(host.address) in node["addresses"]), host)
+
+
+def leaving_hosts(request: Request, hosts: Sequence[Host]) -> list[Host]:
+    """The nodes that are to leave the cluster, by their names in the inventory or in the cluster, each as what it is there."""
+    cluster = request.cluster
+    serving = {node["name"] for node in cluster["nodes"] if node["control_plane"]} | {one["name"] for one in cluster["etcd_members"]} if cluster else set()
+    known = [host for host in (_as_last_known(host, cluster) for host in hosts) if host.host in request.removed or host.name in request.removed]
+    named = {name for host in known for name in (host.host, host.name)}
+    strangers = [_stranger(name, cluster) for name in request.removed if cluster and name not in named]
+    return [
+        *(replace(host, control_plane=host.control_plane or host.state == "control_plane" or host.name in serving) for host in known),
+        *(stranger for stranger in strangers if stranger),
+    ]

@@ -91,6 +91,8 @@ class Procedure:
     """Whether members get the inventory's settings. Which ones differ is found after the plan, so every node of the run counts as visited."""
     renews_certificates: bool = False
     """Whether expired certificates are its work, and so no obstacle."""
+    changes_endpoint: bool = False
+    """Whether the inventory's endpoint may be another one than the cluster has."""
     can_wait: bool = False
     """Whether disk pressure and budgets that allow no eviction are refused, where urgent work is only warned of them."""
     tests_all_ports: bool = False

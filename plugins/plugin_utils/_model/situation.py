@@ -8,26 +8,25 @@ from __future__ import annotations
 import ipaddress
 import os
 import re
-from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property
 from pathlib import Path
 from typing import Any, TypedDict
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import MAINTENANCE, Cluster, ProcedureLease
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import MAINTENANCE, ProcedureLease
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import ports
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import On, Port
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import MEMBER_STATES
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import MEMBER_STATES, PKI, url_host
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import Address, Network, as_address, release
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import calico_manifest
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import ENDPOINT_TYPES, EndpointType, Groups
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import ClusterInputs, HostInputs
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import ENDPOINT_TYPES, EndpointType, Groups, split_endpoint
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import ClusterInputs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import Inputs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.other_variables import GIVEN_TO_ROLES, MEANT
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model import address_choice, upgrade
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model import upgrade
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.course import Course, set_course
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.etcd_topology import ETCD_TOPOLOGIES, EtcdTopology
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host, is_place_of, may_serve, peer_addresses, resolve_hosts
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host, is_place_of, leaving_hosts, may_serve, resolve_hosts
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import YES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Request
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.visits import Order, walking_order
@@ -135,8 +134,41 @@ class Situation:
         return self.endpoint_type.port if self.inputs.endpoint_port is None else self.inputs.endpoint_port
 
     @property
+    def endpoint_host(self) -> str:
+        """The name or address that clients use; without an endpoint, the address of the one API server."""
+        return self.inputs.endpoint_name if self.endpoint_type.named else str(self.hosts[self.course.primary].address or "")
+
+    @property
     def endpoint_host_port(self) -> str:
-        return f"{self.inputs.endpoint_name}:{self.endpoint_port}"
+        return f"{url_host(self.endpoint_host)}:{self.endpoint_port}"
+
+    @property
+    def has_endpoint_already(self) -> bool:
+        """Whether the cluster has the endpoint that the inventory describes, in any spelling."""
+        living = self.request.cluster
+        wanted = split_endpoint(self.endpoint_host_port) if self.endpoint_type.named else None
+        return living is not None and living["reachable"] and split_endpoint(living["endpoint"]) == wanted
+
+    @property
+    def endpoint_is_owners(self) -> bool:
+        """Whether the endpoint of an existing cluster is served and resolved by others: then its name is taken as it is, even that of a node."""
+        return not self.is_new and not self.proxies and self.endpoint_type.address == "unused"
+
+    @property
+    def control_plane_endpoint(self) -> str:
+        """kubeadm's field, as the cluster spells it; empty where there is none."""
+        if self.request.cluster and self.has_endpoint_already:
+            return self.request.cluster["endpoint"] or ""
+        return self.endpoint_host_port if self.endpoint_type.named else ""
+
+    @property
+    def is_new(self) -> bool:
+        """Whether this run makes a cluster that has not been there before."""
+        return self.course.initialise and self.request.procedure.gives_steps and self.request.restoration is None
+
+    @property
+    def certificates_dir(self) -> str:
+        return str(self.inputs.kubeadm_config.get("certificatesDir", f"/{PKI}")).rstrip("/")
 
     @property
     def proxies_have_etcd(self) -> bool:
@@ -181,8 +213,9 @@ class Situation:
     @property
     def balancer_addresses(self) -> list[Address]:
         """Where the load balancer is: as the user says, or as DNS tells hosts whose own /etc/hosts does not say otherwise."""
-        if self.endpoint_address is not None:
-            return [self.endpoint_address]
+        given = self.endpoint_address or as_address(self.inputs.endpoint_name)
+        if given is not None:
+            return [given]
         known = [host.found["resolved"] for host in self.nodes if host.found and host.found["resolved"]]
         told = [address for resolved in known if resolved and not resolved["hosts_file"] for address in resolved["addresses"]]
         return [address for address in map(as_address, dict.fromkeys(told)) if address]
@@ -411,44 +444,6 @@ class Situation:
         return next((candidate for candidate in candidates if candidate[1] == proxy.address), candidates[0] if candidates else None)
 
 
-def _stranger(name: str, cluster: Cluster) -> Host | None:
-    """A node that the cluster alone knows, by its name; a member of etcd that never started has none but its address."""
-    node = next((node for node in cluster["nodes"] if node["name"] == name), None)
-    peers = {member["name"] or address: address for member in cluster["etcd_members"] for address in peer_addresses(member)[:1]}
-    if node is None and name not in peers:
-        return None
-    return Host(
-        host=name,
-        control_plane=name in peers or bool(node and node["control_plane"]),
-        node=True,
-        in_run=False,
-        inputs=HostInputs(),
-        found=None,
-        name=name,
-        address=as_address((node["addresses"] if node else [peers[name]])[0]),
-        address_source=address_choice.RECORD,
-    )
-
-
-def _as_last_known(host: Host, cluster: Cluster | None) -> Host:
-    """A machine that a killed removal has cleaned no longer has the name of its Node, which has its address and is still out of service."""
-    nodes = cluster["nodes"] if cluster and host.found and not host.found["node_name"] else []
-    return next((replace(host, name=node["name"]) for node in nodes if MAINTENANCE in node["annotations"] and str(host.address) in node["addresses"]), host)
-
-
-def _leaving(request: Request, hosts: Sequence[Host]) -> list[Host]:
-    """The nodes that are to leave the cluster, by their names in the inventory or in the cluster, each as what it is there."""
-    cluster = request.cluster
-    serving = {node["name"] for node in cluster["nodes"] if node["control_plane"]} | {one["name"] for one in cluster["etcd_members"]} if cluster else set()
-    known = [host for host in (_as_last_known(host, cluster) for host in hosts) if host.host in request.removed or host.name in request.removed]
-    named = {name for host in known for name in (host.host, host.name)}
-    strangers = [_stranger(name, cluster) for name in request.removed if cluster and name not in named]
-    return [
-        *(replace(host, control_plane=host.control_plane or host.state == "control_plane" or host.name in serving) for host in known),
-        *(stranger for stranger in strangers if stranger),
-    ]
-
-
 def look(request: Request, inputs: Inputs) -> Situation:
     """Bring together what is wanted and what there is; takes at least one control plane."""
     floating = ENDPOINT_TYPES[inputs.cluster.endpoint_type].floating
@@ -456,7 +451,7 @@ def look(request: Request, inputs: Inputs) -> Situation:
     # From here on, a host of both groups is a control plane only.
     inventory = request.groups._replace(workers=[host for host in request.groups.workers if host not in request.groups.control_planes])
     request = replace(request, groups=inventory)
-    leaving = _leaving(request, hosts)
+    leaving = leaving_hosts(request, hosts)
     gone = {host.host for host in leaving}
     if request.procedure.walks and request.cluster:
         # Who has left the cluster, or has not joined it yet, is neither worked on nor asked for anything.

@@ -15,6 +15,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.bootstrap_
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import MEMBER_STATES, url_host
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem, RefusedValue
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import as_address
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster import expired_nodes
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines import network_tests
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.visits import left_behind, obstacles
@@ -73,11 +74,16 @@ def _is_named(host: Host, address: str) -> bool:
     return resolved is not None and resolved["hosts_file"] == ([address] if address else []) and not resolved["stale_copies"]
 
 
+def _has_name(situation: Situation) -> bool:
+    """Tell whether clients reach the endpoint by a name, and not by an address."""
+    return as_address(situation.endpoint_host) is None
+
+
 def _node(host: Host, situation: Situation, patches: list[Patch]) -> PlannedNode:
     primary = situation.hosts[situation.course.primary]
     serves = host is primary or host.state == "control_plane"
     view = View(situation.inputs.endpoint_address, str(host.address or ""), str(primary.address), serves, host.control_plane)
-    endpoint_address = situation.endpoint_type.resolves_to(view)
+    resolves_to = situation.endpoint_type.resolves_to if _has_name(situation) else lambda _view: ""
     version = situation.version_of(host)
     return PlannedNode(
         inputs=without_secrets(host.inputs),
@@ -92,8 +98,8 @@ def _node(host: Host, situation: Situation, patches: list[Patch]) -> PlannedNode
         left_to_upgrade=situation.left_to_upgrade(host),
         step=situation.course.steps[host.host],
         reset=host.host in situation.course.reset,
-        endpoint_address=endpoint_address,
-        endpoint_address_joined=situation.endpoint_type.resolves_to(view._replace(serves=host.control_plane)),
+        endpoint_address=resolves_to(view),
+        endpoint_address_joined=resolves_to(view._replace(serves=host.control_plane)),
         # Its own and the control planes' names: so a new worker is nothing that another node has to learn of.
         hosts_entries=[
             HostsEntry(name=other.name, address=str(other.address)) for other in situation.nodes if other.address and (other.control_plane or other is host)
@@ -223,7 +229,7 @@ def make_plan(request: Request) -> Plan:
     if refusal:
         raise RefusedPlan([refusal], request.procedure)
     shared = Plan(
-        inputs=without_secrets(inputs) | {"calico_version": situation.calico_version or inputs.calico_version},
+        inputs=without_secrets(inputs) | {"calico_version": situation.calico_version or inputs.calico_version, "endpoint_name": situation.endpoint_host},
         endpoint=Endpoint(
             port=situation.endpoint_port,
             host_port=situation.endpoint_host_port,
@@ -242,7 +248,7 @@ def make_plan(request: Request) -> Plan:
         joining_control_planes=situation.joining_as(control_plane=True),
         joining_workers=situation.joining_as(control_plane=False),
         registering=course.registering,
-        unnamed=[host.host for host in situation.nodes if not _is_named(host, nodes[host.host]["endpoint_address"])],
+        unnamed=[host.host for host in situation.nodes if _has_name(situation) and not _is_named(host, nodes[host.host]["endpoint_address"])],
         ways=_ways(situation, balancer, places),
         marked=[host for host, step in course.steps.items() if step != "none" and nodes[host]["marks"]],
         present=[host.name for host in situation.nodes if host.in_run and host.state in MEMBER_STATES],

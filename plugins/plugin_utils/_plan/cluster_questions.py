@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import as_address
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.node_files import named_files
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import ENDPOINT_TYPES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import read_inputs
@@ -42,7 +43,7 @@ def questions(variables: Mapping[str, Any], procedure: str, host: str = "", word
         **({"sysctls": sorted(sysctls)} if sysctls else {}),
         **({"files": files} if files else {}),
         "containerd_candidate": inputs.containerd_source == "distribution",
-        "resolve": inputs.endpoint_name or None,
+        "resolve": inputs.endpoint_name if inputs.endpoint_name and as_address(inputs.endpoint_name) is None else None,
         # Whoever writes the address has no need for the name in DNS.
         "ask_dns": not inputs.endpoint_address,
         "reboot_hint": False,

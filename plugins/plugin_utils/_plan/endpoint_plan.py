@@ -57,7 +57,7 @@ def _clients(situation: Situation) -> dict[str, str]:
     are not worked on at the same time.
     """
     view = View(situation.inputs.endpoint_address, "", "", True, False)
-    address = situation.endpoint_type.resolves_to(view) or situation.inputs.endpoint_name
+    address = situation.endpoint_type.resolves_to(view) or situation.endpoint_host
     places = ((False, False), (False, True), (True, False), (True, True))
     kinds = [
         [

@@ -8,7 +8,7 @@ from __future__ import annotations
 from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import ports
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import CA_CERTIFICATE
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import PKI
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import kubeadm_patches, node_marks
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import ETCD_PREFLIGHT, Situation
@@ -36,15 +36,19 @@ def cluster_configuration(situation: Situation) -> Document:
     """What all control planes share."""
     inputs = situation.inputs
     etcd = _arguments(election_timeout=inputs.etcd_election_timeout)
+    # Our HAProxy relies on an API server that stops gracefully.
+    graceful = not inputs.kubeadm_defaults or bool(situation.proxies)
     flags = _arguments(
-        shutdown_delay_duration=SHUTDOWN_DELAY,
-        shutdown_watch_termination_grace_period=WATCH_TERMINATION,
-        kubelet_certificate_authority=f"/{CA_CERTIFICATE}" if kubelet_certificates(situation)["required"] else None,
+        shutdown_delay_duration=SHUTDOWN_DELAY if graceful else None,
+        shutdown_watch_termination_grace_period=WATCH_TERMINATION if graceful else None,
+        kubelet_certificate_authority=f"{situation.certificates_dir}/ca.crt" if kubelet_certificates(situation)["required"] else None,
     )
+    # kubeadm adds the endpoint's name by itself.
+    endpoint = [san for san in (inputs.endpoint_name, inputs.endpoint_address) if san and not (inputs.kubeadm_defaults and san == inputs.endpoint_name)]
     ours = {
         "kubernetesVersion": f"v{inputs.kubernetes_version}",
         "clusterName": inputs.name,
-        "controlPlaneEndpoint": situation.endpoint_host_port,
+        **({"controlPlaneEndpoint": situation.control_plane_endpoint} if situation.endpoint_type.named else {}),
         "imageRepository": inputs.image_repository,
         "networking": {
             "dnsDomain": inputs.dns_domain,
@@ -52,7 +56,7 @@ def cluster_configuration(situation: Situation) -> Document:
             "serviceSubnet": ",".join(inputs.service_subnets),
         },
         "apiServer": {
-            "certSANs": list(dict.fromkeys(san for san in (inputs.endpoint_name, inputs.endpoint_address, *inputs.extra_sans) if san)),
+            "certSANs": list(dict.fromkeys([*endpoint, *inputs.extra_sans])),
             **merged({"extraArgs": flags}, api_server_files.kubeadms_fields(inputs)),
         },
         **({"etcd": {"local": {"dataDir": ETCD_DATA, **({"extraArgs": etcd} if etcd else {})}}} if etcd or "etcd" in inputs.kubeadm_config else {}),
@@ -116,4 +120,6 @@ def init_configuration(host: Host, situation: Situation, patched: bool) -> Docum
 
 def join_configuration(host: Host, situation: Situation, patched: bool) -> Document:
     """What makes a host a further control plane, or a worker."""
-    return _configuration(host, situation, patched, {"controlPlane": _local_endpoint(host)} if host.control_plane else {})
+    # The kubelets' shared configuration names the CA in certificatesDir, and `kubeadm join` writes it to caCertPath.
+    authority = {} if situation.certificates_dir == f"/{PKI}" else {"caCertPath": f"{situation.certificates_dir}/ca.crt"}
+    return _configuration(host, situation, patched, {**authority, **({"controlPlane": _local_endpoint(host)} if host.control_plane else {})})

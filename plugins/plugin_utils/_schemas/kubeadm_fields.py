@@ -164,7 +164,7 @@ CLUSTER_CONFIGURATION: dict[str, Shape] = {
     "scheduler": _component(),
     "dns": {**IMAGE, "disabled": "bool"},
     "proxy": {"disabled": "bool"},
-    "certificatesDir": Elsewhere("leave it out, certificates are in /etc/kubernetes/pki"),
+    "certificatesDir": Pattern("(/[^/]+)+/?", PATH.wording),
     "imageRepository": Elsewhere("write cluster_image_repository"),
     "featureGates": "dict[str, bool]",
     "clusterName": Elsewhere("write cluster_name"),
@@ -182,7 +182,7 @@ NODE_CONFIGURATION: dict[str, Shape] = {
     **OBJECT,
     "nodeRegistration": {
         "name": Elsewhere("name the host so in the inventory"),
-        "criSocket": Elsewhere("leave it out, it is containerd's"),
+        "criSocket": Pattern("unix:///.+", "write the URL of a socket, such as unix:///var/run/crio/crio.sock"),
         "taints": TAINTS,
         "kubeletExtraArgs": Flags(
             {
@@ -213,7 +213,7 @@ NODE_CONFIGURATION: dict[str, Shape] = {
     "controlPlane": Elsewhere("leave it out; hosts of the group control_planes are control planes, with the address cluster_node_address"),
     "patches": Elsewhere("write cluster_kubeadm_patches"),
     "dryRun": Elsewhere("leave it out and run ansible-playbook with --check"),
-    "caCertPath": Elsewhere("leave it out, certificates are in /etc/kubernetes/pki"),
+    "caCertPath": Elsewhere("leave it out, it is ca.crt in the certificatesDir of the cluster"),
     "bootstrapTokens": _CREDENTIALS,
     "certificateKey": _CREDENTIALS,
     "discovery": _CREDENTIALS,

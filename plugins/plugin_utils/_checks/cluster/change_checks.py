@@ -15,6 +15,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state i
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import as_address, release
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import split_endpoint
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render import api_server_files
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas import api_server_fields
@@ -39,6 +40,23 @@ def _networks(texts: Iterable[str]) -> str:
     return ", ".join(str(ipaddress.ip_network(text)) for text in texts)
 
 
+def _changed_endpoint(situation: Situation, endpoint: str | None) -> Iterator[Problem]:
+    refused = {"cluster_endpoint_name", "cluster_endpoint_type"} & situation.refused_inputs
+    if situation.has_endpoint_already or situation.request.procedure.changes_endpoint or refused:
+        return
+    there, change = split_endpoint(endpoint), "run `ansible-playbook quorum.kubeadm.change_endpoint`"
+    if there is None:
+        write = f"write none, and leave out the other cluster_endpoint_ inputs; or {change}, which gives the cluster this endpoint"
+        yield Problem("cluster_endpoint_type", f"is {situation.inputs.endpoint_type}, but the cluster has no controlPlaneEndpoint", write)
+        return
+    write = f"cluster_endpoint_name: {there[0]} and cluster_endpoint_port: {there[1]}"
+    if not situation.endpoint_type.named:
+        yield Problem("cluster_endpoint_type", f"is none, but the cluster has the endpoint {endpoint}", f"write external if someone else serves it, {write}")
+    else:
+        wrong = f"is {situation.endpoint_host_port}, but the cluster has {endpoint}"
+        yield Problem("cluster_endpoint_name", wrong, f"write the cluster's value, {write}; or {change}: every kubeconfig contains them")
+
+
 def check_changes(situation: Situation) -> Iterator[Problem]:
     """What can never change on an existing cluster; what another procedure applies is no problem, and drift tells of it."""
     living, inputs = situation.request.cluster, situation.inputs
@@ -46,18 +64,15 @@ def check_changes(situation: Situation) -> Iterator[Problem]:
         return
     given = {
         "cluster_name": (inputs.name, living["name"], "the name cannot be changed"),
-        "cluster_endpoint_name": (
-            f"{inputs.endpoint_name}:{situation.endpoint_port}",
-            living["endpoint"],
-            "the endpoint's name and port cannot be changed: every kubeconfig contains them",
-        ),
         "cluster_dns_domain": (inputs.dns_domain, living["dns_domain"], "the domain of Services cannot be changed"),
         "cluster_pod_subnets": (_networks(inputs.pod_subnets), _networks(living["pod_subnets"]), "the pod network cannot be changed"),
         "cluster_service_subnets": (_networks(inputs.service_subnets), _networks(living["service_subnets"]), "the Service network cannot be changed"),
     }
+    yield from _changed_endpoint(situation, living["endpoint"])
     for name, (wanted, there, reason) in given.items():
         if wanted != there and name not in situation.refused_inputs:
-            yield Problem(name, f"is {wanted}, but the cluster has {there or 'none'}", f"write the cluster's value; {reason}")
+            write = "write the cluster's value" if there else f"write {name}: []"
+            yield Problem(name, f"is {wanted or 'empty'}, but the cluster has {there or 'none'}", f"{write}; {reason}")
     yield from _changed_documents(situation, living["documents"])
     members = {member["name"]: member["addresses"] for member in living["nodes"]}
     for host in situation.nodes:
@@ -95,6 +110,10 @@ def _changed_documents(situation: Situation, documents: Documents) -> Iterator[P
             f"is {inputs.cgroup_driver}, but the cluster has {driver}",
             "write the cluster's value: a node cannot change its driver while pods run on it",
         )
+    directory = (scalar(documents["cluster"] or "", "certificatesDir") or situation.certificates_dir).rstrip("/")
+    if directory != situation.certificates_dir and "cluster_kubeadm_config" not in situation.refused_inputs:
+        wrong = f"has the certificates in {situation.certificates_dir}, but the cluster has them in {directory}"
+        yield Problem("cluster_kubeadm_config", wrong, f"write certificatesDir: {directory} into it; certificates are not moved")
     name = "caCertificateValidityPeriod"
     wanted, there = inputs.kubeadm_config.get(name), scalar(documents["cluster"] or "", name)
     if wanted and there and duration(str(wanted)) != duration(there):

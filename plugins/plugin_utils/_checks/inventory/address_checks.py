@@ -57,7 +57,9 @@ def check_families(situation: Situation) -> Iterator[Problem]:
     pods, services = families.get("cluster_pod_subnets"), families.get("cluster_service_subnets")
     if not pods or not services:
         for name in ("cluster_pod_subnets", "cluster_service_subnets"):
-            if name not in situation.refused_inputs and name not in families:
+            # Some pod networks allocate addresses without a podSubnet.
+            optional = name == "cluster_pod_subnets" and not situation.is_new and situation.inputs.pod_network != "calico"
+            if name not in situation.refused_inputs and name not in families and not optional:
                 yield Problem(name, "is empty", "write at least one network")
         return
     if pods != services:

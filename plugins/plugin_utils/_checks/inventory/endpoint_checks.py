@@ -12,6 +12,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import as_address
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import ENDPOINT_TYPES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import ClusterInputs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import PREFIX
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.failover import Timings, over_budget, priorities
@@ -41,13 +42,44 @@ def check_endpoint(situation: Situation) -> Iterator[Problem]:
     inputs, refused = situation.inputs, situation.refused_inputs
     # Written under another name, which is said already.
     refused = refused | set(situation.unread.values())
-    if not inputs.endpoint_name and "cluster_endpoint_name" not in refused:
+    if not situation.endpoint_type.named:
+        yield from _no_endpoint(situation)
+    elif as_address(inputs.endpoint_name) is not None:
+        yield from _address_as_name(situation)
+    elif not inputs.endpoint_name and "cluster_endpoint_name" not in refused:
         yield Problem("cluster_endpoint_name", "is not set", "write the DNS name of the endpoint, such as api.example.org")
     # Without a type nobody knows what belongs to it.
     if "cluster_endpoint_type" in refused:
         return
     if "cluster_endpoint_address" not in refused:
         yield from _endpoint_address(situation)
+
+
+def _no_endpoint(situation: Situation) -> Iterator[Problem]:
+    inputs, others = situation.inputs, " or ".join(name for name, row in ENDPOINT_TYPES.items() if row.named)
+    if situation.course.initialise and situation.request.procedure.gives_steps:
+        yield Problem("cluster_endpoint_type", "is none, but a cluster is built or restored only with an endpoint", f"write {others}")
+    elif len(situation.control_planes) > 1:
+        yield Problem(
+            "control_planes",
+            f"has {len(situation.control_planes)} hosts, but kubeadm joins no control plane to a cluster without an endpoint (cluster_endpoint_type: none)",
+            "describe an endpoint and run `ansible-playbook quorum.kubeadm.change_endpoint`; `site` then joins the others",
+        )
+    for name, is_given in (("cluster_endpoint_name", inputs.endpoint_name), ("cluster_endpoint_port", situation.endpoint_port != situation.endpoint_type.port)):
+        if is_given:
+            yield Problem(name, "has no meaning with cluster_endpoint_type none", "leave it out")
+
+
+def _address_as_name(situation: Situation) -> Iterator[Problem]:
+    """An address cannot mean another server on each node, as a name in /etc/hosts does."""
+    inputs, name = situation.inputs, "cluster_endpoint_name"
+    write = "write one in lower case, such as api.example.org (the address goes into cluster_endpoint_address)"
+    if situation.is_new:
+        yield Problem(name, f"{inputs.endpoint_name!r} is not a DNS name", write)
+    elif not situation.endpoint_type.from_outside:
+        yield Problem(name, f"is an address, which cannot lead to each node's own HAProxy ({inputs.endpoint_type})", "write a name, such as api.example.org")
+    elif situation.endpoint_address not in (None, as_address(inputs.endpoint_name)):
+        yield Problem(name, f"is {inputs.endpoint_name}, and cluster_endpoint_address is {inputs.endpoint_address}", "write the same address, or a DNS name")
 
 
 def check_statistics_password(situation: Situation) -> Iterator[Problem]:

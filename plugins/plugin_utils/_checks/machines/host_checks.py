@@ -66,7 +66,7 @@ def check_names(situation: Situation) -> Iterator[Problem]:
         if len(host.name) > 63 or not is_dns_name(host.name):
             wrong = "cannot be the name of a node" if host.name == host.host else f"{host.name!r} cannot be the name of a node"
             yield Problem(host.host, wrong, "use at most 63 lower-case letters, digits, dashes and dots in the inventory")
-        if host.name == situation.inputs.endpoint_name:
+        if host.name == situation.inputs.endpoint_name and not situation.endpoint_is_owners:
             yield Problem("cluster_endpoint_name", f"{host.name} is the name of a node", "write another name")
     for name, hosts in grouped(situation.nodes, lambda host: host.name).items():
         # Of a name that every machine has for itself, machine_checks says more.

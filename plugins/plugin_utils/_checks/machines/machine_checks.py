@@ -237,14 +237,14 @@ def check_clocks(situation: Situation) -> Iterator[Problem]:
 def check_own_names(situation: Situation) -> Iterator[Problem]:
     """Names that lead to the machine that asks, and to no other."""
     name = situation.inputs.endpoint_name
-    if is_loopback_name(name):
+    if is_loopback_name(name) and not situation.endpoint_is_owners:
         yield Problem("cluster_endpoint_name", f"{name} is a loopback name", "write another one, such as api.example.org")
     for host in situation.nodes:
         if is_loopback_name(host.name):
             write = "use the machine's host name in the inventory, and ansible_connection: local for it if Ansible runs there"
             yield Problem(host.host, f"{host.name} is a loopback name, and cannot be the name of a node", write)
     owners = [host.host for host in situation.nodes if host.found and host.name != name and name in host.found["condition"]["names"]]
-    if owners:
+    if owners and not situation.endpoint_is_owners:
         yield Problem("cluster_endpoint_name", f"{name} is a host name of {listed(owners)}", "write a name that no host has")
 
 

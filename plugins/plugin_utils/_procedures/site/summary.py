@@ -38,7 +38,7 @@ def summary(situation: Situation, first: str = "initialises the cluster", headin
         (proxies, verb(proxies, "runs HAProxy", "run HAProxy")),
     ]
     address = f" ({inputs.endpoint_address})" if inputs.endpoint_address else ""
-    endpoint = f"{inputs.endpoint_name}{address}, port {situation.endpoint_port}: {situation.endpoint_type.meaning}"
+    endpoint = f"{situation.endpoint_host}{address}, port {situation.endpoint_port}: {situation.endpoint_type.meaning}"
     grows = "hosts join" if course.joining else "complete"
     usual = f"Plan: build {cluster}." if course.initialise else f"Plan: {grows} {cluster}, which {course.primary} serves."
     return [heading or usual, *aligned([*rows, *further, *new_nodes.summary_rows(situation), (["endpoint"], endpoint)])]

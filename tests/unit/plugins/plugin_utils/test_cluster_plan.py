@@ -365,6 +365,7 @@ def test_a_new_cluster() -> None:
             "firewall_ports": [],
             "kernel_modules": ["overlay", "br_netfilter"],
             "sysctls": {},
+            "container_runtime": "containerd",
             "containerd_config": {},
             "node_labels": {},
             "node_taints": [],

@@ -1,0 +1,130 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The inputs that describe the control plane endpoint, HAProxy and keepalived."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import dataclass
+
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_kinds import Fault
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import as_address
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import ENDPOINT_TYPES
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import ONCE, option
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.value_checks import (
+    _advert,
+    _answer_time,
+    _budget,
+    _certificate_and_key,
+    _check_interval,
+    _connections,
+    _endpoint_address,
+    _endpoint_name,
+    _host_address,
+    _one_line,
+    _port,
+    _positive,
+    _router_id,
+    _word,
+)
+
+
+def _endpoint_host(value: str) -> Iterator[Fault]:
+    """Whether an address will do depends on the cluster: see check_endpoint."""
+    return _endpoint_name(value) if as_address(value) is None else _host_address(value)
+
+
+@dataclass(frozen=True)
+class EndpointInputs:
+    """Where clients reach the API servers."""
+
+    endpoint_type: str = option(
+        "vip",
+        "How the control plane endpoint is provided: " + "; ".join(f"`{name}`, {row.meaning}" for name, row in ENDPOINT_TYPES.items()) + ".",
+        choices=tuple(ENDPOINT_TYPES),
+    )
+    endpoint_name: str = option(
+        "",
+        "DNS name of the endpoint, written to `/etc/hosts` of every node and into the certificates. On an existing cluster it may be an IP address. "
+        "Leave it out with `none`.",
+        check=_endpoint_host,
+        required=True,
+        effective=ONCE,
+        example="api.example.org",
+    )
+    endpoint_address: str = option(
+        "",
+        "IP address of the endpoint. For `vip`, an unused address in the proxies' network. For `load_balancer`, the load balancer's address, or empty if "
+        "`cluster_endpoint_name` is its DNS name. Leave it empty for the other types.",
+        check=_endpoint_address,
+        example="192.0.2.10",
+    )
+    endpoint_port: int | None = option(
+        None,
+        "Port of the endpoint. Not set: " + ", ".join(f"{row.port} for `{name}`" for name, row in ENDPOINT_TYPES.items() if row.named) + ".",
+        check=_port,
+        effective=ONCE,
+    )
+    balancer_test: str = option(
+        "fail",
+        "What to do if the load balancer does not reach every control plane: `fail` stops the run before any change, `warn` continues with a warning, "
+        "`skip` omits the test.",
+        choices=("fail", "warn", "skip"),
+    )
+    balancer_wait: int = option(180, "Seconds that the load balancer may take to mark a control plane healthy.", check=_positive)
+    failover_budget: float = option(
+        1.0,
+        "Longest acceptable outage of a `vip` endpoint after a single fault, in seconds. Timings that could exceed it are refused; see "
+        "`docs/design/failover-model.md`.",
+        check=_budget,
+    )
+
+
+@dataclass(frozen=True)
+class ProxyInputs:
+    """The settings of HAProxy and keepalived."""
+
+    statistics_user: str = option("admin", "User name for HAProxy's statistics page.", check=_word)
+    statistics_password: str = option("", "Password for HAProxy's statistics page. Required if the endpoint uses HAProxy. Keep it in a vault.", check=_one_line)
+    statistics_certificate: str = option(
+        "", "TLS certificate and key (PEM) for HAProxy's statistics page. Keep it in a vault. Not set: plain HTTP.", check=_certificate_and_key
+    )
+    proxy_maxconn: int = option(20000, "Maximum number of concurrent connections to each HAProxy.", check=_connections)
+    proxy_check_interval: int | None = option(
+        None,
+        "Milliseconds between HAProxy's readiness checks of an API server. Not set: "
+        + ", ".join(f"{row.check_interval} for `{name}`" for name, row in ENDPOINT_TYPES.items() if row.check_interval)
+        + ". HAProxy queries the health reporter on each control plane.",
+        check=_check_interval,
+    )
+    proxy_check_timeout: int = option(
+        120, "Timeout of that readiness check, in milliseconds. An API server that misses it gets no new connections until it passes again.", check=_answer_time
+    )
+    proxy_dead_interval: int | None = option(
+        None,
+        "Milliseconds between checks whether an API server is still usable. Not set: 1000, or three times `cluster_proxy_check_interval` if you set that "
+        "and the result is larger.",
+        check=_check_interval,
+    )
+    proxy_dead_timeout: int = option(250, "Timeout of that check, in milliseconds.", check=_answer_time)
+    proxy_dead_fall: int = option(
+        2,
+        "Number of consecutive failures of that check after which the API server is probed. Its connections are closed only if it has stopped.",
+        check=_positive,
+    )
+    proxy_connect_timeout: int = option(200, "Timeout for connecting to an API server, in milliseconds. HAProxy then tries another one.", check=_answer_time)
+    proxy_check_certificate: str = option(
+        "",
+        "Client certificate and key (PEM) for health checks, if the API servers deny anonymous access to `/readyz`. Keep it in a vault.",
+        check=_certificate_and_key,
+    )
+    vrrp_advert_interval: int = option(
+        100, "Milliseconds between VRRP advertisements. A backup router takes over after slightly more than three intervals.", check=_advert
+    )
+    vrrp_router_id: int | None = option(
+        None,
+        "VRRP router ID, 1 to 255, unique on the network segment. Not set: the virtual IP as a number, modulo 255, plus 1, so addresses less than 255 apart "
+        "get different IDs.",
+        check=_router_id,
+    )

@@ -1,0 +1,82 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The inputs that describe host firewalls and the pod network."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_conversion import without_v
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.calico_manifest import BACKENDS, ENCAPSULATIONS
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.document_checks import (
+    _workloads,
+)
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import _expanded, option
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.value_checks import (
+    _calico_registry,
+    _calico_version,
+    _controller_path_or_url,
+    _controller_paths_or_urls,
+    _positive,
+)
+
+
+@dataclass(frozen=True)
+class NetworkInputs:
+    """Firewalls, the tests of ports, and the pod network."""
+
+    firewall: str = option(
+        "none",
+        "Host firewall in which to open the cluster's ports, each only for the hosts that need it. With `none`, you open the ports yourself.",
+        choices=("none", "firewalld", "ufw", "nftables"),
+    )
+    firewall_default: str = option(
+        "accept",
+        "With `nftables`, the policy for all other ports: `accept` or `drop`. With `drop`, SSH, ICMP, DHCP and `cluster_firewall_ports` stay open.",
+        choices=("accept", "drop"),
+    )
+    port_test: str = option(
+        "fail",
+        "What to do if a required TCP port is closed, VRRP is blocked between proxies, or a package repository is unreachable: `fail` stops the run before "
+        "anything is installed, `warn` continues with a warning, `skip` omits the tests.",
+        choices=("fail", "warn", "skip"),
+    )
+
+    pod_network: str = option(
+        "calico",
+        "Pod network to install. `manifests` applies `cluster_pod_network_manifests`. With `none`, nodes are NotReady until you install one.",
+        choices=("calico", "manifests", "none"),
+    )
+    pod_network_manifests: list[str] = option(
+        [], "Manifests of another pod network: paths on the controller or URLs.", check=_controller_paths_or_urls, convert=_expanded
+    )
+    pod_network_workloads: list[dict[str, str]] = option(
+        [],
+        "Workloads to wait for, a list of `kind`, `namespace` and `name`. Not set: every DaemonSet and Deployment in the manifests.",
+        check=_workloads,
+        example="[{kind: DaemonSet, namespace: kube-flannel, name: kube-flannel-ds}]",
+    )
+    pod_network_timeout: int = option(
+        300,
+        "Timeout in seconds for applying the pod network's manifests, and for a wait for its workloads and the nodes that makes no progress. "
+        "In `reconfigure`, the same for the rollout of kube-proxy.",
+        check=_positive,
+    )
+    calico_version: str = option(
+        "3.32.1",
+        "Calico release to install, unless `cluster_calico_manifest` is set. Without this input, a cluster that has a later release keeps it.",
+        check=_calico_version,
+        spelling=without_v,
+    )
+    calico_manifest: str = option(
+        "",
+        "Calico's manifest, as a path on the controller or a URL. Not set: `manifests/calico.yaml` of the bundle, otherwise the upstream manifest.",
+        check=_controller_path_or_url,
+        convert=_expanded,
+    )
+    calico_encapsulation: str = option("vxlan", "How Calico encapsulates packets between nodes.", choices=tuple(ENCAPSULATIONS))
+    calico_backend: str = option(
+        "auto", "Calico's networking backend. `auto` selects `vxlan` for the VXLAN encapsulations, and `bird` for the others.", choices=BACKENDS
+    )
+    calico_image_registry: str = option("", "Registry of Calico's images. Not set: the registry in the manifest.", check=_calico_registry)
