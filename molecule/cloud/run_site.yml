@@ -19,6 +19,7 @@
   environment:
     ANSIBLE_NOCOLOR: "1"
     ANSIBLE_FORCE_COLOR: "0"
+    ANSIBLE_STDOUT_CALLBACK: default
   changed_when: true
   delegate_to: localhost
   register: ran

@@ -13,6 +13,7 @@
   environment:
     ANSIBLE_NOCOLOR: "1"
     ANSIBLE_FORCE_COLOR: "0"
+    ANSIBLE_STDOUT_CALLBACK: default
   vars:
     command:
       - ansible-playbook

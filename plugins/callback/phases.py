@@ -14,6 +14,7 @@ author: Quorum contributors (@quorum)
 description:
   - Prints, when a run ends, one line for each play with its duration and its numbers of tasks and changes.
   - A play in which no task ran is left out.
+  - The table is left out if P(quorum.kubeadm.terminal#callback) has shown the duration of every play. The file is written all the same.
 options:
   phases_file:
     description: Path of a file to which the same figures are written as JSON. By default no file is written.
@@ -33,6 +34,8 @@ from dataclasses import asdict, dataclass
 from typing import Any
 
 from ansible.plugins.callback import CallbackBase
+
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.callback_events import DURATIONS_SHOWN
 
 
 @dataclass
@@ -111,9 +114,9 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # the base class is u
         self._end_phase()
         if not any(phase.results for phase in self.phases):
             return
-        self._display.display("")
-        for line in table(self.phases):
-            self._display.display(line)
+        if not getattr(stats, DURATIONS_SHOWN, False):
+            for line in ["", *table(self.phases)]:
+                self._display.display(line)
         path = self.get_option("phases_file")
         if path:
             with open(path, "w", encoding="utf-8") as file:

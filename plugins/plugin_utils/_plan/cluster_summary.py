@@ -35,7 +35,7 @@ def summary(plan: Mapping[str, Any], check_mode: bool, verify: str, is_as_descri
     inputs = plan["inputs"]
     cluster = f"the cluster {inputs['name']} (Kubernetes {inputs['kubernetes_version']})"
     if check_mode:
-        return ["Checked: nothing was changed. A run would do what the plan says, and what tasks show as changed: nothing if all hosts have changed=0."]
+        return ["Checked: nothing was changed. A run would do what the plan says, and make the changes shown above."]
     if plan["closing"]:
         return list(plan["closing"])
     if not plan["initialise"] and not plan["joining"] and not plan["registering"]:

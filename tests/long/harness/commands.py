@@ -31,6 +31,8 @@ def environment(**changes):
         "ANSIBLE_SSH_CONTROL_PATH_DIR": str(CONNECTIONS),
         "ANSIBLE_NOCOLOR": "1",
         "ANSIBLE_FORCE_COLOR": "0",
+        # Tests wait for tasks, and count changes in the recap.
+        "ANSIBLE_STDOUT_CALLBACK": "default",
         **changes,
     }
 

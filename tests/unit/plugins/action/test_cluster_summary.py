@@ -35,7 +35,7 @@ PLAN: dict[str, Any] = {
         (["-i", "hosts"], "  verify it by  ansible-playbook quorum.kubeadm.verify -i hosts"),
         (
             ["-i", "hosts", "--check"],
-            "Checked: nothing was changed. A run would do what the plan says, and what tasks show as changed: nothing if all hosts have changed=0.",
+            "Checked: nothing was changed. A run would do what the plan says, and make the changes shown above.",
         ),
     ],
     ids=["a host", "a file", "check mode"],

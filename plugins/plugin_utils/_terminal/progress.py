@@ -1,0 +1,226 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Decides what the terminal shows, and when: a line for each phase, what tasks have said below it, and what the run is waiting for."""
+
+from __future__ import annotations
+
+import textwrap
+from collections.abc import Callable, Iterator
+from dataclasses import dataclass
+from typing import Literal, NamedTuple
+
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._terminal.journal import SEE_ABOVE, Journal, Note, Phase
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._terminal.outcomes import Outcome, Task
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._terminal.text import clock, counted, duration, host_list
+
+# Seconds for which output is held back, so that it follows the line of its phase and other hosts can join it; and the most that it waits for slow hosts.
+HOLD, HOLD_AT_MOST = 3.0, 30.0
+# Without a status line: the seconds after which a running task gets a line, and the longest silence.
+WAITS, SILENCE = (20.0, 60.0, 180.0), 300.0
+# A phase with more changes only counts them, except in check mode.
+LISTED_CHANGES = 3
+MARGIN = " " * 9
+
+Style = Literal["plain", "changed", "ok", "warning", "error", "faint"]
+
+
+class Text(NamedTuple):
+    """One or more lines of output."""
+
+    text: str
+    style: Style = "plain"
+    color: str | None = None
+    """The color that a task has chosen itself."""
+    stderr: bool = False
+    verbatim: bool = False
+
+
+@dataclass
+class Running:
+    """A task that a host has not finished."""
+
+    task: Task
+    machine: str
+    since: float
+    attempt: str = ""
+
+
+class Progress:
+    """Is told the events of a run, and calls `show` with what to print. Times are seconds since the start of the run."""
+
+    def __init__(self, show: Callable[[list[Text]], None], width: int = 100, check_mode: bool = False) -> None:
+        self.journal = Journal()
+        self.running: dict[str, Running] = {}
+        self._show, self._width, self._check_mode = show, width, check_mode
+        self._phase: Phase | None = None
+        self._quiet: Phase | None = None
+        """Batches in which nothing has happened; they share a line."""
+        self._held: list[Text | Note] = []
+        self._held_since = self._last_held = self._last_shown = 0.0
+        self._shown: dict[Note, int] = {}
+        self._waits: dict[str, int] = {}
+        self._after_text = self._has_shown = False
+
+    def begin(self, name: str, now: float, is_batch: bool = False) -> None:
+        """A play, or a batch of one, begins."""
+        self.pause(now, goes_on=name if is_batch else None)
+        self.journal.begin(name, now, is_batch)
+        self._phase = self.journal.phases[-1]
+
+    def started(self, host: str, task: Task, machine: str, now: float) -> None:
+        """A host begins a task."""
+        self.running[host] = Running(task, machine, now)
+
+    def retried(self, host: str, attempt: int, attempts: int) -> None:
+        """A task with `until` tries again."""
+        if host in self.running:
+            self.running[host].attempt = f", attempt {attempt} of {attempts}"
+
+    def ended(self, outcome: Outcome, now: float) -> None:
+        """A host has finished a task."""
+        self.running.pop(outcome.host, None)
+        for note in self.journal.record(outcome):
+            self._hold(note, now)
+
+    def differs(self, outcome: Outcome, diff: str, now: float) -> None:
+        """A task has a diff to show."""
+        self._hold(self.journal.note("diff", outcome, diff), now)
+
+    def printed(self, text: Text, now: float) -> None:
+        """A task or Ansible prints something."""
+        if text.style == "error":
+            self.journal.refuse(text.text)
+        self._hold(text, now)
+
+    def tick(self, now: float, has_status_line: bool) -> None:
+        """Time passes."""
+        tasks = {one.task.name for one in self.running.values()}
+        may_grow = any(isinstance(one, Note) and one.task in tasks for one in self._held)
+        if self._held and ((now - self._last_held >= HOLD and not may_grow) or now - self._held_since >= HOLD_AT_MOST):
+            self.flush(now)
+        if not has_status_line and self._phase and (name := self._overdue(now)) is not None:
+            self._print([Text(f"{clock(now):>5}  … {self._waiting_for(now, name)}", "faint")], now)
+
+    def status(self, now: float) -> str:
+        """What the run is doing, in one line."""
+        return f"{clock(now):>5}  … {self._waiting_for(now)}" if self._phase else ""
+
+    def flush(self, now: float) -> None:
+        """Print what is held back."""
+        held, self._held = self._held, []
+        texts = [text for one in held for text in (self._texts_of(one) if isinstance(one, Note) else [one])]
+        if texts:
+            self._print([*self._quiet_line(), *[Text("")] * (not self._after_text and self._has_shown), *texts], now, is_text=True)
+
+    def pause(self, now: float, goes_on: str | None = None) -> None:
+        """End the current phase, and print all that there is; `goes_on` is the play whose next batch follows."""
+        phase, self._phase = self._phase, None
+        self.journal.end(now)
+        self.running.clear()
+        self._waits.clear()
+        if phase and phase.is_batch and not (phase.changes or phase.failed):
+            self._quiet = self._quiet or Phase(phase.name, phase.began, is_batch=True)
+            self._quiet.hosts |= phase.hosts
+            self._quiet.ended = phase.ended
+        elif phase and (phase.hosts or phase.changes or phase.failed):
+            self._print([*self._quiet_line(), *self._lines_of(phase)], now)
+        if self._quiet and self._quiet.name != goes_on:
+            self._print(self._quiet_line(), now)
+        self.flush(now)
+
+    def finish(self, now: float, failed: bool) -> None:
+        """The run has reached its end."""
+        self.pause(now)
+        journal = self.journal
+        changed = f"{len(journal.changed) or 'none'} {'would change' if self._check_mode else 'changed'}"
+        parts = [f"{counted(len(journal.hosts), 'host')}, {changed}"]
+        if failed:
+            for kind, words in (("error", "failed"), ("unreachable", "unreachable")):
+                if hosts := [host for note in journal.errors if note.kind == kind for host in note.hosts]:
+                    parts.append(f"{words}: {host_list(hosts, 60)}")
+        ending = Text(f"{'Failed after' if failed else 'Finished in'} {clock(now)}: {'; '.join(parts)}.", "error" if failed else "plain")
+        self._print([*[Text("")] * (not self._after_text), ending], now)
+
+    def abort(self, now: float) -> None:
+        """Ansible exits before the end of the run: after an error of its own, or Ctrl-C."""
+        during = f", during: {self._waiting_for(now)}" if self.running else "."
+        if self._phase and self.running:
+            self._phase.failed = True
+        self.pause(now)
+        if self.journal.phases:
+            self._print([Text(f"Stopped after {clock(now)}{during}", "error")], now)
+
+    def _hold(self, one: Text | Note, now: float) -> None:
+        if not self._held:
+            self._held_since = now
+        self._last_held = now
+        if isinstance(one, Text) or one not in self._held:
+            self._held.append(one)
+
+    def _print(self, texts: list[Text], now: float, is_text: bool = False) -> None:
+        """Print lines of progress, or text; an empty line separates one from the other."""
+        if texts:
+            self._show([*[Text("")] * (self._after_text and not is_text), *texts])
+            self._after_text, self._has_shown, self._last_shown = is_text, True, now
+
+    def _quiet_line(self) -> list[Text]:
+        quiet, self._quiet = self._quiet, None
+        return list(self._lines_of(quiet)) if quiet and quiet.hosts else []
+
+    def _lines_of(self, phase: Phase) -> Iterator[Text]:
+        style: Style
+        if phase.failed:
+            style, hosts, what = "error", phase.failed_hosts, "failed" if phase.failed_hosts else ""
+        elif phase.changes:
+            style, hosts = "changed", {host for changed in phase.changes.values() for host in changed}
+            what = f"{len(phase.changes)} to change" if self._check_mode else counted(len(phase.changes), "change")
+        else:
+            style, hosts, what = "plain", phase.hosts, ""
+        start = f"{clock(phase.ended):>5}  {'✗' if phase.failed else '✓'} {phase.name:<{min(50, self._width - 38)}} {duration(phase.ended - phase.began):>6}  "
+        names = host_list(hosts, self._width - len(start) - len(what) - 2) if hosts else ""
+        yield Text((start + ": ".join(filter(None, (names, what)))).rstrip(), style, verbatim=True)
+        if self._check_mode or len(phase.changes) <= LISTED_CHANGES:
+            for task, changed in phase.changes.items():
+                yield Text(f"{MARGIN}  {host_list(changed, 30)}: {task}", "faint")
+
+    def _texts_of(self, note: Note) -> Iterator[Text]:
+        """What is new in a note."""
+        before = self._shown.get(note)
+        self._shown[note] = len(note.hosts)
+        hosts = note.hosts[before or 0 :]
+        if note.is_printed or not note.text or (before is not None and (not hosts or note.kind == "warning")):
+            return
+        who = f"{host_list(hosts, 60)}: " if hosts else ""
+        text = note.text if before is None else SEE_ABOVE
+        if note.varies and len(hosts) > 1 and before is None:
+            text += f"\n(The message of {hosts[0]}; the others differ only in name or address.)"
+        if note.kind == "warning":
+            yield Text(f"[WARNING]: {who}{text}", "warning", stderr=True)
+        elif note.kind == "message":
+            yield Text(f"{who}{note.task}:\n{textwrap.indent(text, '  ')}" if "\n" in text and hosts else f"{who}{text}")
+        elif note.kind == "diff":
+            yield Text(f"{who}{note.task}", "changed")
+            yield Text(text, verbatim=True)
+        else:
+            heading = f"✗ {who}{'unreachable during: ' if note.kind == 'unreachable' else ''}{note.task}"
+            yield Text(f"{heading}: {text}" if text == SEE_ABOVE else f"{heading}\n{textwrap.indent(text, '  ')}", "error")
+
+    def _overdue(self, now: float) -> str | None:
+        """The name of a task that has run long enough for another line; empty if only the silence is too long."""
+        for one in self.running.values():
+            told = self._waits.get(one.task.name, 0)
+            if told < len(WAITS) and now - one.since >= WAITS[told]:
+                self._waits[one.task.name] = told + 1
+                return one.task.name
+        return "" if now - self._last_shown >= SILENCE else None
+
+    def _waiting_for(self, now: float, name: str = "") -> str:
+        """A task, by default the one that has run longest, with the hosts that are still in it."""
+        running = [one for one in self.running.values() if name in ("", one.task.name)]
+        if not running:
+            return self._phase.name if self._phase else ""
+        oldest = min(running, key=lambda one: one.since)
+        hosts = host_list((one.machine for one in running if one.task.name == oldest.task.name), 24)
+        waited = f" ({duration(now - oldest.since)}{oldest.attempt})" if now - oldest.since >= 2 else ""
+        return f"{hosts}: {oldest.task.name}{waited}"

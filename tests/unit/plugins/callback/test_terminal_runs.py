@@ -1,0 +1,219 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The callbacks in runs of ansible-playbook, with the shipped ansible.cfg. The hosts are this machine."""
+
+from __future__ import annotations
+
+import contextlib
+import fcntl
+import json
+import os
+import pty
+import re
+import signal
+import struct
+import subprocess
+import sys
+import termios
+from pathlib import Path
+
+import pytest
+import yaml
+
+from ...ansible_programs import COLLECTIONS
+
+SECRET = "hunter2-secret"
+LOCAL = {"ansible_connection": "local", "ansible_python_interpreter": sys.executable}
+# Stands in for ssh, and connects to nothing.
+SSH = '#!/bin/sh\necho "ssh: connect to host $(echo "$*" | grep -o "lost[0-9]" | head -n 1) port 22: No route to host" >&2\nexit 255\n'
+
+
+def command(directory, plays, *words, hosts=("w1", "w2"), **variables):
+    """The arguments of subprocess for a run. `plays` is a list of plays, or the name of a playbook."""
+    (directory / "ssh").write_text(SSH)
+    (directory / "ssh").chmod(0o755)
+    lost = {"ansible_connection": "ssh", "ansible_ssh_executable": str(directory / "ssh")}
+    members = {host: lost if host.startswith("lost") else LOCAL for host in hosts}
+    groups = {"control_planes": {"hosts": {host: members.pop(host) for host in hosts if host.startswith("cp")}}, "workers": {"hosts": members}, "proxies": {}}
+    (directory / "hosts.yml").write_text(yaml.safe_dump(groups))
+    if not isinstance(plays, str):
+        (directory / "play.yml").write_text(yaml.safe_dump([{"hosts": "all", "gather_facts": False, **play} for play in plays], sort_keys=False))
+    environment = {
+        **{name: value for name, value in os.environ.items() if not name.startswith(("ANSIBLE_", "QUORUM_", "NO_COLOR"))},
+        "ANSIBLE_CONFIG": str(COLLECTIONS.parent / "ansible.cfg"),
+        "ANSIBLE_COLLECTIONS_PATH": str(COLLECTIONS),
+        "PYTHONWARNINGS": "ignore",
+        "QUORUM_TERMINAL_ALL_PLAYS": "no" if isinstance(plays, str) else "yes",
+        "QUORUM_RESULT_FILE": "result.json",
+        "TERM": "xterm",
+        **variables,
+    }
+    program = [sys.executable, str(Path(sys.executable).with_name("ansible-playbook"))]
+    return {"args": [*program, "-i", "hosts.yml", plays if isinstance(plays, str) else "play.yml", *words], "env": environment, "cwd": directory}
+
+
+def run(directory, *arguments, **named):
+    """The exit status, the output, and the result file."""
+    options = {"stdin": subprocess.DEVNULL, "stdout": subprocess.PIPE, "stderr": subprocess.STDOUT}
+    done = subprocess.run(**command(directory, *arguments, **named), **options, timeout=300, check=False)
+    file = directory / "result.json"
+    return done.returncode, done.stdout.decode(), json.loads(file.read_text()) if file.exists() else None
+
+
+def run_on_terminal(directory, plays, answers, **variables):
+    """What a terminal of 60 columns receives. `answers` are pairs of a text to wait for, and what to type then."""
+    ours, theirs = pty.openpty()
+    fcntl.ioctl(theirs, termios.TIOCSWINSZ, struct.pack("HHHH", 24, 60, 0, 0))
+    options = command(directory, plays, hosts=["w1"], **variables)
+    # A background job of a shell inherits that Ctrl-C is ignored.
+    options["args"] = ["env", "--default-signal=INT", "setsid", "--ctty", *options["args"]]
+    received = b""
+    with subprocess.Popen(**options, stdin=theirs, stdout=theirs, stderr=theirs) as process:
+        os.close(theirs)
+        with contextlib.suppress(OSError):
+            while chunk := os.read(ours, 4096):
+                received += chunk
+                if answers and answers[0][0].encode() in received:
+                    answers.pop(0)[1](process)
+    os.close(ours)
+    return received.decode()
+
+
+def named(name, **task):
+    return {"name": name, **task}
+
+
+RESCUE = [named("Raise it again", fail={"msg": "{{ ansible_failed_result.msg }}"})]
+TROUBLE = [
+    {
+        "name": "Change",
+        "hosts": "w1:w2",
+        "tasks": [
+            named("Ignored", fail={"msg": "nobody cares"}, ignore_errors=True),
+            named("Say", debug={"msg": "hello"}),
+            named("Say a secret", debug={"msg": SECRET}, no_log=True),
+            named("Write", copy={"content": "a\x1b[2Jb\n", "dest": "/nonexistent-file"}, check_mode=True, diff=True),
+            named("Write a secret", copy={"content": SECRET, "dest": "/nonexistent-file"}, check_mode=True, diff=True, no_log=True, run_once=True),
+        ],
+    },
+    {"name": "Batches", "hosts": "w1:w2", "serial": 1, "tasks": [named("Ask", raw="true", changed_when=False)]},
+    {
+        "name": "Break",
+        "strategy": "free",
+        "tasks": [
+            {
+                "block": [named("Join", shell=r"printf '{{ inventory_hostname }} is \033]0;title\007broken\010' >&2; exit 3")],
+                "rescue": RESCUE,
+                "when": "inventory_hostname in ('w1', 'w2')",
+            },
+            named("Fail in secret", fail={"msg": SECRET}, no_log=True, when="inventory_hostname == 'w3'"),
+            named("Loop", fail={"msg": "not {{ item }}"}, loop=["a", "b"], when="inventory_hostname == 'w4' and item == 'b'"),
+            named("Connect", raw="true"),
+        ],
+    },
+]
+
+
+@pytest.fixture(scope="module")
+def trouble(tmp_path_factory):
+    return run(tmp_path_factory.mktemp("trouble"), TROUBLE, hosts=["w1", "w2", "w3", "w4", "lost1", "lost2"])
+
+
+def test_each_error_is_shown_once(trouble):
+    status, output, _result = trouble
+    assert status == 4
+    assert len(re.findall(r"\n  The command failed \(exit status 3\)\.\n  w[12] is broken\\x08\n", output)) == 1
+    assert output.count("broken") == output.count("No route to host") == output.count("\n  b: not b\n") == output.count("has no_log") == 1
+    assert "nobody cares" not in output and "Raise it again" not in output
+    assert re.search(r"\nFailed after \d+:\d\d: 6 hosts, 2 changed; failed: w1, w2, w3, w4; unreachable: lost1, lost2\.\n$", output)
+
+
+def test_there_is_no_json_excerpt_secret_or_control_character(trouble):
+    _status, output, result = trouble
+    assert not re.search(r'\{"|Origin:|play\.yml|PLAY|TASK|[\x00-\x09\x0b-\x1f]', output)
+    assert SECRET not in output + json.dumps(result)
+
+
+def test_messages_and_diffs_are_shown_once(trouble):
+    _status, output, _result = trouble
+    assert output.count("hello") == output.count("\n+a\\x1b[2Jb\n") == 1
+    assert len(re.findall(r"✓ Batches +\d+ s  w1, w2\n", output)) == output.count("Batches") == 1
+
+
+def test_the_result_of_a_failed_run(trouble):
+    _status, _output, result = trouble
+    assert (result["status"], result["playbook"], result["check_mode"]) == ("failed", "play.yml", False)
+    assert result["hosts"] == {
+        "all": ["lost1", "lost2", "w1", "w2", "w3", "w4"],
+        "changed": ["w1", "w2"],
+        "failed": ["w1", "w2", "w3", "w4"],
+        "unreachable": ["lost1", "lost2"],
+    }
+    errors = {error["task"]: error["hosts"] for error in result["errors"]}
+    assert errors == {"Join": ["w1", "w2"], "Fail in secret": ["w3"], "Loop": ["w4"], "Connect": ["lost1", "lost2"]}
+
+
+def test_the_manual_describes_every_key(trouble):
+    page = (COLLECTIONS.parent / "docs/operations/output.md").read_text(encoding="utf-8")
+    result = trouble[2]
+    assert [key for keys in (result, result["hosts"], result["phases"][0], result["errors"][0]) for key in keys if f"`{key}`" not in page] == []
+
+
+@pytest.mark.parametrize("callback", ["quorum.kubeadm.terminal", "default"])
+def test_a_refusal_of_the_plan(tmp_path, callback):
+    words = ("-e", "cluster_pod_network=none cluster_kubernets_version=1", "-e", "ansible_python_interpreter=/nonexistent")
+    status, output, result = run(tmp_path, "quorum.kubeadm.site", *words, hosts=["cp1"], ANSIBLE_STDOUT_CALLBACK=callback, QUORUM_PHASES_FILE="phases.json")
+    assert status == 2
+    assert output.count("there is no such input") == 1
+    assert [word in output for word in ("Origin:", "fatal:", "above", "PLAY RECAP", "on hosts  changed")] == [callback == "default"] * 5
+    (error,) = result["errors"]
+    assert (result["status"], error["task"], error["hosts"]) == ("failed", "Plan the run", [])
+    assert "there is no such input" in error["message"] and "fatal" not in error["message"]
+    assert json.loads((tmp_path / "phases.json").read_text())[0]["name"] == "Gather facts and plan"
+
+
+def test_a_refusal_before_the_first_play(tmp_path):
+    status, output, result = run(tmp_path, "quorum.kubeadm.verify", hosts=[])
+    assert status != 0
+    assert output.count("This run would not do") == 1 and "[ERROR]" not in output and "look.yml" not in output
+    assert result["status"] == "failed"
+    assert [error["message"].split(";")[0] for error in result["errors"]] == ["This run would not do what its playbook says"]
+
+
+SAY = [{"name": "Mine", "tasks": [named("Say", debug={"msg": "hello"})]}]
+
+
+def test_other_playbooks_get_the_default_output(tmp_path):
+    def output(**variables):
+        return re.sub(r" +\d+\.\d ", " ", run(tmp_path, SAY, hosts=["w1"], QUORUM_TERMINAL_ALL_PLAYS="no", **variables)[1])
+
+    assert '"msg": "hello"' in (ours := output())
+    assert ours == output(ANSIBLE_STDOUT_CALLBACK="default")
+
+
+def test_verbose_runs_get_the_default_output(tmp_path):
+    status, output, result = run(tmp_path, SAY, "-v")
+    assert (status, result["status"]) == (0, "succeeded")
+    assert "TASK [Say]" in output and "PLAY RECAP" in output and output.count("on hosts  changed") == 1
+
+
+def test_a_result_file_that_cannot_be_written_ends_the_run_at_once(tmp_path):
+    status, output, _result = run(tmp_path, SAY, QUORUM_RESULT_FILE="missing/result.json")
+    assert status == 1
+    assert "The result cannot be written to" in output and "hello" not in output
+
+
+def test_a_terminal_has_a_status_line_until_ctrl_c(tmp_path):
+    def interrupt(process):
+        assert json.loads((tmp_path / "result.json").read_text())["status"] == "running"
+        process.send_signal(signal.SIGINT)
+
+    plays = [{"name": "Wait", "tasks": [named("Say", debug={"msg": "word " * 20}), named("Wait for the node", wait_for={"timeout": 60})]}]
+    received = run_on_terminal(tmp_path, plays, [("… w1: Wait for the node", interrupt)], NO_COLOR="1")
+    assert re.search(r"\r\x1b\[K +\d:\d\d  … w1: Wait for the node", received)
+    lines = [line.rpartition("\r\x1b[K")[2] for line in received.split("\r\n")]
+    assert "\x1b" not in "".join(lines) and max(map(len, lines)) <= 60
+    assert "".join(lines).count("word") == 20
+    assert re.match(r"Stopped after \d:\d\d, during: w1: Wait for the node", lines[-2]) and lines[-1] == ""
+    assert json.loads((tmp_path / "result.json").read_text())["status"] == "interrupted"
