@@ -91,7 +91,8 @@ def why_not_kept(plan: Mapping[str, Any], edit: Edit, found: Sequence[HostEdit])
         if re.fullmatch("authorization-(mode|webhook-.*)", name) and inputs["authorization_config"]:
             return "write authorizers into cluster_authorization_config, and run reconfigure"
     of_kubelet = KUBELET_CONFIGURATION if edit.kind == "field" else kubeadm_fields.NODE_CONFIGURATION
-    fault = next(kubeadm_fields.faults(with_edit({}, edit, edit.value), of_kubelet if edit.component == KUBELET else kubeadm_fields.CLUSTER_CONFIGURATION), None)
+    shape = of_kubelet if edit.component == KUBELET else kubeadm_fields.CLUSTER_CONFIGURATION
+    fault = next(kubeadm_fields.faults(with_edit({}, edit, edit.value), shape), None)
     return fault[1] if fault else ""
 
 
