@@ -6,7 +6,10 @@
 from __future__ import annotations
 
 import json
+import math
+import re
 from collections.abc import Callable, Iterator, Mapping
+from fractions import Fraction
 from typing import Any, NamedTuple
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_config import without_secrets
@@ -64,6 +67,21 @@ def field_advice(kind: str, value: object) -> str:
     convert = {"bool": to_bool, "int": to_int, "float": to_float}.get(kind)
     is_quoted = convert is not None and isinstance(value, str) and not isinstance(convert(value), str)
     return KINDS[kind].wording + (f" without quotes, or end its template with `| {kind}`" if is_quoted else "")
+
+
+_MILLISECONDS = {"ms|msecs?|milliseconds?": 1, "s|secs?|seconds?": 1000, "m|mins?|minutes?": 60_000, "h|hrs?|hours?": 3_600_000, "d|days?": 86_400_000}
+_DURATION_PART = rf"([0-9]{{1,9}}(?:\.[0-9]{{1,9}})?) ?({'|'.join(_MILLISECONDS)})(?![a-z]) ?"
+
+
+def duration_advice(value: object, unit: str, whole: bool = True) -> str:
+    """What to write for a duration such as 15m or 1h30m, where a number of `unit`, seconds or milliseconds, is expected. Empty for any other value."""
+    text = value.strip().lower() if isinstance(value, str) else ""
+    if not re.fullmatch(f"(?:{_DURATION_PART})+", text):
+        return ""
+    parts = re.findall(_DURATION_PART, text)
+    total = sum(Fraction(number) * factor for number, name in parts for names, factor in _MILLISECONDS.items() if re.fullmatch(names, name))
+    amount = Fraction(total, 1000 if unit == "seconds" else 1)
+    return f"the unit is {unit}: write {math.ceil(amount) if whole or amount.denominator == 1 else float(amount)}"
 
 
 def shown(value: object) -> str:

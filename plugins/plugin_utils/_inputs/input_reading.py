@@ -15,7 +15,7 @@ from typing import Any, Callable, NamedTuple
 import yaml
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_conversion import CONVERSIONS, to_choice, without_v
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_kinds import KINDS, Fault, Kind, shown, texts
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_kinds import KINDS, Fault, Kind, duration_advice, shown, texts
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs import security_profile
@@ -87,11 +87,20 @@ def _members(kind: Kind, value: Any) -> str:
     return f"has {', and '.join(wrong)}" if wrong else ""
 
 
+def _time_unit(definition: Field[Any]) -> str:
+    """The unit of a number that is a duration, as its description states it; empty for any other input."""
+    stated = re.search(r"\b(milli)?seconds\b", definition.metadata["meaning"].lower())
+    return stated[0] if stated and definition.type in ("int", "int | None", "float") else ""
+
+
 def _type_fault(definition: Field[Any], kind: Kind, value: Any) -> Fault:
     """Why a value could not be converted to the type of its input, and what to write."""
     secret = definition.name in SECRETS
     seen = f"is not a {kind.name}" if secret else _members(kind, value) or f"is {shown(value)}"
     example = definition.metadata["example"] if secret else _instead(definition, value)
+    unit = _time_unit(definition)
+    if unit:
+        return seen, duration_advice(value, unit, whole=definition.type != "float") or f"{kind.wording} of {unit}{f', such as {example}' if example else ''}"
     if isinstance(value, str) and value.startswith(("/", "~")) and kind.name.startswith("mapping"):
         return seen, f"write what is in that file: \"{{{{ lookup('ansible.builtin.file', '{value}') | from_yaml }}}}\""
     items = list(value.values()) if isinstance(value, dict) and definition.type == "dict[str, str]" else value if isinstance(value, list) else [value]
@@ -105,6 +114,15 @@ def _type_fault(definition: Field[Any], kind: Kind, value: Any) -> Fault:
     if secret and isinstance(value, str):
         wording += "; write it in a YAML file, or as JSON after -e"
     return seen, wording
+
+
+def _separator_fault(value: list[str], check: Check) -> list[Fault]:
+    """The fault of a refused list that is valid once its items are split at spaces and commas."""
+    joined = next((item for item in value if re.search(r"[,\s]", item)), None)
+    meant = [word for item in value for word in item.replace(",", " ").split()]
+    if joined is None or len(meant) <= len(value) or list(check(meant)):
+        return []
+    return [(f"has {joined!r} as one item", f"write a YAML list, {_written(meant)}, or one text with commas: {','.join(meant)}")]
 
 
 def _faults(definition: Field[Any], value: Any) -> Iterator[Fault]:
@@ -121,7 +139,8 @@ def _faults(definition: Field[Any], value: Any) -> Iterator[Fault]:
     elif choices and value not in choices:
         yield f"{value!r} is unknown", one_of
     elif check is not None:
-        yield from check(value)
+        faults = list(check(value))
+        yield from (faults and definition.type == "list[str]" and _separator_fault(value, check)) or faults
 
 
 def _template_advice(error: str) -> str:

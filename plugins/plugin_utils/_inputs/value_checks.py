@@ -275,15 +275,19 @@ def _controller_path(value: str) -> Iterator[Fault]:
         yield f"{value!r} is in the home directory of a user that does not exist on the controller", "write another path, such as ~/kubeconfig"
 
 
+def _controller_path_or_url(value: str) -> Iterator[Fault]:
+    yield from (_url if re.match("https?://", value) else _controller_path)(value)
+    if re.match("https?://git(hub|lab)[^/]*/.*/blob/", value):
+        yield f"{value} is a web page, not the raw file", f"write {value.replace('/blob/', '/raw/', 1)}"
+
+
 def _controller_paths_or_urls(value: list[str]) -> Iterator[Fault]:
     for text in value:
-        yield from (_url if re.match("https?://", text) else _controller_path)(text)
-        if re.match("https?://git(hub|lab)[^/]*/.*/blob/", text):
-            yield f"{text} is a web page, not the raw file", f"write {text.replace('/blob/', '/raw/', 1)}"
-
-
-def _controller_path_or_url(value: str) -> Iterator[Fault]:
-    yield from _controller_paths_or_urls([value])
+        # A path may have spaces.
+        if re.search(r"\s(~?/|https?://)", text) and not os.path.exists(os.path.expanduser(text)):
+            yield f"has {text!r}, which is more than one", "write each path or URL as an item of the list"
+        else:
+            yield from _controller_path_or_url(text)
 
 
 def _one_line(value: str) -> Iterator[Fault]:

@@ -8,6 +8,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_kinds import duration_advice
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed, remove_command
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.visits.left_behind import limit_without
@@ -26,7 +27,8 @@ def check_words(situation: Situation) -> Iterator[Problem]:
         if procedure.is_switch(name) and value not in YES and value not in NO:
             yield Problem(f"-e {name}", f"is {value!r}", "write yes or no")
         if name in procedure.numbers and not re.fullmatch(r"\d+", str(value)):
-            yield Problem(f"-e {name}", f"is {value!r}", "write a whole number")
+            in_seconds = duration_advice(value, "seconds") or "write a whole number of seconds"
+            yield Problem(f"-e {name}", f"is {value!r}", in_seconds if name.endswith("_timeout") else "write a whole number")
         elif name.endswith("_timeout") and not int(value):
             yield Problem(f"-e {name}", "must be greater than 0", "write seconds, or leave it out")
 

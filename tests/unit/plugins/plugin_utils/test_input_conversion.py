@@ -55,7 +55,7 @@ REFUSED = [
     ("upgrade_path", [1.36, "1.37.2"], "Ansible reads 1.36 and 1.360 as the same number; write major.minor.patch"),
     ("name", 1.10, "Ansible reads 1.1 and 1.10 as the same number; write a text, in quotes"),
     ("node_labels", {"rack": 1.10}, "Ansible reads 1.1 and 1.10 as the same number; write a mapping of texts, in quotes"),
-    ("drain_timeout", "10m", 'is the text "10m"; write a whole number'),
+    ("drain_timeout", "10m", 'is the text "10m"; the unit is seconds: write 600'),
     ("drain_timeout", True, "is the boolean true; write a whole number"),
     ("proxy_maxconn", "20.000", "write a whole number"),
     ("endpoint_port", 8443.5, "write a whole number"),

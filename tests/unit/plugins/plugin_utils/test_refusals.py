@@ -135,7 +135,7 @@ WRITTEN = [
     *((f"cluster_http_proxy: 'http://u:p{character}w@proxy.example.org'", "is not the URL of a proxy") for character in "#^%[ö"),
     ("cluster_no_proxy: [10.0.0.0/255.0.0.0]", "'10.0.0.0/255.0.0.0' is not a host name, domain, address or network"),
     ("cluster_no_proxy: ['*example.org']", "'*example.org' is not a host name, domain, address or network"),
-    ("cluster_no_proxy: ['example.org,192.0.2.1']", "'example.org,192.0.2.1' is not a host name, domain, address or network; write one in each item"),
+    ("cluster_no_proxy: ['example.org,192.0.2.1']", "as one item; write a YAML list, [example.org, 192.0.2.1]"),
     ("cluster_no_proxy: ['registry.example.org:5000']", "without a port"),
     # Networks.
     ("cluster_pod_subnets: [10.244.0.0]", "'10.244.0.0' has no prefix length; write the network with it"),
@@ -144,7 +144,7 @@ WRITTEN = [
     ("cluster_pod_subnets: [10.244.0.0/016]", "write 10.244.0.0/16"),
     ("cluster_pod_subnets: [10.244.0.0/１6]", "is not a network in CIDR notation"),
     ("cluster_pod_subnets: [010.244.0.0/16]", "is not a network in CIDR notation"),
-    ("cluster_pod_subnets: ['10.244.0.0/16,fd00::/56']", "is not a network in CIDR notation"),
+    ("cluster_pod_subnets: ['10.244.0.0/16,fd00::/56']", "as one item; write a YAML list, [10.244.0.0/16, fd00::/56]"),
     ("cluster_pod_subnets: [10.244.0.0/16, 10.244.0.0/16]", "write one network, or one IPv4 and one IPv6 network"),
     ("cluster_pod_subnets: [127.0.0.0/16]", "is reserved for another purpose; write a private network"),
     ("cluster_pod_subnets: [169.254.0.0/16]", "is reserved for another purpose"),
@@ -309,7 +309,7 @@ WRITTEN = [
     ("{cluster_firewall: nftables, cluster_pod_network: none}", "which ports your pod network needs between nodes is not known here"),
     ("cluster_ignore_preflight_errors: [Swapp]", "'Swapp', which kubeadm does not know; did you mean Swap?"),
     ("cluster_ignore_preflight_errors: [all, Swap]", "write [all] alone"),
-    ("cluster_ignore_preflight_errors: ['NumCPU,Mem']", "has 'NumCPU,Mem', which is not the name of a check; write [NumCPU, Mem]"),
+    ("cluster_ignore_preflight_errors: ['NumCPU,Mem']", "has 'NumCPU,Mem' as one item; write a YAML list, [NumCPU, Mem]"),
     # What API servers read from files.
     ("cluster_security_profile: hard", "'hard' is unknown; write none or hardened"),
     ("cluster_audit_policy: {rules: [{level: Metadata}]}", "cluster_audit_policy has no effect. Write cluster_audit_log: true"),
@@ -396,7 +396,7 @@ WRITTEN = [
     # Procedures.
     ("cluster_workers_at_once: 0%", "write one, such as 2 or 20%"),
     ("cluster_workers_at_once: ２", "write one, such as 2 or 20%"),
-    ("cluster_drain_timeout: 10m", "write a whole number"),
+    ("cluster_drain_timeout: 10m", "the unit is seconds: write 600"),
     # What a stranger wrote, who had read another tool's guide, or none.
     ("cluster_endpoint_address: '[2001:db8::10]'", "is not an IP address; write one without prefix length"),
     ("cluster_registry_mirrors: {docker.io: ['https://m.example.org']}", "write a list, such as [{registry: docker.io, endpoints: [{url: "),
@@ -513,7 +513,8 @@ WRITTEN = [
     ("cluster_repository_url: https://mirror.example.org:99999/k8s", "has an invalid port"),
     ("cluster_ignore_preflight_errors: [Memory]", "did you mean Mem?"),
     ("cluster_node_taints: ['gpu=a:NoSchedule']", "every node has a taint, so pods without a toleration cannot be scheduled"),
-    ("cluster_node_taints: ['gpu=a:NoSchedule,db=b:NoSchedule']", "write each taint as an item of the list"),
+    ("cluster_node_taints: ['gpu=a:NoSchedule,db=b:NoSchedule']", "as one item; write a YAML list"),
+    ("cluster_node_taints: ['gpu=a:NoSchedule,db=b']", "write each taint as an item of the list"),
     ("cluster_node_taints: ['node.kubernetes.io/not-ready:NoSchedule']", "which Kubernetes sets itself"),
     ("cluster_sysctls: {fs.file-max: 1e6}", "write the number alone"),
     ("cluster_sysctls: {net.ipv4.ip_local_port_range: 1024-65535}", "which is not a valid value for a kernel parameter"),
