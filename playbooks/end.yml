@@ -1,6 +1,7 @@
 ---
 # A building block of procedures, to be imported and not run by itself: quorum.kubeadm.end.
 # Follows visits.yml, whatever has happened: reports the downtime, releases the Lease, and fails if the work on a node failed.
+# `uncordon_advice` is a further way to return a node to service, if the procedure has one; {hosts} is replaced by the hosts.
 - name: Finish the procedure
   hosts: "{{ everybody | default('control_planes:workers:proxies') }}"
   gather_facts: false
@@ -62,10 +63,13 @@
             - name: Check that the procedure succeeded on every node
               ansible.builtin.assert:
                 that: problems | length == 0
-                fail_msg: "{{ [problems, next] | flatten | join('\n') }}"
+                fail_msg: "{{ [problems, cordoned | ternary(left, []), next, cordoned | ternary(other_way, [])] | flatten | select | join('\n') }}"
                 quiet: true
               vars:
                 problems: "{{ [failed, (lease is unreachable) | ternary([serving ~ ' is unreachable, so the Lease was not released'], [])] | flatten }}"
+                cordoned: "{{ plan.visits | quorum.kubeadm.still_cordoned(hostvars, living.cluster.nodes | default([])) }}"
+                left: "{{ cordoned | join(', ') }}: still cordoned, as an earlier run left {{ (cordoned | length > 1) | ternary('them', 'it') }}."
+                other_way: "{{ uncordon_advice | default('') | replace('{hosts}', cordoned | join(',')) }}"
                 next: >-
                   Correct this, and run `ansible-playbook quorum.kubeadm.{{ procedure }}` again with the same options: it returns the nodes to service, and
                   continues.

@@ -33,3 +33,5 @@
   ansible.builtin.import_playbook: end.yml
   vars:
     procedure: reboot
+    uncordon_advice: >-
+      To return only {hosts} to service, without updates, run `ansible-playbook quorum.kubeadm.reboot --limit {hosts}` without reboot_update and reboot_all.

@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Any
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import MAINTENANCE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.visits import failures
 
 
@@ -44,6 +45,12 @@ def standing(hosts: Sequence[str], hostvars: Mapping[str, Mapping[str, Any]]) ->
     return [host for host in hosts if host not in failed] or list(hosts)
 
 
+def still_cordoned(visits: Mapping[str, Mapping[str, Any]], hostvars: Mapping[str, Mapping[str, Any]], nodes: Iterable[Mapping[str, Any]]) -> list[str]:
+    """The hosts whose nodes an earlier run left cordoned, and which this one has not reached."""
+    cordoned = {node["name"] for node in nodes if node["unschedulable"] and MAINTENANCE in node["annotations"]}
+    return [host for host, visit in visits.items() if visit["name"] in cordoned and not (host in hostvars and hostvars[host].get("visit_began"))]
+
+
 def why_failed(result: Mapping[str, Any]) -> str:
     """What the result of a task that failed says; of a loop, which itself says only that something failed, what its items say."""
     items = [item for item in result.get("results") or [] if item.get("failed") or item.get("unreachable")]
@@ -60,6 +67,7 @@ class FilterModule:
             "planned_hosts": planned_hosts,
             "serving": serving,
             "standing": standing,
+            "still_cordoned": still_cordoned,
             "visited_at_once": visited_at_once,
             "why_failed": why_failed,
         }

@@ -183,6 +183,18 @@ def test_nothing_follows_a_lost_connection_in_the_other_plays_that_hold_the_leas
     assert_reported(done, [1])
 
 
+def test_a_failed_download_names_the_node_that_an_earlier_run_left_cordoned(tmp_path: Path) -> None:
+    """n3 was cordoned by its owner."""
+    shutil.copytree(ROOT / "playbooks", tmp_path, dirs_exist_ok=True)
+    download, _visits, end = read(ROOT / "playbooks/reboot.yml")[-3:]
+    hosts = inventory([1, 3, 4])
+    nodes = [{"name": name, "unschedulable": True, "annotations": marks} for name, marks in [("n3", {}), ("n4", {"quorum.kubeadm/maintenance": ""})]]
+    hosts["all"]["vars"]["living"] = {"cluster": {"nodes": nodes}}
+    done = run(tmp_path, [{**download, "hosts": "workers"}, end], hosts, "reboot.yml")
+    last = done.output.rpartition("TASK [")[2].partition("PLAY RECAP")[0]
+    assert done.code != 0 and "n4: still cordoned" in last and "quorum.kubeadm.reboot --limit n4`" in last and "n3" not in last, done.output
+
+
 def test_an_upgrade_downloads_every_package_while_the_node_is_in_service(tmp_path: Path) -> None:
     shutil.copytree(ROOT / "playbooks", tmp_path, dirs_exist_ok=True)
     playbook = "tasks/upgrade/one_version.yml"
