@@ -45,6 +45,11 @@ options:
     elements: path
     default: []
     version_added: 0.2.0
+  pending_updates:
+    description: Whether to look for updates of the exempt daemons in the package lists that are on the host.
+    type: bool
+    default: false
+    version_added: 0.4.0
   reboot_hint:
     description: Whether to ask C(needs-restarting) whether a reboot is required, and to count outdated daemons. C(/run/reboot-required) always counts.
     type: bool
@@ -321,6 +326,11 @@ node:
       type: list
       elements: str
       sample: [containerd, kubelet]
+    pending_updates:
+      description: The newer versions of the packages of containerd, HAProxy and keepalived, where those daemons are exempt.
+      returned: with O(pending_updates)
+      type: dict
+      sample: {haproxy: 2.6.12-1+deb12u3}
     outdated_daemons:
       description: The units of containerd, the kubelet and this collection's daemons that run with a replaced program or library, with the names of those.
       type: dict
@@ -594,6 +604,7 @@ def node(
     unused_address: str | None = None,
     snapshot: str | None = None,
     etcd_revision: bool = False,
+    pending_updates: bool = False,
 ) -> dict[str, Any]:
     """Read the node."""
     busy = wait_for_earlier(root, patience)
@@ -604,6 +615,7 @@ def node(
         offered = side_by_side.submit(candidate, runner, root) if containerd_candidate else None
         meant = side_by_side.submit(resolved, resolve, ask_dns, root) if resolve else None
         replaced = side_by_side.submit(daemons.outdated_daemons, own_proxies(root), runner, root)
+        updates = side_by_side.submit(daemons.pending_updates, daemons.exempt(root), runner, root) if pending_updates else None
         keys = side_by_side.submit(repository_keys.expiring, time.time(), runner, root)
         reboot = side_by_side.submit(reboot_required, runner, reboot_hint, root)
         condition = side_by_side.submit(read_condition, kernel_modules, socket.gethostname(), runner, root)
@@ -673,6 +685,7 @@ def node(
         "own_proxies": own_proxies(root),
         "expiring_keys": keys.result(),
         "exempt_daemons": daemons.exempt(root),
+        **({"pending_updates": updates.result()} if updates else {}),
         "outdated_daemons": replaced.result(),
         # Nothing else restarts them.
         "reboot_required": reboot.result() or (reboot_hint and bool(replaced.result())),
@@ -695,6 +708,7 @@ def main() -> None:
             "ask_dns": {"type": "bool", "default": True},
             "sysctls": {"type": "list", "elements": "str", "default": []},
             "files": {"type": "list", "elements": "path", "default": []},
+            "pending_updates": {"type": "bool", "default": False},
             "reboot_hint": {"type": "bool", "default": False},
             "upgrade": {"type": "bool", "default": False},
             "patience": {"type": "float", "default": 0},

@@ -1,15 +1,16 @@
 # Copyright: Quorum contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The daemons that must not restart on all hosts at once: their exemption from automatic updates and restarts, and which of them run with replaced files."""
+"""The daemons that must not restart on all hosts at once: their exemption from automatic updates and restarts, their pending updates, and replaced files."""
 
 from __future__ import annotations
 
 import os
-from collections.abc import Iterable
+import re
+from collections.abc import Callable, Iterable
 from pathlib import Path
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result, Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import TextFile, look
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.unit_files import REPLACED, unit_properties
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.node_settings import MANAGED
@@ -20,6 +21,10 @@ UNATTENDED_UPGRADES = "etc/apt/apt.conf.d/99quorum-kubeadm-daemons"
 DAEMONS = {"containerd": "containerd([.]io)?", "kubelet": "kubelet", "haproxy": "haproxy", "keepalived": "keepalived"}
 # Where packages and bundles put programs and libraries. Mappings elsewhere, such as memfd, are deleted by design.
 _INSTALLED = ("/usr/", "/lib", "/bin/", "/sbin/", "/opt/")
+# The packages that a distribution or Docker updates. The kubelet's version is the cluster's.
+_UPDATED = {"containerd": ("containerd", "containerd.io"), "haproxy": ("haproxy",), "keepalived": ("keepalived",)}
+# Seconds for reading the package lists. DNF would wait for its lock without a timeout.
+_LISTS_TIMEOUT = 10
 
 
 def _override(unit: str) -> str:
@@ -44,6 +49,22 @@ def exempt(root: Path) -> list[str]:
     lines = (look(str(root / NEEDRESTART)).content or "").splitlines()
     names = sorted(name for name in DAEMONS if _override_of(name) in lines)
     return names if all(look(file.path).content == file.content for file in exemptions(names, root)) else []
+
+
+def pending_updates(names: Iterable[str], runner: Callable[..., Result], root: Path) -> dict[str, str]:
+    """Return the newer version that the package lists on the host have, by the name of a daemon's installed package. Uses no network."""
+    packages = [package for name in names for package in _UPDATED.get(name, ())]
+    if not packages:
+        return {}
+    if (root / "usr/bin/apt-cache").exists():
+        # The candidate ignores holds, and is the installed version unless there is a better one.
+        shown = runner(["apt-cache", "policy", *packages], timeout=_LISTS_TIMEOUT).stdout
+        rows = re.findall(r"^(\S+):\n +Installed: (\S+)\n +Candidate: (\S+)", shown, re.MULTILINE)
+        found = {package: newest for package, installed, newest in rows if "(none)" not in (installed, newest) and installed != newest}
+    else:
+        shown = runner(["dnf", "--quiet", "--cacheonly", "--disableexcludes=all", "check-update", *packages], timeout=_LISTS_TIMEOUT).stdout
+        found = dict(re.findall(r"^(\S+)\.\w+\s+(\d\S*)\s", shown, re.MULTILINE))
+    return {package: version for package, version in found.items() if package in packages}
 
 
 def replaced_files(maps: str) -> list[str]:

@@ -14,4 +14,5 @@ VERIFY = Procedure(
     needs_hosts=False,
     words=("verify_image",),
     tests_all_ports=True,
+    questions=lambda _host, _words: {"pending_updates": True},
 )

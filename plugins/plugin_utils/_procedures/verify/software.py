@@ -1,10 +1,11 @@
 # Copyright: Quorum contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Warn of daemons that run with replaced files, and of repository keys that expire. There is a line only if there is something to do."""
+"""Warn of daemons that run with replaced files or have updates, and of repository keys that expire. There is a line only if there is something to do."""
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.repository_keys import RENEWAL
@@ -27,6 +28,32 @@ def _daemons(evidence: Evidence) -> Iterator[Check]:
     rows += [f"run quorum.kubeadm.reboot, which drains and reboots {_listed(members)} in turn"] if members else []
     rows += [f"reboot {_listed(others)} yourself, one at a time: quorum.kubeadm.reboot visits only nodes of the cluster"] if others else []
     yield from _warning("Daemons run with the installed programs and libraries", rows)
+
+
+def _containerd_advice(evidence: Evidence, host: str, package: str, version: str) -> str:
+    """`upgrade` compares upstream's versions, so it does not see a distribution's fix to the installed one."""
+    upstream = re.sub(r"^\d+:|[-~+].*", "", version)
+    if upstream != evidence.found[host]["containerd"]["version"]:
+        return f"write {upstream} into cluster_containerd_version and run quorum.kubeadm.upgrade, which drains one node at a time"
+    deb = evidence.found[host]["system"]["packages"] == "deb"
+    command = f"apt-get install --allow-change-held-packages {package} && apt-mark hold {package}" if deb else f"dnf upgrade --disableexcludes=all {package}"
+    return f"no playbook installs a new revision of the same containerd: drain one node at a time, run `{command}` on it, and uncordon it"
+
+
+def _updates(evidence: Evidence) -> Iterator[Check]:
+    # The owner's own runtime is the owner's to update.
+    unmanaged = [host for host, node in evidence.plan["nodes"].items() if node.get("inputs", {}).get("container_runtime") == "existing"]
+    every = [(host, package, version) for host, found in evidence.found.items() for package, version in found.get("pending_updates", {}).items()]
+    of_proxies = [update for update in every if not update[1].startswith("containerd")]
+    of_containerd = [update for update in every if update not in of_proxies and update[0] not in unmanaged]
+    proxies = list(dict.fromkeys(host for host, _package, _version in of_proxies))
+    others = [host for host in proxies if not _is_member(evidence.found[host])]
+    rows = _together((host, f"{package} {version} is available") for host, package, version in of_proxies)
+    rows += ["run quorum.kubeadm.reboot -e reboot_update=yes, which drains and updates the nodes in turn"] if proxies != others else []
+    rows += [f"update {_listed(others)} yourself, one at a time: quorum.kubeadm.reboot visits only nodes of the cluster"] if others else []
+    rows += _together((host, f"{package} {version} is available") for host, package, version in of_containerd)
+    rows += dict.fromkeys(_containerd_advice(evidence, *update) for update in of_containerd)
+    yield from _warning("Daemons that are exempt from automatic updates are up to date", rows)
 
 
 def _repository_keys(evidence: Evidence) -> Iterator[Check]:

@@ -22,7 +22,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.
     _workers,
 )
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.pods import _pods
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.software import _daemons, _repository_keys
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.software import _daemons, _repository_keys, _updates
 
 
 def verify(evidence: Evidence) -> list[Check]:
@@ -31,7 +31,7 @@ def verify(evidence: Evidence) -> list[Check]:
         return [Check("There is a cluster", False, "no host belongs to a cluster: run `ansible-playbook quorum.kubeadm.site`")]
     judges = (
         *(_hosts, _nodes, _workers, _control_planes, _etcd, _room, _snapshots, _proxies, _vip, _backends, _ports, _balancer, _name, _endpoint, _pods, _tokens),
-        *(_encryption, _drift, _daemons, _repository_keys, _kubelets, _certificates),
+        *(_encryption, _drift, _daemons, _updates, _repository_keys, _kubelets, _certificates),
     )
     return [check for judge in judges for check in judge(evidence)]
 

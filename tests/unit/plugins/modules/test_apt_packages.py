@@ -11,10 +11,12 @@ import subprocess
 import sys
 from contextlib import contextmanager
 from email.utils import formatdate
+from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software import package_locks
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import run
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software import daemons, package_locks
 from ansible_collections.quorum.kubeadm.plugins.modules import apt_packages, package_manager
 
 from ...signing_keys import keyring
@@ -109,6 +111,19 @@ def test_only_a_package_that_no_repository_has_is_optional(run_module, root):
         assert not run_module("apt_packages", check_mode=check_mode, packages=["cri-tools"], **wanted)["changed"]
     (root / "repository/kubeadm_1.37.29-1.1.deb").unlink()
     assert run_module("apt_packages", packages=["kubeadm"], **wanted)["failed"]
+
+
+def test_the_update_of_a_held_daemon_is_seen_without_the_repository(run_module, root):
+    def pending():
+        return daemons.pending_updates(["containerd", "haproxy", "kubelet"], run, Path("/"))
+
+    run_module("apt_packages", packages=["kubeadm=1.37.2-*"])
+    assert pending() == {}
+    run_module("apt_packages", packages=["containerd=2.3.7~*"], hold=True)
+    run_module("apt_packages", packages=["containerd"], state="latest", download_only=True)
+    shutil.rmtree(root / "repository")
+    assert pending() == {"containerd": "2.3.70-1"}
+    assert run_module("apt_packages", packages=["containerd"], state="latest")["changed"] and pending() == {}
 
 
 def test_what_was_downloaded_is_installed_while_the_repository_is_down(run_module, root):

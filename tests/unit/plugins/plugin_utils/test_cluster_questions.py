@@ -27,6 +27,7 @@ NOTHING: dict[str, Any] = {
     "snapshot": None,
     "etcd_revision": False,
 }
+OF_VERIFY = {**NOTHING, "pending_updates": True}
 
 
 @pytest.mark.parametrize(
@@ -43,7 +44,7 @@ NOTHING: dict[str, Any] = {
     ],
 )
 def test_what_is_worth_asking(given: dict[str, Any], asked: dict[str, Any]) -> None:
-    assert questions({PREFIX + name: value for name, value in given.items()}, "verify") == {**NOTHING, **asked}
+    assert questions({PREFIX + name: value for name, value in given.items()}, "verify") == {**OF_VERIFY, **asked}
 
 
 def test_what_matters_to_machines_that_join() -> None:
@@ -79,9 +80,9 @@ def test_files_that_a_component_needs() -> None:
 @pytest.mark.parametrize("bad", [7, "none of these", Untemplated("undefined")])
 @pytest.mark.parametrize("name", NAMES)
 def test_what_is_refused_stands_at_its_default(name: str, bad: Any) -> None:
-    assert questions({name: bad}, "verify") == NOTHING
+    assert questions({name: bad}, "verify") == OF_VERIFY
 
 
 def test_node_info_understands_it() -> None:
     # What it is to wait for, the action says; kernel parameters and files are asked for only where there are some.
-    assert {*NOTHING, "patience", "sysctls", "files", "ports"} == set(yaml.safe_load(node_info.DOCUMENTATION)["options"])
+    assert {*OF_VERIFY, "patience", "sysctls", "files", "ports"} == set(yaml.safe_load(node_info.DOCUMENTATION)["options"])

@@ -49,6 +49,28 @@ def test_verify_warns_of_outdated_daemons():
     ]
 
 
+def test_verify_warns_of_pending_updates():
+    world = healthy()
+    world.found["lb1"] = {**world.found["w1"], "state": "clean", "ca_certificate": None, "pending_updates": {"haproxy": "2.6.12-1+deb12u3"}}
+    world.found["cp1"]["containerd"] = {"version": "2.3.7"}
+    world.found["cp1"]["pending_updates"] = {"haproxy": "2.6.12-1+deb12u3", "containerd.io": "2.9.1-1~debian.12~bookworm"}
+    assert warning(world)[1:] == [
+        "cp1, lb1: haproxy 2.6.12-1+deb12u3 is available",
+        "run quorum.kubeadm.reboot -e reboot_update=yes, which drains and updates the nodes in turn",
+        "update lb1 yourself, one at a time: quorum.kubeadm.reboot visits only nodes of the cluster",
+        "cp1: containerd.io 2.9.1-1~debian.12~bookworm is available",
+        "write 2.9.1 into cluster_containerd_version and run quorum.kubeadm.upgrade, which drains one node at a time",
+    ]
+
+
+def test_verify_does_not_advise_an_upgrade_that_would_do_nothing():
+    world = healthy()
+    world.found["w1"]["containerd"] = {"version": "1.7.24"}
+    world.found["w1"]["system"] = {"packages": "deb"}
+    world.found["w1"]["pending_updates"] = {"containerd": "1.7.24~ds1-6+deb13u1"}
+    assert "`apt-get install --allow-change-held-packages containerd && apt-mark hold containerd`" in warning(world)[-1]
+
+
 def test_verify_warns_of_a_key_near_its_end():
     world = healthy()
     world.found["w1"]["expiring_keys"] = [KEY]
