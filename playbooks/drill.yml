@@ -23,5 +23,6 @@
         drill_budget: "{{ plan.inputs.failover_budget }}"
         drill_nodes: "{{ plan.nodes }}"
         drill_proxies: "{{ plan.proxies }}"
+        drill_foreign_proxies: "{{ plan.endpoint.balanced }}"
         drill_state_file: "{{ plan.vrrp.state_file }}"
       run_once: true

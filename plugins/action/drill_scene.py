@@ -23,6 +23,7 @@ class ActionModule(ControllerAction):
         "etcd_leader": {"type": "str", "default": ""},
         "nodes": {"type": "dict", "required": True},
         "proxies": {"type": "list", "elements": "str", "required": True},
+        "foreign_proxies": {"type": "bool", "default": False},
         "probes": {"type": "list", "elements": "str", "default": []},
         "probe_count": {"type": "int", "default": 1},
         "commands": {"type": "dict", "default": {}},
@@ -39,5 +40,6 @@ class ActionModule(ControllerAction):
             probes=arguments["probes"],
             probe_count=arguments["probe_count"],
             commands=arguments["commands"],
+            foreign_proxies=arguments["foreign_proxies"],
         )
         return {"changed": False, "failed": bool(scene["problems"]), "msg": "; ".join(scene["problems"]) or "all is well", "scene": with_aliases(scene)}

@@ -244,6 +244,7 @@ plan:
           has joined), C(hosts_entries) (C(name) and C(address) of the nodes
           that it knows by C(/etc/hosts)), C(sysctls), C(keeps_containerd), whether its containerd stays as it is, C(left_to_upgrade), whether
           Kubernetes' programs do because an upgrade is under way, their C(version), the C(bundle_path) of it, C(sandbox_image),
+          C(existing_programs), whether someone else has installed those, C(existing_runtime), the CRI socket of a runtime that is left alone,
           C(upgrade_configuration), what C(kubeadm upgrade) is told,
           C(marks), the labels and taints of the inventory that the node has or gets, C(patches) for kubeadm and C(files) for API servers (C(path) and
           C(content)), C(encryption), the providers that its API server begins with, C(init_configuration) and C(join_configuration), what C(kubeadm init), or

@@ -43,6 +43,11 @@ options:
     type: list
     elements: str
     default: []
+  foreign_proxies:
+    description: Whether someone else has configured the proxies, so that HAProxy's backends cannot be checked.
+    type: bool
+    default: false
+    version_added: 0.4.0
   probe_count:
     description: How many measure when none are named.
     type: int

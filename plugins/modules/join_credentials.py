@@ -131,7 +131,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_output import JoinFacts, redact
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import KubeadmError, kubeadm, own_version
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import LONGEST_PAUSE, Kubectl, KubectlError, may_pass
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ApiServer
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import PKI, ApiServer, certificates_dir
 
 ROOT = Path("/")
 IN_KUBE_SYSTEM = ("--namespace", "kube-system")
@@ -153,9 +153,11 @@ def token_documents(params: Mapping[str, Any], server: ApiServer, version: str, 
     return [init, _cluster_document(version)]
 
 
-def certificate_documents(params: Mapping[str, Any], server: ApiServer, version: str, key: str) -> list[config.Document]:
+def certificate_documents(params: Mapping[str, Any], server: ApiServer, version: str, key: str, root: Path = ROOT) -> list[config.Document]:
     """Build the documents for `kubeadm init phase upload-certs`, which on hosts with several networks needs the local address."""
-    return [config.init_configuration(_local(params, server), key), _cluster_document(version)]
+    directory = certificates_dir(root)
+    elsewhere = {} if directory == PKI else {"certificatesDir": f"/{directory}"}
+    return [config.init_configuration(_local(params, server), key), _cluster_document(version) | elsewhere]
 
 
 def _local(params: Mapping[str, Any], server: ApiServer) -> config.Document:
@@ -207,7 +209,7 @@ def mint(params: Mapping[str, Any], check_mode: bool, runner: Runner, kubectl: K
 
     def upload() -> None:
         arguments = ["init", "phase", "upload-certs", "--upload-certs", "--skip-certificate-key-print"]
-        kubeadm(runner, arguments, certificate_documents(params, server, version, key))
+        kubeadm(runner, arguments, certificate_documents(params, server, version, key, root))
 
     with ThreadPoolExecutor() as side_by_side:
         work = [side_by_side.submit(create), *([side_by_side.submit(upload)] if params["control_plane"] else [])]

@@ -106,6 +106,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state i
     KEY_DATA,
     KUBELET_CERTIFICATE,
     KUBELET_KUBECONFIG,
+    located,
     read_node_name,
 )
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import NotUp
@@ -180,10 +181,10 @@ def certificates(params: Mapping[str, Any], check_mode: bool, runner: Runner, ro
     found = read_certificates(root)
     if not (root / KUBELET_KUBECONFIG).exists():
         raise Refused("this host belongs to no cluster: there is nothing to renew")
-    signs = (root / CA_KEY).exists()
+    signs = located(root, CA_KEY).exists()
     names = wanted(found, every, now)
     if names and not signs:
-        raise Refused(f"{', '.join(names)} cannot be renewed here, since {root / CA_KEY} is not on this host: renew them by the CA that signed them")
+        raise Refused(f"{', '.join(names)} cannot be renewed here, since {located(root, CA_KEY)} is not on this host: renew them by the CA that signed them")
     by_path = {one["path"]: one for one in found}
     client, own = by_path.get(f"/{KUBELET_CERTIFICATE}"), by_path.get(f"/{SELF_SIGNED}")
     renew_client = signs and client is not None and has_expired(client, now)

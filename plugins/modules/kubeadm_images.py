@@ -43,6 +43,11 @@ options:
     description: containerd's socket.
     type: path
     default: /run/containerd/containerd.sock
+  cri_socket:
+    description: The socket of a container runtime that is asked with C(crictl), such as CRI-O. O(address) and O(mirrors) are then not used.
+    type: str
+    default: ""
+    version_added: 0.4.0
   mirrors:
     description: The directory with containerd's configuration of registries.
     type: path
@@ -65,6 +70,7 @@ pulled:
   sample: ["registry.k8s.io/kube-proxy:v1.37.2"]
 """
 
+import json
 import re
 from functools import partial
 from typing import Any, Mapping
@@ -94,19 +100,32 @@ def proxies(path: str = "/etc/containerd/proxy.env") -> dict[str, str]:
     return dict(re.findall(r'^(\w+)="(.*)"$', look(path).content or "", re.MULTILINE))
 
 
+def present(params: Mapping[str, Any], runner: Runner) -> set[str]:
+    """Return the names of the images that the node has."""
+    if params.get("cri_socket"):
+        listed = json.loads(ask(runner, *crictl(params), "images", "--output", "json"))
+        return {name for image in listed["images"] for name in image["repoTags"]}
+    return set(ask(runner, "ctr", "--address", params["address"], "--namespace", "k8s.io", "images", "ls", "--quiet").split())
+
+
+def crictl(params: Mapping[str, Any]) -> list[str]:
+    """Return the beginning of a command; /etc/crictl.yaml may name another runtime."""
+    return ["crictl", "--runtime-endpoint", params["cri_socket"], "--image-endpoint", params["cri_socket"]]
+
+
 def lacking(params: Mapping[str, Any], runner: Runner) -> list[str]:
     """Return the images that the node is to have and has not."""
-    ctr = ["ctr", "--address", params["address"], "--namespace", "k8s.io"]
     own = {name: fields for name, fields in params["cluster_configuration"].items() if name in ("dns", "etcd")}
     document = cluster_configuration({**own, "kubernetesVersion": f"v{params['version']}", "imageRepository": params["repository"]})
     listed = params.get("images") or kubeadm(runner, ["config", "images", "list"], [document]).stdout.split()
-    there = set(ask(runner, *ctr, "images", "ls", "--quiet").split())
+    there = present(params, runner)
     return [image for image in listed if image not in there and component(image) not in params["exclude"]]
 
 
 def pull(params: Mapping[str, Any], image: str, runner: Runner) -> None:
     """Pull one image."""
-    result = runner(["ctr", "--address", params["address"], "--namespace", "k8s.io", "images", "pull", "--hosts-dir", params["mirrors"], image])
+    ctr = ["ctr", "--address", params["address"], "--namespace", "k8s.io", "images", "pull", "--hosts-dir", params["mirrors"]]
+    result = runner([*crictl(params), "pull", image] if params.get("cri_socket") else [*ctr, image])
     if result.rc != 0:
         # Before its last line, ctr tells of what is deprecated.
         said = (result.stderr.strip() or result.stdout.strip()).rpartition("\n")[2]
@@ -123,6 +142,7 @@ def main() -> None:
             "exclude": {"type": "list", "elements": "str", "default": []},
             "images": {"type": "list", "elements": "str", "default": []},
             "address": {"type": "path", "default": "/run/containerd/containerd.sock"},
+            "cri_socket": {"type": "str", "default": ""},
             "mirrors": {"type": "path", "default": "/etc/containerd/certs.d"},
         },
         supports_check_mode=True,

@@ -145,7 +145,7 @@ def reconfigure(params: Mapping[str, Any], change: Change, check_mode: bool, run
     outdated = static_pods.outdated(root)
     started = [component for component in (*COMPONENTS, KUBELET) if component in change.components or component in outdated]
     if not check_mode:
-        kept_files.keep(kept_by(change, params["files"]), root)
+        kept_files.keep(kept_by(change, params["files"], root), root)
         with kubelet_server.elsewhere(runner, root, when=static_pods.ETCD in started):
             started = Trial(runner, PATIENCE, root).run(change)
     return Outcome(changed=bool(started), started=started, files=[file["path"] for file in change.files], diff=differences(change))

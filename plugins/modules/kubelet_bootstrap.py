@@ -59,7 +59,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner, run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certificates import KUBELET_CLIENT, Certificate, has_expired, read_certificates
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import BOOTSTRAP_KUBECONFIG, CA_CERTIFICATE, KUBELET_KUBECONFIG
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import BOOTSTRAP_KUBECONFIG, CA_CERTIFICATE, KUBELET_KUBECONFIG, located
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import NotUp
 
 ROOT = Path("/")
@@ -78,7 +78,7 @@ def client_certificate(root: Path) -> Certificate:
 
 def kubeconfig(endpoint: str, token: str, root: Path) -> dict[str, Any]:
     """Return the kubeconfig of a kubelet that is still to get a certificate."""
-    authority = base64.b64encode((root / CA_CERTIFICATE).read_bytes()).decode()
+    authority = base64.b64encode(located(root, CA_CERTIFICATE).read_bytes()).decode()
     return {
         "apiVersion": "v1",
         "kind": "Config",

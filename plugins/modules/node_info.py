@@ -194,8 +194,26 @@ node:
         C(foreign_crictl_config), whether somebody else wrote C(/etc/crictl.yaml).
       type: dict
       sample: {version: 2.3.7, package: containerd.io, docker: null, candidate: null, registries: [registry.k8s.io], imports: true, proxied: false}
+    cri_socket:
+      description: The socket of the container runtime that the kubelet uses; without a kubelet, that of the host's only runtime. Otherwise None.
+      type: str
+      sample: unix:///run/containerd/containerd.sock
+      version_added: 0.4.0
+    programs:
+      description: The paths of C(kubelet), C(kubeadm) and C(kubectl), each None if it is not installed.
+      type: dict
+      sample: {kubelet: /usr/bin/kubelet, kubeadm: /usr/bin/kubeadm, kubectl: null}
+      version_added: 0.4.0
+    certificates_dir:
+      description: The directory of kubeadm's certificates. The default one also where that is a link to it.
+      type: str
+      sample: /etc/kubernetes/pki
+      version_added: 0.4.0
     kubelet:
-      description: The C(version) of the kubelet that is installed, or None.
+      description: >-
+        The C(version) of the kubelet that is installed, the path of its systemd C(unit), and the C(config) file that it runs with, each None without.
+        C(managed), whether this collection wrote the unit; C(packaged), whether a package may have brought one;
+        C(has_node_ip), whether kubeadm gives it C(--node-ip).
       type: dict
     kubeadm:
       description: The C(version) of kubeadm that is installed, or None, and the Debian C(package) that it is from, or None.
@@ -410,9 +428,17 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.machine_cond
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.membership import actual_membership
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.neighbour import who_has
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certificates import read_certificates
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.installation import read_cri_socket, read_kubelet_setup, read_programs
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_ip import read_node_ip
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_remains import own_proxies
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import PATCHES, UNFINISHED_MARK, ApiServer, read_api_server, read_images
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import (
+    PATCHES,
+    UNFINISHED_MARK,
+    ApiServer,
+    certificates_dir,
+    read_api_server,
+    read_images,
+)
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.pod_interfaces import is_pod_interface
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.restored_node import BEGUN, data_revision, find
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.scheduled_snapshots import read_scheduled
@@ -663,7 +689,10 @@ def node(
             "foreign_crictl_config": has_foreign_crictl_config(root),
             "proxied": (root / "etc/containerd/proxy.env").exists(),
         },
-        "kubelet": {"version": versions["kubelet"].result()},
+        "cri_socket": read_cri_socket(root),
+        "programs": read_programs(root),
+        "certificates_dir": f"/{certificates_dir(root)}",
+        "kubelet": {"version": versions["kubelet"].result(), **read_kubelet_setup(root)},
         "kubeadm": {"version": versions["kubeadm"].result(), "package": debian_package("kubeadm", "kubeadm", root=root)},
         "images": read_images(root),
         **membership,

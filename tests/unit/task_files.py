@@ -59,6 +59,7 @@ def choices() -> dict[str, list[Any]]:
         "step": passed("step", "measure.yml"),
         "entry_point": ["main", *passed("entry_point", "kubernetes.yml")],
         "containerd_source": ["bundle", "repository"],
+        "kubernetes_existing": [False, True],
         "kubernetes_source": ["bundle", "packages"],
         "__containerd_node": systems,
         "__kubernetes_node": systems,

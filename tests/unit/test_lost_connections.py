@@ -61,6 +61,8 @@ NODE = {
     "patches": [],
     "files": [{"path": "/etc/policy.yaml", "content": ""}],
     "keeps_containerd": False,
+    "existing_programs": False,
+    "existing_runtime": "",
     "bundle_path": "",
     "sandbox_image": "pause",
     "inputs": {"containerd_config": {}},

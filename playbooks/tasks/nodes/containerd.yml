@@ -24,3 +24,4 @@
     containerd_systemd_cgroup: "{{ plan.containerd.systemd_cgroup }}"
     containerd_restrict_oom_score_adj: "{{ plan.inputs.restrict_oom_score_adj }}"
     containerd_node: "{{ found.node }}"
+  when: node.existing_runtime | length == 0

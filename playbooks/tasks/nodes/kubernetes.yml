@@ -16,4 +16,6 @@
     kubernetes_cluster_configuration: "{{ plan.kubeadm.cluster_configuration }}"
     kubernetes_control_plane: "{{ node.control_plane }}"
     kubernetes_allow_version_change: "{{ version_change | default(false) }}"
+    kubernetes_existing: "{{ node.existing_programs }}"
+    kubernetes_cri_socket: "{{ node.existing_runtime }}"
     kubernetes_node: "{{ found.node }}"

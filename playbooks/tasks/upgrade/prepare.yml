@@ -24,6 +24,7 @@
       quorum.kubeadm.kubeadm_images:
         version: "{{ node.version }}"
         images: ["{{ plan.upgrade.etcd.images[inventory_hostname] }}"]
+        cri_socket: "{{ node.existing_runtime }}"
       when: plan.upgrade.etcd.bundle | length == 0
       register: __visit_etcd_pulled
 

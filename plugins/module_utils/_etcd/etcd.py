@@ -14,7 +14,15 @@ from urllib.parse import urlsplit
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import FAILURES, client_context, request
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ADMIN_KUBECONFIG, API_SERVER_MANIFEST, ETCD_MANIFEST, PKI, flag, url_host
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import (
+    ADMIN_KUBECONFIG,
+    API_SERVER_MANIFEST,
+    ETCD_MANIFEST,
+    PKI,
+    flag,
+    located,
+    url_host,
+)
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import ETCD_CLIENTS, ETCD_PEERS
 
 ETCD_PKI = f"{PKI}/etcd"
@@ -62,7 +70,7 @@ NO_STATUS = Status(version=None, db_size=None, db_in_use=None, quota=None, leade
 
 def client(root: Path = Path("/")) -> ssl.SSLContext:
     """Return what connects to etcd, with the certificate that kubeadm made for the health checks on this node."""
-    return client_context(root / ETCD_PKI / "ca.crt", root / CLIENT_CERTIFICATE, root / CLIENT_KEY)
+    return client_context(located(root, f"{ETCD_PKI}/ca.crt"), located(root, CLIENT_CERTIFICATE), located(root, CLIENT_KEY))
 
 
 def asker(root: Path = Path("/"), timeout: float = 3.0) -> Ask:

@@ -3,7 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Run etcdutl out of etcd's own image, so that a node needs no package for it and has the version of its etcd.
 
-The program is linked statically, so it runs from where containerd has mounted the image, without a container.
+The program is linked statically, so it runs from where containerd has mounted the image, without a container. With another runtime, it runs from the
+file system of the member's container.
 """
 
 from __future__ import annotations
@@ -16,6 +17,7 @@ from typing import Iterator, NamedTuple, Sequence
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import PATIENCE, BusyError, exclusively
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ETCD_DATA
 
 CTR = ("ctr", "--address", "/run/containerd/containerd.sock", "--namespace", "k8s.io", "images")
 MOUNT = "run/quorum.kubeadm.etcdutl"
@@ -80,12 +82,40 @@ def _mounted(image: str, runner: Runner, root: Path) -> Iterator[str]:
         unmount()
     mount.mkdir(mode=0o700, parents=True)
     try:
-        _ask(runner, [*CTR, "mount", image, str(mount)])
-        if not (mount / PROGRAM).exists():
-            raise EtcdutlError(f"{image} has no /{PROGRAM}, which upstream's image has since etcd 3.5")
-        yield str(mount / PROGRAM)
+        yield _mount(image, runner, mount, root)
     finally:
         unmount()
+
+
+def _mount(image: str, runner: Runner, mount: Path, root: Path) -> str:
+    try:
+        _ask(runner, [*CTR, "mount", image, str(mount)])
+    except EtcdutlError:
+        running = _of_running_etcd(root)
+        if running is None:
+            raise
+        return running
+    if not (mount / PROGRAM).exists():
+        raise EtcdutlError(f"{image} has no /{PROGRAM}, which upstream's image has since etcd 3.5")
+    return str(mount / PROGRAM)
+
+
+def _of_running_etcd(root: Path) -> str | None:
+    """Return etcdutl in the container of this node's member. It is run as root, and any pod may call itself etcd: only the member has the database open."""
+    for process in (root / "proc").glob("[0-9]*"):
+        with contextlib.suppress(OSError):
+            program = process / "root" / PROGRAM
+            if (process / "comm").read_bytes() == b"etcd\n" and _has_open(process, root / ETCD_DATA / "member/snap/db") and program.is_file():
+                return str(program)
+    return None
+
+
+def _has_open(process: Path, file: Path) -> bool:
+    for descriptor in (process / "fd").iterdir():
+        with contextlib.suppress(FileNotFoundError):  # closed meanwhile
+            if descriptor.samefile(file):
+                return True
+    return False
 
 
 def status(program: str, snapshot: Path, runner: Runner) -> Status:

@@ -26,6 +26,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state i
     KUBELET_CERTIFICATE,
     PKI,
     ApiServer,
+    located,
 )
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import PORTS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.tls_answer import subject_alt_names
@@ -37,7 +38,7 @@ _CONFIGURATION = re.compile(r'^apiserver_[a-z]+_config_controller_last_config_in
 
 def administrators_context(root: Path) -> ssl.SSLContext:
     """Present the certificate of the administrator's kubeconfig, in which kubeadm embeds it; raise OSError where there is none."""
-    context = client_context(root / CA_CERTIFICATE)
+    context = client_context(located(root, CA_CERTIFICATE))
     found = yaml_reader.values((root / ADMIN_KUBECONFIG).read_text(encoding="utf-8"), CERTIFICATE_DATA, KEY_DATA)
     # ssl reads it from a file alone.
     descriptor = os.memfd_create("administrator")
@@ -54,7 +55,7 @@ def why_not_ready(root: Path, server: ApiServer, timeout: float = 2.0) -> str | 
     where = f"{server.url}/readyz"
     try:
         # Not anonymously: that may be switched off.
-        context = client_context(root / CA_CERTIFICATE, root / f"{CLIENT}.crt", root / f"{CLIENT}.key")
+        context = client_context(located(root, CA_CERTIFICATE), located(root, f"{CLIENT}.crt"), located(root, f"{CLIENT}.key"))
         status, body = request(server.address, server.port, "/readyz", context, timeout)
     except FAILURES as error:
         return f"{where} does not answer: {error}"
@@ -84,7 +85,7 @@ def has_read(root: Path, server: ApiServer, files: Iterable[Path]) -> bool:
 def read_own_node(root: Path, server: ApiServer, name: str, timeout: float = 2.0) -> dict[str, Any] | None:
     """Return this node's own Node object, asked for as its kubelet, or None when there is none or nobody says so."""
     try:
-        context = client_context(root / CA_CERTIFICATE, root / KUBELET_CERTIFICATE)
+        context = client_context(located(root, CA_CERTIFICATE), root / KUBELET_CERTIFICATE)
         status, body = request(server.address, server.port, f"/api/v1/nodes/{name}", context, timeout)
         node: dict[str, Any] | None = json.loads(body) if status == 200 else None
     except (*FAILURES, ValueError):
@@ -95,7 +96,7 @@ def read_own_node(root: Path, server: ApiServer, name: str, timeout: float = 2.0
 def static_pods_of(root: Path, address: str, timeout: float = 2.0) -> list[str]:
     """Return the names of the static pods that the kubelet at this address has taken on, asked for as an API server asks it; none where it does not tell."""
     # It signs its certificate itself.
-    context = unverified(client_context(root / CA_CERTIFICATE, root / f"{CLIENT}.crt", root / f"{CLIENT}.key"))
+    context = unverified(client_context(located(root, CA_CERTIFICATE), located(root, f"{CLIENT}.crt"), located(root, f"{CLIENT}.key")))
     port = next(port.number for port in PORTS if port.process == "kubelet")
     try:
         status, body = request(address, port, "/pods", context, timeout)
@@ -118,7 +119,7 @@ def wait_ready(root: Path, server: ApiServer, timeout: float) -> str | None:
 
 def served_names(root: Path, server: ApiServer, timeout: float = 2.0) -> list[str]:
     """Return the names and addresses of the certificate that an API server shows, in its order; raise OSError when it shows none of the cluster's CA."""
-    context = client_context(root / CA_CERTIFICATE)
+    context = client_context(located(root, CA_CERTIFICATE))
     # Whatever it is for.
     context.check_hostname = False
     with tls_socket(server.address, server.port, context, timeout) as tls:

@@ -168,7 +168,8 @@ def render(described: Described, version: str, work: Path, run_in: RunIn = run_i
         list(side_by_side.map(lambda phase: kubeadm(run_in(str(target)), ["init", "phase", *phase, "--dry-run"], given), phases))
     places = {**KUBELET_FILES, **(MANIFESTS if described.control_plane else {})}
     written = {place: text(target / name) for name, place in places.items()}
-    return {place: content.replace(nowhere, f"/{PKI}") for place, content in written.items() if content is not None}
+    certificates = str(described.cluster.get("certificatesDir") or f"/{PKI}").rstrip("/")
+    return {place: content.replace(nowhere, certificates) for place, content in written.items() if content is not None}
 
 
 def render_shared(described: Described, version: str, work: Path, run_in: RunIn = run_in) -> Shared:

@@ -28,6 +28,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state i
     PKI,
     UNFINISHED_MARK,
     Work,
+    certificates_dir,
 )
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.registries import with_advice
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.run_processes import having_open, take_lock
@@ -179,8 +180,10 @@ def reset(runner: Runner, cri_socket: str, keep_authority: bool, root: Path = Pa
     Its etcd phase is skipped: it wants an API server that answers, and leaves the data when there is none.
     keep_data: where etcd's data go instead of being removed.
     """
-    nowhere = root / KUBERNETES / "quorum.kubeadm.nowhere"
-    result = kubeadm(runner, ["reset"], [reset_configuration(cri_socket, str(nowhere), ["remove-etcd-member"])])
+    # Another certificatesDir is that of a cluster which others have built. kubeadm empties it, so that no key stays behind.
+    own = certificates_dir(root)
+    emptied = root / KUBERNETES / "quorum.kubeadm.nowhere" if own == PKI else root / own
+    result = kubeadm(runner, ["reset"], [reset_configuration(cri_socket, str(emptied), ["remove-etcd-member"])])
     if keep_data and (root / ETCD_DATA / "member").exists():
         keep_data.mkdir(mode=0o700, parents=True, exist_ok=True)
         # Not the directory itself, which may be a disk of its own; then this copies.

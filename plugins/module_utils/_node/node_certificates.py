@@ -24,6 +24,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state i
     KUBERNETES,
     PKI,
     SUPER_ADMIN_KUBECONFIG,
+    located,
 )
 
 
@@ -100,8 +101,9 @@ def read_certificates(root: Path) -> list[Certificate]:
 
 
 def _read(root: Path, place: Place) -> Iterator[Certificate]:
+    file = located(root, place.path)
     try:
-        text = (root / place.path).read_text(encoding="utf-8", errors="replace")
+        text = file.read_text(encoding="utf-8", errors="replace")
     except (FileNotFoundError, NotADirectoryError):
         return
     pem = embedded_certificate(text) if place.path.endswith(".conf") else text
@@ -109,9 +111,9 @@ def _read(root: Path, place: Place) -> Iterator[Certificate]:
         return
     try:
         since, until = (moment.strftime(TIME_FORMAT) for moment in validity(pem))
-        yield Certificate(name=place.name, path=f"/{place.path}", not_before=since, not_after=until, names=alternative_names(pem))
+        yield Certificate(name=place.name, path=f"/{file.relative_to(root)}", not_before=since, not_after=until, names=alternative_names(pem))
     except CertificateError:
-        yield Certificate(name=place.name, path=f"/{place.path}", not_before=None, not_after=None, names=[])
+        yield Certificate(name=place.name, path=f"/{file.relative_to(root)}", not_before=None, not_after=None, names=[])
 
 
 def _moment(text: str) -> datetime:

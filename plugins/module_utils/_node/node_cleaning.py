@@ -17,6 +17,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command impor
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.hosts_change import set_entries
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_config import REGISTRATION
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import reset
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.installation import configured_cri_socket
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.kubeconfig_copies import find_copies
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import KUBE_APISERVER, end, processes
 
@@ -77,7 +78,7 @@ class Cleaning:
         for copy in find_copies(self._root, every=True):
             self._change(f"remove {copy}", copy.unlink)
         if node_remains.has_node(self._root):
-            self._change("run kubeadm reset", reset, self._run, REGISTRATION["criSocket"], True, self._root)
+            self._change("run kubeadm reset", reset, self._run, configured_cri_socket(self._root) or REGISTRATION["criSocket"], True, self._root)
         self.stop(node_remains.KUBELET)
 
     def network(self, pod_subnets: Sequence[str]) -> None:

@@ -14,7 +14,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command impor
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_config import Document
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import Difference
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import KubeadmError, kubeadm
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import KUBELET_FILES, PKI
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import KUBELET_FILES, PKI, located
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import COMPONENTS, KUBE_APISERVER, NotUp
 
 KUBELET = "kubelet"
@@ -45,9 +45,10 @@ class Change(NamedTuple):
         return [component for component in (*COMPONENTS, KUBELET) if component in changed]
 
 
-def kept_by(change: Change, others: Iterable[str]) -> list[str]:
+def kept_by(change: Change, others: Iterable[str], root: Path = Path("/")) -> list[str]:
     """Return the files to keep before the change, relative to the root directory, with others that whoever changes them names."""
-    return [*(file["path"].lstrip("/") for file in change.files), *API_SERVER_CERTIFICATE, *(path.lstrip("/") for path in others)]
+    certificate = [str(located(root, path).relative_to(root)) for path in API_SERVER_CERTIFICATE]
+    return [*(file["path"].lstrip("/") for file in change.files), *certificate, *(path.lstrip("/") for path in others)]
 
 
 class Failed(Exception):
@@ -111,7 +112,7 @@ class Trial:
     def _make_certificate(self, documents: Sequence[Document]) -> None:
         """Let kubeadm make the API server's certificate, which it does only where there is none."""
         for path in API_SERVER_CERTIFICATE:
-            (self.root / path).unlink(missing_ok=True)
+            located(self.root, path).unlink(missing_ok=True)
         kubeadm(self.runner, ["init", "phase", "certs", "apiserver"], documents)
 
     def _write(self, files: Sequence[Difference]) -> None:

@@ -22,7 +22,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server im
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import CertificateError, der_certificate
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import FILE_FLAG, RELOAD_FLAG
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_output import redact
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import KUBERNETES, PKI, ApiServer, flag, read_api_server
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import KUBERNETES, PKI, ApiServer, flag, located, read_api_server
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import ETCD_CLIENTS, ETCD_PEERS, PORTS
 
 ETCD, KUBE_APISERVER, CONTROLLER_MANAGER, SCHEDULER = "etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler"
@@ -182,18 +182,19 @@ def why_not_served(component: str, root: Path = Path("/")) -> str | None:
     """Return None where a component shows the certificates that its files hold, or else which it does not: one sentence."""
     for server, path in served_files(component, root):
         try:
-            context = client_context(root / (f"{PKI}/etcd/ca.crt" if component == ETCD else f"{PKI}/ca.crt"), *(_client(root) if component == ETCD else ()))
+            authority = located(root, f"{PKI}/etcd/ca.crt" if component == ETCD else f"{PKI}/ca.crt")
+            context = client_context(authority, *(_client(root) if component == ETCD else ()))
             shown = shown_certificate(server.address, server.port, context)
-            wanted = der_certificate((root / path).read_text(encoding="utf-8"))
+            wanted = der_certificate(located(root, path).read_text(encoding="utf-8"))
         except (OSError, CertificateError) as error:
             return f"{server.url} shows no certificate: {error}"
         if shown != wanted:
-            return f"{server.url} shows another certificate than that of {root / path}"
+            return f"{server.url} shows another certificate than that of {located(root, path)}"
     return None
 
 
 def _client(root: Path) -> tuple[Path, Path]:
-    return root / f"{ETCD_CLIENT}.crt", root / f"{ETCD_CLIENT}.key"
+    return located(root, f"{ETCD_CLIENT}.crt"), located(root, f"{ETCD_CLIENT}.key")
 
 
 def _logs(component: str, root: Path) -> list[Path]:

@@ -144,6 +144,21 @@ def kubeconfig_server(kubeconfig: str) -> str | None:
     return next((entry.value for entry in yaml_reader.search(kubeconfig, lambda entry: entry.name == "server" and len(entry.path) > 1)), None)
 
 
+def certificates_dir(root: Path) -> str:
+    """Return kubeadm's certificatesDir on this node, relative to the root directory; PKI also where that is a link to it."""
+    # A flag that nobody overrides. A worker has only the CA, which its kubelet names.
+    named = re.search(r"--proxy-client-key-file=/(\S+)/front-proxy-client\.key", _text(root / API_SERVER_MANIFEST))
+    if named is None and not (root / CA_CERTIFICATE).exists():
+        named = re.search(r"clientCAFile: *[\"']?/(\S+)/ca\.crt", _text(root / KUBELET_FILES["config.yaml"]))
+    is_other = named is not None and (root / named[1] / "ca.crt").exists() and (root / named[1]).resolve() != (root / PKI).resolve()
+    return named[1] if named and is_other else PKI
+
+
+def located(root: Path, path: str) -> Path:
+    """Return where a file is on this node, given its usual path relative to the root directory."""
+    return root / certificates_dir(root) / path[len(PKI) + 1 :] if path.startswith(f"{PKI}/") else root / path
+
+
 def read_traces(root: Path) -> Traces:
     """Look for kubeadm's traces below ``root``."""
     work = _text(root / UNFINISHED_MARK).strip()
@@ -155,8 +170,8 @@ def read_traces(root: Path) -> Traces:
         kubelet_kubeconfig=(root / KUBELET_KUBECONFIG).exists(),
         bootstrap_kubeconfig=(root / BOOTSTRAP_KUBECONFIG).exists(),
         super_admin_kubeconfig=(root / SUPER_ADMIN_KUBECONFIG).exists(),
-        ca_certificate=(root / CA_CERTIFICATE).exists(),
-        ca_key=(root / CA_KEY).exists(),
+        ca_certificate=located(root, CA_CERTIFICATE).exists(),
+        ca_key=located(root, CA_KEY).exists(),
         api_server=bool(manifest),
         etcd=(root / ETCD_MANIFEST).exists(),
         local_etcd_expected=any(host in (flag(manifest, "etcd-servers") or "") for host in ("//127.0.0.1:", "//[::1]:", "//localhost:")),
@@ -166,13 +181,14 @@ def read_traces(root: Path) -> Traces:
 
 def read_authority(root: Path) -> tuple[str, str] | None:
     """Return the cluster CA's certificate and its pin, or None when there is none."""
-    text = _text(root / CA_CERTIFICATE)
+    path = located(root, CA_CERTIFICATE)
+    text = _text(path)
     if not text:
         return None
     try:
         return first_certificate(text), public_key_pin(text)
     except CertificateError as error:
-        raise CertificateError(f"{root / CA_CERTIFICATE}: {error}") from None
+        raise CertificateError(f"{path}: {error}") from None
 
 
 def read_membership(root: Path) -> Membership:

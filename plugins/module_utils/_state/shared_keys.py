@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import Mapping
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state import kept_files
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import API_SERVER_MANIFEST, PKI, flag
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import API_SERVER_MANIFEST, PKI, flag, located
 
 # What `kubeadm init phase upload-certs` hands to control planes that join (cmd/kubeadm/app/phases/copycerts/copycerts.go).
 SHARED = tuple(f"{PKI}/{name}" for name in ("ca.crt", "ca.key", "sa.key", "sa.pub", "front-proxy-ca.crt", "front-proxy-ca.key", "etcd/ca.crt", "etcd/ca.key"))
@@ -23,10 +23,10 @@ def encryption_file(root: Path) -> str | None:
 
 
 def read(root: Path) -> dict[str, str]:
-    """Return the files by their paths, those that there are: the key of a CA may be kept elsewhere."""
+    """Return the files by their usual paths, those that there are: the key of a CA may be kept elsewhere."""
     encryption = encryption_file(root)
     paths = [*SHARED, *([encryption] if encryption else [])]
-    return {f"/{path}": (root / path).read_text(encoding="utf-8") for path in paths if (root / path).is_file()}
+    return {f"/{path}": located(root, path).read_text(encoding="utf-8") for path in paths if located(root, path).is_file()}
 
 
 def missing(files: Mapping[str, str]) -> list[str]:

@@ -84,6 +84,8 @@ def _lost(plan: Mapping[str, Any], found: Mapping[str, Any], given: Mapping[Fiel
 
 def check(host: str, plan: Mapping[str, Any], found: Mapping[str, Any], discards: bool, findings: Findings) -> None:
     """Note what the role containerd would lose on a host. found: what node_info returned. discards: whether the user has consented to losses."""
+    if plan["nodes"][host]["inputs"].get("container_runtime") == "existing":
+        return
     facts, fields = found["containerd"]["configuration"], plan["nodes"][host]["inputs"]["containerd_config"]
     given, release = config.leaves(fields), _release(plan, host, found)
     version = fields.get("version") or (2 if plan["containerd"]["source"] == "distribution" or release.startswith("1.") else 3)

@@ -23,11 +23,13 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_co
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import taint_kind, taint_text
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import MEMBER_STATES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import aligned
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import as_address
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift import wording
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.wording import SERVED_NAME
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import kubeadm_patches
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.node_marks import CONTROL_PLANE_TAINT, is_passing
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import split_endpoint
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.installation import KUBELET_CONFIG
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render import api_server_files, encryption
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas import api_server_fields
 
@@ -166,7 +168,7 @@ def _versions(seen: Seen) -> Iterator[Difference]:
         if control_plane and control_plane != wanted:
             yield Difference("control plane version", host, control_plane, wanted, "upgrade")
         runtime = seen.found[host]["containerd"]["version"]
-        if containerd and runtime and runtime != containerd:
+        if containerd and runtime and runtime != containerd and not planned.get("existing_runtime"):
             yield Difference("containerd", host, runtime, containerd, "upgrade")
 
 
@@ -179,13 +181,14 @@ def _files(host: str, seen: Seen) -> Iterator[Difference]:
     if answer is None or answer["problem"]:
         return
     is_mixed = {True: control_plane_version(answer) != answer["kubeadm"], False: seen.found[host]["kubelet"]["version"] != answer["kubeadm"]}
+    reads_kubeadms_files = seen.found[host]["kubelet"].get("config") in (None, KUBELET_CONFIG)
     for file in answer["files"]:
         component = os.path.splitext(os.path.basename(file["path"]))[0]
         is_manifest = file["path"].startswith(MANIFESTS)
         if file["path"] in api_server_fields.PATHS.values():
             yield from _documents(host, file)
             continue
-        if is_mixed[is_manifest]:
+        if is_mixed[is_manifest] or not (is_manifest or reads_kubeadms_files):
             continue
         if file["there"] is None:
             yield Difference(file["path"], host, "", wording.KUBEADMS_FILE, "reconfigure")
@@ -378,7 +381,8 @@ def _addons(manifests: str, documents: Mapping[str, Any], images: Mapping[str, s
         if not document:
             continue
         kind, name = document["kind"], document["metadata"]["name"]
-        if (kind, name) == ("ConfigMap", "kube-proxy"):
+        # A pod network may have replaced kube-proxy.
+        if (kind, name) == ("ConfigMap", "kube-proxy") and name in images:
             there, wanted = documents["kube_proxy"], document["data"]["config.conf"]
             for change in changes(by_name(parse(there)), by_name(parse(wanted))):
                 yield change._replace(path=f"kube-proxy {change.path}")
@@ -407,14 +411,7 @@ def api_server_names(planned: Mapping[str, Any], configuration: Mapping[str, Any
         *(endpoint[:1] if endpoint else ()),
         *configuration.get("apiServer", {}).get("certSANs", []),
     ]
-    return list(dict.fromkeys(map(_canonical, names)))
-
-
-def _canonical(name: str) -> str:
-    try:
-        return str(ipaddress.ip_address(name))
-    except ValueError:
-        return name.lower()
+    return list(dict.fromkeys(str(as_address(name) or name.lower()) for name in names))
 
 
 def _names(host: str, seen: Seen) -> Iterator[Difference]:

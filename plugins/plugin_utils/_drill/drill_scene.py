@@ -46,8 +46,8 @@ class Scene(TypedDict):
     mend_command: list[str]
 
 
-def proxy_problems(proxies: Mapping[str, Mapping[str, Any]], expected: Sequence[str], backends: int) -> list[str]:
-    """What is wrong with the proxies, by what C(proxy_info) returned of each."""
+def proxy_problems(proxies: Mapping[str, Mapping[str, Any]], expected: Sequence[str], backends: int | None) -> list[str]:
+    """What is wrong with the proxies, by what C(proxy_info) returned of each; `backends` is None where HAProxy cannot be asked for them."""
     problems = []
     for host in expected:
         proxy = proxies.get(host)
@@ -56,7 +56,7 @@ def proxy_problems(proxies: Mapping[str, Mapping[str, Any]], expected: Sequence[
             continue
         problems += [f"{daemon} does not run on {host}" for daemon in ("haproxy", "keepalived") if not proxy[daemon]["active"]]
         up = sum(backend["up"] for backend in proxy["haproxy"]["backends"])
-        if up != backends:
+        if backends not in (None, up):
             problems.append(f"{host} sees {up} of {backends} API servers")
         if proxy["worth"] is not None and proxy["worth"] < Worth.SERVES:
             problems.append(f"the proxy on {host} does not serve yet ({proxy['worth']})")
@@ -116,10 +116,11 @@ def set_scene(
     probes: Sequence[str],
     probe_count: int,
     commands: Mapping[str, Sequence[str]],
+    foreign_proxies: bool = False,
 ) -> Scene:
     """Everything that a round needs to know. With problems in it, it may not begin."""
     what = FAULTS[fault]
-    problems = proxy_problems(found, proxies, sum(node["control_plane"] for node in nodes.values()))
+    problems = proxy_problems(found, proxies, None if foreign_proxies else sum(node["control_plane"] for node in nodes.values()))
     active_router = (active_routers(found) or [""])[0]
     targets = targets_of(what, repeat, active_router, etcd_leader, nodes)
     target = targets[0] if targets else ""

@@ -16,7 +16,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.calico_manifest import TESTED as CALICO_RELEASES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import Check
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.kubeadm_fields import PREFLIGHT_CHECKS, slips
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.minors import MINORS
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.minors import MINORS, advice_for_unsupported
 
 KUBERNETES_MINORS = tuple(MINORS)
 DEFAULT_KUBERNETES_VERSION = "1.37.2"
@@ -124,7 +124,8 @@ def _kubernetes_version(value: str) -> Iterator[Fault]:
     if parts is None:
         yield f"{value!r} is not an exact Kubernetes version", f"write major.minor.patch, such as {DEFAULT_KUBERNETES_VERSION}"
     elif parts[0] != 1 or parts[1] not in KUBERNETES_MINORS:
-        yield f"Kubernetes {value} is not supported", f"write a version of {known}"
+        existing = f"; for a cluster that has it, {advice_for_unsupported(parts[1])}" if parts[0] == 1 else ""
+        yield f"Kubernetes {value} is not supported", f"write a version of {known}{existing}"
 
 
 def _kubernetes_versions(value: list[str]) -> Iterator[Fault]:

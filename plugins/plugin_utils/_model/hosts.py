@@ -72,6 +72,16 @@ class Host:
     def ca_hash(self) -> str | None:
         return self.found["ca_hash"] if self.found else None
 
+    @property
+    def has_own_runtime(self) -> bool:
+        """Whether its container runtime is its owner's, and left alone."""
+        return self.inputs.container_runtime == "existing"
+
+    @property
+    def lacks_node_ip(self) -> bool:
+        """Whether it is a member whose kubelet chooses its address by itself, as kubeadm lets it by default."""
+        return self.found is not None and self.state in MEMBER_STATES and not self.found["kubelet"].get("has_node_ip", True)
+
     def expired(self, now: datetime) -> list[str]:
         """The certificates on the host that are no longer valid."""
         return [certificate["name"] for certificate in (self.found["certificates"] if self.found else []) if has_expired(certificate, now)]
@@ -155,6 +165,9 @@ def _kept_address(host: str, request: Request, machine: Machine) -> Choice | Non
     before = request.restoration.replaced.get(host, found) if request.restoration else found
     is_member = before["state"] in MEMBER_STATES
     joined = _candidates((found.get("node_ip"), address_choice.JOINED)) if is_member else []
+    # Without --node-ip, the Node has the address of the default route even where the API server and etcd have another.
+    if joined and joined[0].address in machine.networks and not found["kubelet"].get("has_node_ip", True):
+        return Choice(*joined[0])
     known = [one for one in (*recorded, *joined) if one.address in machine.networks]
     if known and all(one.address != machine.default for one in known):
         return Choice(*known[0])

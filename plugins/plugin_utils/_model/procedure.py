@@ -124,7 +124,7 @@ class Procedure:
     needs_containerd: Callable[[Situation, Sequence[Host]], Sequence[Host]] = lambda _situation, _visited: ()
     """The nodes on which it installs or configures containerd, or gives kubeadm its socket."""
     without_containerd: str = "migrate to containerd first, or exclude such nodes with --limit and maintain them with kubeadm"
-    """What to do where they have another runtime."""
+    """Kept for importers: every procedure works with a runtime that the inventory describes."""
     losses: Callable[..., dict[str, str]] | None = None
     """Notes the settings of nodes that it would lose, and returns the documents to be written first; see _plan/preservation.py."""
 

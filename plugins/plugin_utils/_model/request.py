@@ -49,6 +49,17 @@ class Kubelet(TypedDict):
     """The kubelet on a host."""
 
     version: str | None
+    unit: NotRequired[str | None]
+    managed: NotRequired[bool]
+    packaged: NotRequired[bool]
+    config: NotRequired[str | None]
+    has_node_ip: NotRequired[bool]
+
+
+class Kubeadm(TypedDict):
+    """kubeadm on a host."""
+
+    version: str | None
 
 
 class Resolved(TypedDict):
@@ -81,6 +92,10 @@ class Node(Membership):
     listening: list[Listener]
     containerd: Containerd
     kubelet: Kubelet
+    kubeadm: NotRequired[Kubeadm]
+    programs: NotRequired[dict[str, str | None]]
+    cri_socket: NotRequired[str | None]
+    certificates_dir: NotRequired[str]
     certificates: list[Certificate]
     kubelet_elsewhere: list[str]
     kubelet_serving: KubeletServing

@@ -347,13 +347,14 @@ class Situation:
 
     def keeps_containerd(self, host: Host) -> bool:
         """Whether a node's containerd stays as it is: replacing it wants the node out of service, which only an upgrade does."""
-        return host.state in MEMBER_STATES and not self.request.procedure.replaces_packages
+        return host.has_own_runtime or (host.state in MEMBER_STATES and not self.request.procedure.replaces_packages)
 
     @property
     def containerd_todo(self) -> list[str]:
         """The nodes of this run that an upgrade gives another containerd."""
         wanted = self.containerd_version if self.request.procedure.replaces_packages else None
-        return [host.host for host in self.nodes if wanted and host.in_run and host.found and host.found["containerd"]["version"] not in (None, wanted)]
+        ours = [host for host in self.nodes if host.in_run and not host.has_own_runtime]
+        return [host.host for host in ours if wanted and host.found and host.found["containerd"]["version"] not in (None, wanted)]
 
     @property
     def calico_there(self) -> str:
@@ -379,6 +380,12 @@ class Situation:
             return calico_manifest.node_release(Path(manifest).read_text(encoding="utf-8", errors="replace"))
         named = re.search(r"/v([0-9]+\.[0-9]+\.[0-9]+)/", manifest)
         return named[1] if named else ""
+
+    @property
+    def lacks_kube_proxy(self) -> bool:
+        """Whether the cluster is there, and has no DaemonSet of kube-proxy."""
+        living = self.request.cluster
+        return living is not None and living["reachable"] and "kube-proxy" not in living["addons"]
 
     @property
     def keeps_swap(self) -> bool:

@@ -49,6 +49,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.p
 )
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines import machine_checks, new_nodes, package_checks
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines.host_checks import check_names, check_reached, check_systems
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines.installation_checks import check_certificates_dir
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines.software_checks import (
     OLDEST_CONTAINERD,
     check_bundle,
@@ -107,6 +108,7 @@ CHECKS: tuple[tuple[Aspect, Check], ...] = (
     ("building", check_static_pods),
     ("building", check_leases),
     ("building", check_validity),
+    ("building", check_certificates_dir),
     ("building", check_kube_proxy),
     ("building", check_marks),
     ("building", check_kubelet_config),

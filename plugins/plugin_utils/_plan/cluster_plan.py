@@ -26,7 +26,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_end
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import read_inputs, without_secrets
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import PREFIX
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.security_profile import PROFILES
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model import host_needs
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model import host_needs, installation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.failover import router_id
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import Procedure
@@ -85,6 +85,8 @@ def _node(host: Host, situation: Situation, patches: list[Patch]) -> PlannedNode
     view = View(situation.inputs.endpoint_address, str(host.address or ""), str(primary.address), serves, host.control_plane)
     resolves_to = situation.endpoint_type.resolves_to if _has_name(situation) else lambda _view: ""
     version = situation.version_of(host)
+    # kubeadm needs no names in /etc/hosts, and the owner's lines may have other addresses for them.
+    named = [] if situation.inputs.kubeadm_defaults else situation.nodes
     return PlannedNode(
         inputs=without_secrets(host.inputs),
         name=host.name,
@@ -95,15 +97,15 @@ def _node(host: Host, situation: Situation, patches: list[Patch]) -> PlannedNode
         bundle_path=situation.bundle_path(version),
         sandbox_image=f"{situation.inputs.image_repository}/pause:{PAUSE_TAGS.get(minor(version), PAUSE_TAGS[max(PAUSE_TAGS)])}",
         keeps_containerd=situation.keeps_containerd(host),
+        existing_programs=installation.has_existing_programs(host, situation),
+        existing_runtime=installation.cri_socket(host) if host.has_own_runtime else "",
         left_to_upgrade=situation.left_to_upgrade(host),
         step=situation.course.steps[host.host],
         reset=host.host in situation.course.reset,
         endpoint_address=resolves_to(view),
         endpoint_address_joined=resolves_to(view._replace(serves=host.control_plane)),
         # Its own and the control planes' names: so a new worker is nothing that another node has to learn of.
-        hosts_entries=[
-            HostsEntry(name=other.name, address=str(other.address)) for other in situation.nodes if other.address and (other.control_plane or other is host)
-        ],
+        hosts_entries=[HostsEntry(name=other.name, address=str(other.address)) for other in named if other.address and (other.control_plane or other is host)],
         sysctls=_sysctls(host, situation),
         modules_to_load=host_needs.modules_to_load(situation.inputs, host),
         packages=host_needs.packages_to_install(situation.inputs, host),

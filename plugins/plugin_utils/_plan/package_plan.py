@@ -11,7 +11,12 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation im
 
 def _daemons(situation: Situation, host: Host) -> list[str]:
     proxy = host in situation.proxies
-    runs = {"containerd": host.node, "kubelet": host.node, "haproxy": proxy, "keepalived": proxy and situation.endpoint_type.mover == "keepalived"}
+    runs = {
+        "containerd": host.node and not host.has_own_runtime,
+        "kubelet": host.node,
+        "haproxy": proxy,
+        "keepalived": proxy and situation.endpoint_type.mover == "keepalived",
+    }
     return [daemon for daemon, there in runs.items() if there]
 
 

@@ -58,6 +58,10 @@ class PlannedNode(TypedDict):
     bundle_path: str
     sandbox_image: str
     keeps_containerd: bool
+    existing_programs: bool
+    """Whether someone else has installed its programs, which are used where they are."""
+    existing_runtime: str
+    """The CRI socket of a runtime that is the owner's; empty for our containerd."""
     left_to_upgrade: bool
     step: Step
     reset: bool

@@ -8,8 +8,10 @@ from __future__ import annotations
 from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import ports
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_config import REGISTRATION
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import PKI
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import kubeadm_patches, node_marks
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model import installation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import ETCD_PREFLIGHT, Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render import api_server_files
@@ -89,9 +91,12 @@ def _configuration(host: Host, situation: Situation, patched: bool, place: Docum
     given = situation.inputs.ignore_preflight_errors
     # kubeadm refuses further names beside `all`.
     ignored = given if "all" in [name.lower() for name in given] else list(dict.fromkeys([*given, *ours]))
+    socket = installation.cri_socket(host)
+    addresses = [] if situation.inputs.kubeadm_defaults and host.lacks_node_ip else node_addresses(host, situation)
     registration = {
         "name": host.name,
-        "kubeletExtraArgs": _arguments(node_ip=",".join(node_addresses(host, situation))),
+        **({"criSocket": socket} if socket not in ("", REGISTRATION["criSocket"]) else {}),
+        "kubeletExtraArgs": _arguments(node_ip=",".join(addresses)),
         # kubeadm refuses further names beside `all`.
         **({"ignorePreflightErrors": [name for name in ignored if name.lower() == "all"] or ignored} if ignored else {}),
     }
@@ -110,7 +115,9 @@ def upgrade_configuration(host: Host, situation: Situation, patched: bool) -> Do
     joined = _configuration(host, situation, patched, {})
     registration = joined["nodeRegistration"]
     shared = {name: registration[name] for name in ("ignorePreflightErrors", "imagePullPolicy", "imagePullSerial") if name in registration}
-    return {**shared, **{name: joined[name] for name in ("patches", "timeouts") if name in joined}}
+    # kubeadm goes by kube-proxy's ConfigMap, which is often left behind when the DaemonSet is deleted.
+    skipped = {"skipPhases": ["addon/kube-proxy"]} if situation.inputs.kubeadm_defaults and situation.lacks_kube_proxy else {}
+    return {**shared, **skipped, **{name: joined[name] for name in ("patches", "timeouts") if name in joined}}
 
 
 def init_configuration(host: Host, situation: Situation, patched: bool) -> Document:

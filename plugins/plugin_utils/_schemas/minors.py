@@ -73,3 +73,10 @@ MINORS: Mapping[int, Minor] = {
     ),
 }
 OLDEST, NEWEST = min(MINORS), max(MINORS)
+
+
+def advice_for_unsupported(minor: int) -> str:
+    """What to do with a cluster whose minor version is not in the table."""
+    if minor > NEWEST:
+        return f"install a release of this collection that supports 1.{minor}, or add that version as docs/development/new-minor.md describes"
+    return f"first upgrade the cluster to 1.{OLDEST} with `kubeadm upgrade`, one minor version at a time"

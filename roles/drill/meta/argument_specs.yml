@@ -39,6 +39,11 @@ argument_specs:
         description: The file in which each proxy reports its health to keepalived.
         type: str
         default: /run/quorum-kubeadm/proxy
+      drill_foreign_proxies:
+        description: Whether someone else has configured keepalived and HAProxy. The role then waits ten seconds instead of asking HAProxy for its backends.
+        type: bool
+        default: false
+        version_added: 0.4.0
       drill_timings:
         description: >-
           Timings that override those read from the proxies' configuration files, by the field names of the class C(Timings) in

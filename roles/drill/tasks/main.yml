@@ -6,6 +6,22 @@
       A drill is disruptive: it kills, freezes and disconnects the machines of this cluster, one at a time. To confirm, pass -e drill_confirm=yes.
     quiet: true
 
+- name: Check that keepalived and HAProxy are systemd services
+  quorum.kubeadm.proxy_info:
+  delegate_to: "{{ item }}"
+  become: true
+  loop: "{{ drill_proxies.keys() if drill_foreign_proxies else [] }}"
+  register: __drill_services
+
+- name: Refuse other proxies than systemd services
+  ansible.builtin.fail:
+    msg: >-
+      {{ item.item }} does not run both haproxy.service and keepalived.service. Start them; the drill cannot stop and start static pods or other services.
+  loop: "{{ __drill_services.results | default([]) }}"
+  loop_control:
+    label: "{{ item.item }}"
+  when: not (item.proxy.haproxy.active and item.proxy.keepalived.active)
+
 - name: Check that the cluster is healthy
   ansible.builtin.include_tasks: well.yml
   vars:

@@ -8,6 +8,7 @@
     etcd_leader: "{{ __drill_health.etcd_leader }}"
     nodes: "{{ drill_nodes }}"
     proxies: "{{ drill_proxies.keys() }}"
+    foreign_proxies: "{{ drill_foreign_proxies }}"
     probes: "{{ drill_probes }}"
     probe_count: "{{ drill_probe_count }}"
     commands: "{{ __drill_commands }}"

@@ -19,6 +19,14 @@
   until:
     - __drill_looked.proxy.haproxy.active and __drill_looked.proxy.keepalived.active
     - (__drill_looked.proxy.worth or 0) >= 0
-    - __drill_looked.proxy.haproxy.backends | selectattr('up') | length == __drill_control_planes | length
+    - drill_foreign_proxies or __drill_looked.proxy.haproxy.backends | selectattr('up') | length == __drill_control_planes | length
   retries: "{{ drill_recovery }}"
   delay: 1
+
+# Someone else's HAProxy need not have a socket to ask. With its defaults, it takes a server back after two checks, two seconds apart.
+- name: Health | Give HAProxy time to check the API servers
+  ansible.builtin.wait_for:
+    timeout: 10
+  delegate_to: localhost
+  become: false
+  when: drill_foreign_proxies

@@ -28,5 +28,11 @@ kubernetes_cluster_configuration: {}
 # Whether a node that is part of a cluster may get another version here. Upgrading wants an order that a role for one node cannot keep.
 kubernetes_allow_version_change: false
 
+# Whether someone else has installed the programs and the kubelet's unit. They are used where they are; only an upgrade from a bundle replaces the programs.
+kubernetes_existing: false
+
+# The socket of a container runtime that pulls images through crictl, such as CRI-O. Empty: containerd pulls them through ctr.
+kubernetes_cri_socket: ""
+
 # What module node_info said about the node, where a play has asked already; it is asked here when this is empty.
 kubernetes_node: {}

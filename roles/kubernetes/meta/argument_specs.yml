@@ -52,6 +52,18 @@ argument_specs:
           - The kubelet is restarted with the new version.
         type: bool
         default: false
+      kubernetes_existing:
+        description:
+          - Whether someone else has installed the programs and the kubelet's unit. The role then installs no package, unit or CNI plugin.
+          - An upgrade from a bundle replaces the programs where they are, and keeps the old ones in /var/lib/quorum.kubeadm-programs.
+        type: bool
+        default: false
+        version_added: 0.4.0
+      kubernetes_cri_socket:
+        description: The socket of a container runtime that pulls images through crictl, such as CRI-O. If empty, containerd pulls them through ctr.
+        type: str
+        default: ""
+        version_added: 0.4.0
       kubernetes_node:
         description: The result C(node) of M(quorum.kubeadm.node_info), if the play has it already. If empty, the role runs the module.
         type: dict

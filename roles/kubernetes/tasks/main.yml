@@ -17,7 +17,10 @@
 
 - name: Install crictl
   ansible.builtin.include_tasks: crictl.yml
-  when: "'crictl' in (__kubernetes_node.condition.missing_programs | default([])) or (__kubernetes_member and __kubernetes_outdated)"
+  when:
+    - not kubernetes_existing
+    - "'crictl' in (__kubernetes_node.condition.missing_programs | default([])) or (__kubernetes_member and __kubernetes_outdated)"
 
 - name: Load the images
   ansible.builtin.import_tasks: images.yml
+  when: not (kubernetes_existing and __kubernetes_member)

@@ -27,6 +27,7 @@
     version: "{{ kubernetes_version }}"
     repository: "{{ kubernetes_image_repository }}"
     cluster_configuration: "{{ kubernetes_cluster_configuration }}"
+    cri_socket: "{{ kubernetes_cri_socket }}"
     exclude: "{{ kubernetes_control_plane | ternary([], __kubernetes_control_plane_images) }}"
   # In check mode the new kubeadm, which knows them, is not there.
   when: kubernetes_source == 'packages' and not ansible_check_mode

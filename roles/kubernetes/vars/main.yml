@@ -19,6 +19,11 @@ __kubernetes_unit_files:
   - path: /etc/systemd/system/kubelet.service.d/10-kubeadm.conf
     content: "{{ lookup('ansible.builtin.template', '10-kubeadm.conf.j2') }}"
 
+# Programs that someone else has installed are replaced only by an upgrade, and only those that the node has.
+__kubernetes_replaces: "{{ kubernetes_source == 'bundle' and (kubernetes_allow_version_change or not __kubernetes_with_kubelet) }}"
+__kubernetes_replaced: "{{ __kubernetes_programs | map('extract', __kubernetes_node.programs) | select | list if __kubernetes_replaces else [] }}"
+__kubernetes_kept: /var/lib/quorum.kubeadm-programs/{{ __kubernetes_present }}
+
 __kubernetes_member: "{{ __kubernetes_node.state in ['control_plane', 'worker'] }}"
 __kubernetes_run_units: "{{ ['kubelet.service'] if __kubernetes_with_kubelet and __kubernetes_member else [] }}"
 __kubernetes_boot_units: "{{ ['kubelet.service'] if __kubernetes_with_kubelet else [] }}"

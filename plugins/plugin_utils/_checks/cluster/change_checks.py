@@ -20,6 +20,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation im
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render import api_server_files
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas import api_server_fields
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.kubeadm_fields import duration
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.minors import MINORS, advice_for_unsupported
 
 
 def check_version(situation: Situation) -> Iterator[Problem]:
@@ -29,11 +30,12 @@ def check_version(situation: Situation) -> Iterator[Problem]:
     # While an upgrade is under way, those who join get what the others have.
     if inputs.kubernetes_version != living["version"] and not situation.upgrade_under_way:
         is_newer = (release(inputs.kubernetes_version) or ()) > (release(living["version"] or "") or ())
-        yield Problem(
-            "cluster_kubernetes_version",
-            f"is {inputs.kubernetes_version}, but the cluster has {living['version'] or 'none'}",
-            "write the cluster's value" + (", or run `ansible-playbook quorum.kubeadm.upgrade`, which upgrades the cluster" if is_newer else ""),
-        )
+        write = "write the cluster's value" + (", or run `ansible-playbook quorum.kubeadm.upgrade`, which upgrades the cluster" if is_newer else "")
+        there = release(living["version"] or "")
+        wrong = f"is {inputs.kubernetes_version}, but the cluster has {living['version'] or 'none'}"
+        if there and there[1] not in MINORS:
+            wrong, write = f"{wrong}, which is not supported", advice_for_unsupported(there[1])
+        yield Problem("cluster_kubernetes_version", wrong, write)
 
 
 def _networks(texts: Iterable[str]) -> str:
@@ -77,8 +79,9 @@ def check_changes(situation: Situation) -> Iterator[Problem]:
     members = {member["name"]: member["addresses"] for member in living["nodes"]}
     for host in situation.nodes:
         known = [address for address in members.get(host.name, []) if as_address(address)]
+        advertised = host.found.get("node_ip") if host.found and host.lacks_node_ip else None
         # Of an address that is on none of its networks, that is said already.
-        if host.state in MEMBER_STATES and host.address and host.interface and known and str(host.address) not in known:
+        if host.state in MEMBER_STATES and host.address and host.interface and known and str(host.address) not in [*known, advertised]:
             yield Problem(
                 f"cluster_node_address of {host.host}",
                 f"{host.address} ({host.address_source}) is not the node's address in the cluster, {listed(known)}",

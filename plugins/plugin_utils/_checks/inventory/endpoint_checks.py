@@ -249,7 +249,8 @@ def check_ports(situation: Situation) -> Iterator[Problem]:
     for host in situation.hosts.values():
         # Of another Kubernetes, machine_checks knows what to do.
         found = host.found["listening"] if host.found and host.in_run and not host.other_kubernetes else []
-        for port in situation.ports(host):
+        # What replaces kube-proxy may answer at its ports.
+        for port in (one for one in situation.ports(host) if one.process != "kube-proxy" or not situation.lacks_kube_proxy):
             stranger = next((listener for listener in found if _is_strange(listener, port, host)), None)
             if stranger:
                 own = port.process == PROXY and port.number == situation.endpoint_port
@@ -263,7 +264,9 @@ def check_other_proxies(situation: Situation) -> Iterator[Problem]:
         found = proxy.found if proxy.in_run else None
         if found and f"{PROXY}.service" not in found["own_proxies"] and any(listener["process"] == PROXY for listener in found["listening"]):
             wrong = "runs a HAProxy that this collection has not configured, and the run would replace its configuration"
-            yield Problem(proxy.host, wrong, "if it is not needed, run `systemctl disable --now haproxy` there")
+            write = "if it is not needed, run `systemctl disable --now haproxy` there"
+            serves = "; if it serves the endpoint, write cluster_endpoint_type: external, or run `ansible-playbook quorum.kubeadm.change_endpoint`"
+            yield Problem(proxy.host, wrong, write if situation.course.initialise else write + serves)
 
 
 def check_statistics(situation: Situation) -> Iterator[Problem]:

@@ -50,7 +50,7 @@ def plan_vrrp(situation: Situation) -> dict[str, VrrpTest]:
 
 def _distribution_packages(situation: Situation, host: Host) -> list[str]:
     proxy = situation.request.procedure.gives_steps and host in situation.proxies
-    without_runtime = host.node and host.found is not None and not host.found["containerd"]["version"]
+    without_runtime = host.node and not host.has_own_runtime and host.found is not None and not host.found["containerd"]["version"]
     needed = {
         "haproxy": proxy and _lacks(host, "haproxy"),
         "keepalived": proxy and situation.endpoint_type.mover == "keepalived" and _lacks(host, "keepalived"),

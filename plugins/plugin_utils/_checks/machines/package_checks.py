@@ -34,7 +34,8 @@ def wanted_packages(situation: Situation, host: Host) -> Iterator[Wanted]:
     if inputs.install_source == "packages" and found["kubelet"]["version"] != situation.version:
         url = inputs.repository_url.replace("{minor}", f"1.{situation.kubernetes_minor}")
         yield Wanted("kubeadm", situation.version, form, f"{url}/{form}", "cluster_kubernetes_version", "cluster_repository_url")
-    if situation.containerd_source == "repository" and (not found["containerd"]["version"] or host.host in situation.containerd_todo):
+    gets_containerd = not host.has_own_runtime and (not found["containerd"]["version"] or host.host in situation.containerd_todo)
+    if situation.containerd_source == "repository" and gets_containerd:
         url = f"{inputs.containerd_repository_url}/{package_repository.place_of_docker(found['system'])}"
         yield Wanted("containerd.io", inputs.containerd_version, form, url, "cluster_containerd_version", "cluster_containerd_repository_url")
 

@@ -39,7 +39,7 @@ def check_containerd(situation: Situation) -> Iterator[Problem]:
             )
         return
     for host in situation.nodes:
-        if host.in_run and host.found:
+        if host.in_run and host.found and not host.has_own_runtime:
             # What is installed stays, unless an exact version is wanted.
             version = inputs.containerd_version or host.found["containerd"]["version"] or (host.found["containerd"]["candidate"] if distribution else None)
             newest = host.found["containerd"]["candidate"] if distribution else None
@@ -83,7 +83,7 @@ def check_bundle(situation: Situation) -> Iterator[Problem]:
             bundle,
             version,
             kubernetes=inputs.install_source == "bundle",
-            containerd=situation.containerd_source == "bundle",
+            containerd=situation.containerd_source == "bundle" and not all(host.has_own_runtime for host in situation.nodes),
             contents=bool(new),
         )
         for fault in found:

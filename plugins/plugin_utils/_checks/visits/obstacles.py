@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Collection
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines import installation_checks
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.visits import drain_checks, left_behind, member_checks, unsupported_clusters
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.leaving import is_in_service
@@ -31,6 +32,7 @@ def problems(situation: Situation, todo: Collection[str], drains: bool) -> list[
     return [
         *unsupported_clusters.check_etcd(situation, visited),
         *unsupported_clusters.check_runtime(situation, visited),
+        *installation_checks.problems(situation, visited),
         *left_behind.check_quorum(situation, visited),
         *left_behind.check_last_proxy(situation, visited),
         *(problem for check in situation.request.procedure.obstacles for problem in check(situation)),

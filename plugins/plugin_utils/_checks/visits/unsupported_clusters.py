@@ -1,7 +1,7 @@
 # Copyright: Quorum contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Clusters with an external etcd or another container runtime: refused where a procedure would fail on them, and nowhere else."""
+"""Clusters with an external etcd or another container runtime than the inventory says: refused where a procedure would fail on them, and nowhere else."""
 
 from __future__ import annotations
 
@@ -14,6 +14,8 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases impor
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host, grouped
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+
+OWN_RUNTIME = "write cluster_container_runtime: existing for such hosts, which leaves their runtime alone"
 
 
 def check_etcd(situation: Situation, visited: Sequence[Host]) -> Iterator[Problem]:
@@ -29,7 +31,7 @@ def check_runtime(situation: Situation, visited: Sequence[Host]) -> Iterator[Pro
     """Some procedures install or configure containerd, or give kubeadm its socket."""
     living, procedure = situation.request.cluster, situation.request.procedure
     runtimes = {node["name"]: node.get("runtime", "").partition("://")[0] for node in living["nodes"]} if living else {}
-    members = (host for host in procedure.needs_containerd(situation, visited) if host.state in MEMBER_STATES)
+    members = (host for host in procedure.needs_containerd(situation, visited) if host.state in MEMBER_STATES and not host.has_own_runtime)
     for runtime, hosts in grouped(members, lambda host: runtimes.get(host.name, "")).items():
         if runtime not in ("", "containerd"):
-            yield Problem(listed(hosts), f"the container runtime is {runtime}, and {procedure.name} supports only containerd", procedure.without_containerd)
+            yield Problem(listed(hosts), f"the container runtime is {runtime}, and the inventory says containerd", OWN_RUNTIME)

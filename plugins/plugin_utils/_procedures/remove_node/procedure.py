@@ -27,7 +27,6 @@ REMOVE_NODE = Procedure(
     needs_stacked_etcd=checks.needs_stacked_etcd,
     without_stacked_etcd=BY_HAND,
     needs_containerd=lambda situation, _visited: situation.leaving,
-    without_containerd=BY_HAND,
     todo=lambda situation: [host.host for host in situation.leaving],
     planned=removal.part_of_plan,
     notes=summary.notes,

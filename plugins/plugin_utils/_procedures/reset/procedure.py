@@ -18,6 +18,5 @@ RESET = Procedure(
     switches=("remove_packages",),
     checks=(check_words, checks.check_reset),
     needs_containerd=lambda situation, _visited: [host for host in situation.nodes if host.in_run],
-    without_containerd="run `kubeadm reset` there",
     closing=summary.closing,
 )

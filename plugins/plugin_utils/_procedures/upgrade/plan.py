@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from typing import Any
 
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.installation import KEPT_PROGRAMS, has_existing_programs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.upgrade import Upgrade
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade import etcd_step
@@ -56,7 +57,12 @@ def summary(situation: Situation) -> list[str]:
     begun = "goes on with the upgrade of" if situation.upgrade_under_way else "upgrades"
     there = situation.configured_version
     way = f"to Kubernetes {following['version']}" if there == following["version"] else f"from Kubernetes {there} to {following['version']}"
-    return [f"Plan: {begun} the cluster {situation.inputs.name} {way}{further}.", *_etcd_lines(situation, following)]
+    return [f"Plan: {begun} the cluster {situation.inputs.name} {way}{further}.", *_etcd_lines(situation, following), *_kept(situation, following)]
+
+
+def _kept(situation: Situation, following: Upgrade) -> list[str]:
+    hosts = [host.host for host in situation.nodes if host.host in following["nodes"] and has_existing_programs(host, situation)]
+    return [f"Plan: the programs on {', '.join(hosts)} are replaced where they are; each node keeps the old ones in {KEPT_PROGRAMS}."] if hosts else []
 
 
 def _etcd_lines(situation: Situation, following: Upgrade) -> list[str]:

@@ -103,7 +103,7 @@ def _name(evidence: Evidence) -> Iterator[Check]:
     problems, lines = [], {}
     for host, means in resolved.items():
         wanted = evidence.plan["nodes"][host]["endpoint_address_joined"]
-        lines[host] = wanted or "DNS"
+        lines[host] = wanted or _listed(means["hosts_file"]) or "DNS"
         # Where DNS is to decide, a line in /etc/hosts is somebody else's.
         if wanted and means["hosts_file"] != [wanted]:
             problems.append(f"/etc/hosts on {host} has {_listed(means['hosts_file']) or 'no address'} for it and not {wanted}: run quorum.kubeadm.site")

@@ -47,8 +47,12 @@ def _pods(evidence: Evidence) -> Iterator[Check]:
     addresses = {address: pod["node"] for pod in pods for address in pod["addresses"]}
     outside = [f"{address} on {node}" for address, node in addresses.items() if not any(ipaddress.ip_address(address) in network for network in networks)]
     subnets = _listed(evidence.cluster["pod_subnets"])
-    yield _judge(names[2], [f"{_listed(outside)} outside {subnets}: see /etc/cni/net.d on these nodes"] if outside else [], f"{len(addresses)} in {subnets}")
+    strays = [f"{_listed(outside)} outside {subnets}: see /etc/cni/net.d on these nodes"] if outside else []
+    yield _judge(names[2], strays, f"{len(addresses)} in {subnets}") if networks else Check(names[2], None, "not checked: the cluster has no podSubnet")
 
     unanswered = _together((f"on {entry['node']}", entry["error"]) for entry in dns if not entry["ok"]) if dns else ["nothing could be tested"]
     hint = ["see `kubectl --namespace kube-system get pods -l k8s-app=kube-dns` and kube-proxy on these nodes"] if dns and unanswered else []
-    yield _judge(names[3], unanswered + hint, f"the API server's Service is found by name and answers in {len(dns)} pods")
+    judged = _judge(names[3], unanswered + hint, f"the API server's Service is found by name and answers in {len(dns)} pods")
+    # With dns.disabled, the cluster has a DNS of its owner's, or none.
+    without_dns = dns and not any(entry["ok"] for entry in dns) and evidence.plan["inputs"].get("kubeadm_config", {}).get("dns", {}).get("disabled")
+    yield Check(names[3], True, "no pod resolves a Service, and kubeadm installs no DNS (dns.disabled)", warning=True) if without_dns else judged

@@ -133,7 +133,10 @@ def test_control_plane(node: Node, monkeypatch: pytest.MonkeyPatch) -> None:
         "network_driver": "vmxnet3",
         "node_ip": "198.18.79.11",
         "containerd": {"version": "2.3.7", "package": None, "docker": None, "candidate": "2.1.5", **UNCONFIGURED},
-        "kubelet": {"version": "1.37.2"},
+        "cri_socket": None,
+        "programs": {"kubelet": None, "kubeadm": None, "kubectl": None},
+        "certificates_dir": "/etc/kubernetes/pki",
+        "kubelet": {"version": "1.37.2", "unit": None, "managed": False, "packaged": False, "config": None, "has_node_ip": False},
         "kubeadm": {"version": "1.37.2", "package": None},
         "state": "control_plane",
         "ca_hash": PIN,
@@ -278,7 +281,7 @@ def test_machine_with_nothing_installed(node: Node) -> None:
     missing = Result(127, "", "command not found")
     found = node_info.node(True, answering(containerd=missing, kubelet=missing, kubeadm=missing, dnf=missing), a_machine(node("clean")))
     assert found["containerd"] == {"version": None, "package": None, "docker": None, "candidate": None, **UNCONFIGURED}
-    assert (found["kubelet"], found["kubeadm"], found["state"]) == ({"version": None}, {"version": None, "package": None}, "clean")
+    assert (found["kubelet"]["version"], found["kubeadm"], found["state"]) == (None, {"version": None, "package": None}, "clean")
 
 
 def test_whose_haproxy_it_is(node: Node) -> None:

@@ -380,6 +380,8 @@ def test_a_new_cluster() -> None:
         "bundle_path": "",
         "sandbox_image": "registry.k8s.io/pause:3.10.2",
         "keeps_containerd": False,
+        "existing_programs": False,
+        "existing_runtime": "",
         "left_to_upgrade": False,
         "step": "join",
         "reset": False,

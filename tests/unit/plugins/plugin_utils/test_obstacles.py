@@ -151,7 +151,7 @@ def with_cri_o(arguments: dict[str, Any]) -> dict[str, Any]:
 
 @pytest.mark.parametrize("procedure", ["site", "upgrade", "reconfigure", "remove_node", "reset"])
 def test_another_runtime_is_refused_where_containerd_is_needed(procedure: str) -> None:
-    with pytest.raises(Refused, match=f"- w1: the container runtime is cri-o, and {procedure} supports only containerd"):
+    with pytest.raises(Refused, match="- w1: the container runtime is cri-o, and the inventory says containerd"):
         plan(**with_cri_o(asked(procedure, reset="kubernetes")))
 
 
