@@ -58,6 +58,6 @@ attributes:
     description: There is nothing that would differ.
     support: none
   idempotent:
-    description: Does its work anew each time it is run.
+    description: Repeats its work each time it is run.
     support: none
 """

@@ -25,6 +25,16 @@ options:
     required: true
 """
 
+    # For modules that clean a node.
+    POD_SUBNETS = r"""
+options:
+  pod_subnets:
+    description: The pod CIDRs. Routes to them, and virtual interfaces with an address in them, are deleted.
+    type: list
+    elements: str
+    default: []
+"""
+
     TIMEOUT = r"""
 options:
   timeout:

@@ -39,7 +39,7 @@ options:
     choices: [auto, bird, vxlan, none]
     default: auto
   image_registry:
-    description: What stands in place of C(quay.io/calico) and C(docker.io/calico) before the images' names. Empty leaves them.
+    description: The registry that replaces C(quay.io/calico) and C(docker.io/calico) in image names. Empty leaves them.
     type: str
     default: ""
   address_detection:

@@ -24,7 +24,7 @@ DOCUMENTATION:
       required: true
 
 EXAMPLES: |
-  - name: Let go of the Lease
+  - name: Release the Lease
     quorum.kubeadm.procedure_lease:
       state: free
       run: "{{ plan.lease.run }}"

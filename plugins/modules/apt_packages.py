@@ -12,7 +12,7 @@ short_description: Install, hold, remove or update packages with APT
 version_added: 0.3.0
 author: Quorum contributors (@quorum)
 description:
-  - Waits for the locks of APT and dpkg before each command, and names their holder if the wait times out. Takes no lock if there is nothing to change.
+  - Waits for the locks of APT and dpkg before each command, and names the process that has one if the wait times out. Takes no lock unless needed.
   - Fetches the package lists before an installation, unless all packages are in APT's cache. If that fails, it warns and installs with the lists that it has.
   - Keeps existing configuration files, and installs no recommended packages. needrestart does not run after an installation or a removal.
   - Does not need the package C(python3-apt).

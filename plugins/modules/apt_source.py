@@ -66,7 +66,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 known:
-  description: Whether apt knows O(packages). Check mode brings it no new lists, so that it can foresee an installation only then.
+  description: Whether apt knows O(packages). Check mode fetches no lists, so it can predict an installation only then.
   returned: success
   type: bool
 fetches:

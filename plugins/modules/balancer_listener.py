@@ -29,11 +29,11 @@ attributes:
     details: Nothing is left that would differ.
   idempotent:
     support: partial
-    details: To listen is to begin anew each time, with a new mark. Closing what is closed changes nothing.
+    details: Each run starts a new listener with a new mark. Stopping one that does not run changes nothing.
 options:
   state:
     description:
-      - V(present) listens, V(absent) ends it and tells who came.
+      - V(present) starts the listener. V(absent) stops it and returns the clients that connected.
     type: str
     choices: [present, absent]
     default: present
@@ -136,8 +136,8 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.balancer_
 def taken(port: int) -> str:
     """Why the port cannot be had."""
     return (
-        f"port {port} is taken by {listening_process(port) or 'another process'}: a listener can stand in for an API server only where none is. "
-        f"Stop what listens there, or test the living cluster without listeners"
+        f"port {port} is taken by {listening_process(port) or 'another process'}: the temporary listener needs it. "
+        f"Stop what listens there, or test the running cluster without listeners"
     )
 
 

@@ -65,7 +65,7 @@ options:
     default: ""
   ca_certificate:
     description:
-      - The CA of a living cluster, PEM.
+      - The CA of an existing cluster, PEM.
     type: str
     default: ""
   wait:

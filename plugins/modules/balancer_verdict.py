@@ -123,7 +123,7 @@ backends:
       type: str
       sample: 192.0.2.11
     reached:
-      description: Whether it is reached through the load balancer; null when nobody could tell.
+      description: Whether it is reached through the load balancer; null if that is unknown.
       type: bool
       sample: true
     reached_from:

@@ -140,7 +140,7 @@ cluster:
       type: str
     lease:
       description:
-        - The Lease of the procedures, None when none is at work - its C(procedure), the C(run) that holds it, C(since) when, and the C(steps) that it has
+        - The Lease of the procedures, None when none is running - its C(procedure), the C(run) that holds it, C(since) when, and the C(steps) that it has
           begun. Where a run ended before its procedure was done, C(run) is empty, and C(failed) says why.
       type: dict
       sample:

@@ -74,7 +74,7 @@ options:
     elements: dict
     default: []
   cluster:
-    description: The C(cluster) that M(quorum.kubeadm.cluster_info) returned, when there is a living one.
+    description: The C(cluster) that M(quorum.kubeadm.cluster_info) returned, if there is one.
     type: dict
   online:
     description: Whether to read the manifests behind URLs before a cluster is made, so that it is known whether the controller can have them.
@@ -108,8 +108,8 @@ plan:
       type: dict
     endpoint:
       description:
-        - What follows from the type of the endpoint, C(port), C(host_port), the name and the port, C(balanced), whether a
-          balancer that is not ours stands before it, C(floating), whether one of the proxies has that address at
+        - What follows from the type of the endpoint, C(port), C(host_port), the name and the port, C(balanced), whether an
+          external load balancer serves it, C(floating), whether one of the proxies has that address at
           a time, and C(mover), what moves it between them, V(keepalived) or nothing.
       type: dict
     balancer:
@@ -125,7 +125,7 @@ plan:
       description: Whether the primary has to initialise the cluster.
       type: bool
     ca_certificate:
-      description: The certificate of the living cluster's CA, empty when there is no cluster.
+      description: The certificate of the existing cluster's CA, empty when there is no cluster.
       type: str
     stale_members:
       description: C(name) and C(address) of new machines in the place of control planes that died; etcd has to forget those first.
@@ -229,7 +229,7 @@ plan:
     lease:
       description: >-
         C(run), the name of this run, by which it holds the Lease, whether an earlier run has C(left) it, and C(takes_over), the name of that run, or nothing
-        where it said itself that it failed. C(waits_for), the hosts on which something of that one may still be at work.
+        where it said itself that it failed. C(waits_for), the hosts on which its processes may still be running.
       type: dict
     words:
       description: The procedure's own words that were said with C(-e), or in the inventory, with their values.
@@ -323,7 +323,7 @@ plan:
     encryption:
       description:
         - The steps by which encryption at rest becomes what is described, as providers of each resource without their secrets - C(readable), by control plane,
-          C(written), and C(described), which is empty where nothing is to be encrypted. C(resources) are written anew before the last step, of
+          C(written), and C(described), which is empty where nothing is to be encrypted. C(resources) are rewritten before the last step, of
           which C(retired) are not described any more. C(unused) are the files of control planes that no API server is to read any more.
       type: dict
     fetch_kubeconfig_server:

@@ -36,7 +36,7 @@ todo:
   sample: [cp1, cp2, cp3]
 hosts:
   description: >-
-    What is to be done on each host of the plan - the C(components) whose files are written, whether the API server's C(certificate) is made anew, and
+    What is to be done on each host of the plan - the C(components) whose files are written, whether the API server's C(certificate) is reissued, and
     C(labels), C(taints) and C(absent_taints).
   returned: success
   type: dict

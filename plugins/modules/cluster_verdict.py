@@ -27,7 +27,7 @@ options:
     type: dict
     default: {}
   balancer:
-    description: What M(quorum.kubeadm.balancer_verdict) returned, where a load balancer stands before the API servers.
+    description: What M(quorum.kubeadm.balancer_verdict) returned, if the endpoint is a load balancer.
     type: dict
     default: {}
   proxy_variable:

@@ -24,7 +24,7 @@ options:
     type: str
     required: true
   addresses:
-    description: Its addresses. Without any there is nobody to be asked.
+    description: Its addresses. Without any, nothing is probed.
     type: list
     elements: str
     required: true

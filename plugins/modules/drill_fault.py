@@ -42,7 +42,7 @@ options:
     elements: str
     default: []
   mend_command:
-    description: The command that mends what O(break_command) broke.
+    description: The command that reverts O(break_command).
     type: list
     elements: str
     default: []

@@ -24,7 +24,7 @@ extends_documentation_fragment:
   - quorum.kubeadm.internal
 attributes:
   idempotent:
-    description: It starts anew each time with O(state=present); what does not run is not ended again.
+    description: O(state=present) restarts the load each time. Stopping a load that does not run changes nothing.
     support: partial
 options:
   api_servers:

@@ -85,7 +85,7 @@ scene:
       description: An alias of RV(scene.active_router).
       type: str
     target:
-      description: Whom the fault falls on.
+      description: The host on which the fault is injected.
       type: str
     targets:
       description: All of them, where several hosts are hit at the same time.
@@ -112,7 +112,7 @@ scene:
       type: list
       elements: str
     mend_command:
-      description: What it runs to mend it.
+      description: The command that reverts the fault.
       type: list
       elements: str
 """

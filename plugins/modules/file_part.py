@@ -23,7 +23,7 @@ options:
     type: path
     required: true
   number:
-    description: Which part, counted from 0. To write the first one begins the file anew.
+    description: Which part, counted from 0. Writing the first one truncates the file.
     type: int
     required: true
   size:

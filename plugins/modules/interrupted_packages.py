@@ -19,7 +19,7 @@ description:
 extends_documentation_fragment: quorum.kubeadm.attributes.changes
 options:
   patience:
-    description: Seconds to wait for a package manager that is at work.
+    description: Seconds to wait for a running package manager.
     type: float
     default: 600
 """

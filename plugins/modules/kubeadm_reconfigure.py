@@ -39,7 +39,7 @@ options:
     default: present
   resumed:
     description:
-      - With O(state=kept), whether the node has been out of service since an earlier run kept files on it. Those copies then remain the way back.
+      - With O(state=kept), whether the node has been out of service since an earlier run kept files on it. A rollback then uses those copies.
       - Otherwise they are dropped, since the node has served with what it has, and may have been upgraded.
     type: bool
     default: true
@@ -50,7 +50,7 @@ options:
     choices: [etcd, kube-apiserver, kube-controller-manager, kube-scheduler, kubelet]
     default: []
   certificate:
-    description: Whether to make the certificate of the API server anew, since the names in it are to be others.
+    description: Whether to reissue the API server's certificate, because its names change.
     type: bool
     default: false
   files:
@@ -76,7 +76,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 started:
-  description: The components that were started anew, or would be.
+  description: The components that were restarted, or would be.
   returned: success
   type: list
   elements: str
@@ -156,7 +156,7 @@ def differences(change: Change) -> list[dict[str, str]]:
     shown = [
         {"before_header": file["path"], "after_header": file["path"], "before": file["there"] or "", "after": file["wanted"]} for file in change.files
     ]
-    return [*shown, *([{"prepared": "the API server's certificate is made anew\n"}] if change.certificate else [])]
+    return [*shown, *([{"prepared": "the API server's certificate is reissued\n"}] if change.certificate else [])]
 
 
 def main() -> None:

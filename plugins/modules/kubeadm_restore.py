@@ -50,7 +50,7 @@ options:
     required: true
   run:
     description:
-      - The name of the run, by which it holds the Lease of the procedures when the control plane is there. M(quorum.kubeadm.procedure_lease) lets go of it
+      - The name of the run, by which it holds the Lease of the procedures when the control plane is there. M(quorum.kubeadm.procedure_lease) releases it
         when the other control planes have joined.
     type: str
     required: true

@@ -19,7 +19,7 @@ description:
   - Keeps installed programs, containerd and its images, the logs in C(/var/log/pods), etcd snapshots, and the swap settings.
   - Does not remove the node from the cluster. M(quorum.kubeadm.etcd_member) and M(quorum.kubeadm.lost_node) do that on a remaining control plane.
   - The next run completes an interrupted one. Until then, M(quorum.kubeadm.node_info) reports the host as half joined.
-extends_documentation_fragment: quorum.kubeadm.attributes.changes
+extends_documentation_fragment: [quorum.kubeadm.attributes.changes, quorum.kubeadm.cluster.pod_subnets]
 options:
   state:
     description:
@@ -27,11 +27,6 @@ options:
     type: str
     choices: [stopped, clean]
     default: clean
-  pod_subnets:
-    description: The networks of the pods. Routes into them go, and interfaces that have an address there and are no hardware.
-    type: list
-    elements: str
-    default: []
   files:
     description: Further files that are there for the node alone, such as keys that its API server reads.
     type: list

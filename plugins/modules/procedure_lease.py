@@ -22,7 +22,7 @@ extends_documentation_fragment:
 options:
   state:
     description:
-      - V(held) takes the Lease, or says one more O(step) of a run that has it. V(free) deletes it. V(marked) lets go of it and says why the procedure
+      - V(held) takes the Lease, or records another O(step) of a run that has it. V(free) deletes it. V(marked) releases it and records why the procedure
         is not done (O(failed)); the next run of the same procedure takes it.
     type: str
     choices: [held, free, marked]

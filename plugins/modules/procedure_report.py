@@ -53,7 +53,7 @@ EXAMPLES = r"""
     measured: "{{ measured_records.results }}"
   register: report
 
-- name: Require that nobody noticed
+- name: Require that no client was affected
   ansible.builtin.assert:
     that: report.cost.total.lost_twice == 0 and report.cost.lost_writes == 0
 """

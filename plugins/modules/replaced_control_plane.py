@@ -18,13 +18,9 @@ description:
   - Removes the pod network's interfaces, routes, rules and files, because a node that joins again gets other pod addresses.
 extends_documentation_fragment:
   - quorum.kubeadm.attributes.changes
+  - quorum.kubeadm.cluster.pod_subnets
   - quorum.kubeadm.internal
 options:
-  pod_subnets:
-    description: The networks of the pods. Routes into them go, and interfaces that have an address there and are no hardware.
-    type: list
-    elements: str
-    default: []
   cri_socket:
     description: The socket of the container runtime.
     type: str

@@ -38,7 +38,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 started:
-  description: The components that were started anew, or would be.
+  description: The components that were restarted, or would be.
   returned: success
   type: list
   elements: str
@@ -94,7 +94,7 @@ def main() -> None:
         started = bring_up(module.params["timeout"], module.check_mode, run)
     except (NotUp, OSError) as error:
         module.fail_json(msg=str(error))
-    module.exit_json(changed=bool(started), started=started, diff={"prepared": "".join(f"{one}: started anew\n" for one in started)} if started else {})
+    module.exit_json(changed=bool(started), started=started, diff={"prepared": "".join(f"{one}: restarted\n" for one in started)} if started else {})
 
 
 if __name__ == "__main__":

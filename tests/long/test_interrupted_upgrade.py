@@ -146,7 +146,7 @@ def test_killed_while_images_are_loaded_it_is_taken_back_and_a_setting_corrected
     cluster.inventory.describe({})
     # Of the moments, this one lasts longest.
     run, _ = upgrade_until(cluster, "images are loaded")
-    cluster.refuses("reboot", reboot_all="yes").says("upgrade is at work")
+    cluster.refuses("reboot", reboot_all="yes").says("upgrade is running")
     kill(run)
 
     # As after an upgrade that has failed for a setting which the new version does not have.

@@ -58,7 +58,7 @@ def leaderless(before: Mapping[str, str], now: Mapping[str, str]) -> list[str]:
     When the leader has just gone with its control plane, the next one waits until the Lease has expired, 15 seconds. Until then nobody takes a pod that was
     moved away out of its Service, or starts another one.
     """
-    return [f"nobody leads {name} at the moment" for name, renewed in now.items() if before.get(name) == renewed]
+    return [f"{name} has no leader at the moment" for name, renewed in now.items() if before.get(name) == renewed]
 
 
 def others_serve(nodes: Iterable[Node], without: str, absent: Collection[str] = ()) -> list[Node]:

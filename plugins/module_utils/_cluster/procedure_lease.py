@@ -49,7 +49,7 @@ def refusal(before: KubernetesObject | None, run: str, takes_over: str) -> str:
     if holder in ("", run, takes_over):
         return ""
     procedure = before["metadata"].get("annotations", {}).get(PROCEDURE, "a procedure") if before else ""
-    return f"{procedure} is at work on this cluster meanwhile, begun by {holder}: wait until it has ended"
+    return f"{procedure} is already running on this cluster, started by {holder}: wait until it has ended"
 
 
 def work(kubectl: Kubectl, given: dict[str, Any], check_mode: bool, now: datetime) -> bool:

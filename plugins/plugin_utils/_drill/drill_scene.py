@@ -128,7 +128,7 @@ def set_scene(
     if not targets and what.target != "active_router":
         problems.append("etcd has no leader on a control plane")
     if not watching:
-        problems.append(f"nobody outside {target} is left to measure")
+        problems.append(f"no host other than {target} is left to measure from")
     return Scene(
         problems=problems,
         active_router=active_router,

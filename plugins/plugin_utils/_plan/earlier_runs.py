@@ -21,7 +21,7 @@ def check_lease(situation: Situation) -> Iterator[Problem]:
     lease, procedure = situation.lease, situation.request.procedure
     if lease is None:
         return
-    what, by = f"{lease['procedure']} is at work", f"begun at {lease['since']} by {lease['run']}"
+    what, by = f"{lease['procedure']} is running", f"begun at {lease['since']} by {lease['run']}"
     dead = f"if that run is dead, add -e {TAKEOVER}=yes"
     if situation.request.lease_verdict == "alive":
         yield Problem("this cluster", f"{what}, {by}", "wait until it has ended")

@@ -63,7 +63,7 @@ MINORS: Mapping[int, Minor] = {
         # Not every release of etcd is promoted to registry.k8s.io. This one was, for kubeadm (kubernetes#138746).
         etcd_before="3.6.11-0",
         removed_settings=(
-            RemovedSetting("kubeadm.k8s.io/v1beta3", "the API version v1beta3", "write it anew in v1beta4 by `kubeadm config migrate` of Kubernetes 1.36"),
+            RemovedSetting("kubeadm.k8s.io/v1beta3", "the API version v1beta3", "convert it to v1beta4 with `kubeadm config migrate` of Kubernetes 1.36"),
             RemovedSetting(
                 "name: experimental-",
                 "a flag of etcd that begins with experimental-",

@@ -60,7 +60,7 @@ def download(url: str, timeout: float) -> str:
         raise Unreadable(f"{url} answered {error.code} {error.reason}: write a URL or path the controller can read") from error
     except (URLError, SSLValidationError, UrlConnectionError, OSError) as error:
         reason = getattr(error, "reason", None) or error
-        raise Unreadable(f"{url} cannot be read from the controller: {reason}; a path or a mirror's URL may stand in its place") from error
+        raise Unreadable(f"{url} cannot be read from the controller: {reason}; a path or a mirror's URL can be used instead") from error
 
 
 def texts(path: Path, source: str) -> List[Tuple[str, str]]:

@@ -131,7 +131,7 @@ def _too_old(hosts: Mapping[str, str], version: str, floor: str, by_tag: bool) -
     instead = "delete etcd.local.imageTag from cluster_kubeadm_config, and the upgrade raises etcd itself; or " if by_tag else ""
     return Problem(
         ", ".join(hosts),
-        f"etcd {', '.join(dict.fromkeys(hosts.values()))} stands in the way of Kubernetes {version}, whose etcd wants every member to be {floor} or later",
+        f"etcd {', '.join(dict.fromkeys(hosts.values()))} is too old for Kubernetes {version}, whose etcd requires every member to be {floor} or later",
         f"{instead}raise etcd first: write cluster_kubeadm_config: {{etcd: {{local: {{imageTag: {floor}-0}}}}}}, or a later tag, with the version that the "
         "cluster has, run `ansible-playbook quorum.kubeadm.reconfigure`, and take the tag out again when you raise the version",
     )

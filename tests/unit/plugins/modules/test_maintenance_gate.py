@@ -37,7 +37,7 @@ def test_a_lease_that_nobody_renews_has_no_leader(root: Path) -> None:
     before = renewals(Asked(), root)  # type: ignore[arg-type]
     assert set(before) == {"kube-controller-manager", "kube-scheduler"}
     renewed = {**before, "kube-scheduler": "2026-12-17T20:20:02.000000Z"}
-    assert leaderless(before, renewed) == ["nobody leads kube-controller-manager at the moment"]
+    assert leaderless(before, renewed) == ["kube-controller-manager has no leader at the moment"]
     assert leaderless(before, {name: f"{moment} later" for name, moment in before.items()}) == []
 
 

@@ -95,7 +95,7 @@ def test_the_first_run_gets_it_and_says_what_it_begins() -> None:
 def test_a_second_run_does_not_get_it() -> None:
     server = ApiServer(HELD)
     for state in ("held", "marked"):
-        with pytest.raises(KubectlError, match="reboot is at work on this cluster meanwhile, begun by x: wait until it has ended"):
+        with pytest.raises(KubectlError, match="reboot is already running on this cluster, started by x: wait until it has ended"):
             server.work(run="y", state=state, failed="no")
     assert not server.work(run="y", state="free") and not server.changed
 
@@ -105,7 +105,7 @@ def test_a_dead_runs_is_taken_over_with_its_steps() -> None:
     assert server.work(run="y", takes_over="x", procedure="upgrade")
     assert server.told and server.told["run"] == "y" and server.told["procedure"] == "upgrade" and server.told["steps"] == ["2026-11-28T16:53:28Z enters cp1"]
     # Another one was quicker.
-    with pytest.raises(KubectlError, match="upgrade is at work"):
+    with pytest.raises(KubectlError, match="upgrade is already running"):
         server.work(run="z", takes_over="x")
 
 
@@ -120,7 +120,7 @@ def test_two_that_find_none_do_not_both_get_it() -> None:
         return answer
 
     server.run = slowly  # type: ignore[method-assign]
-    with pytest.raises(KubectlError, match="reboot is at work on this cluster meanwhile, begun by x"):
+    with pytest.raises(KubectlError, match="reboot is already running on this cluster, started by x"):
         server.work(run="y")
 
 

@@ -1906,7 +1906,7 @@ def test_etcd_is_raised_in_the_second_round_of_a_path() -> None:
 
 def test_etcd_is_not_raised_against_a_tag_of_the_users() -> None:
     (said,) = refusals(with_etcd(*KUBEADMS_ETCD), inputs={"cluster_kubeadm_config": {"etcd": {"local": {"imageTag": "3.6.8-0"}}}})
-    assert "etcd 3.6.8 stands in the way" in said and "delete etcd.local.imageTag" in said
+    assert "etcd 3.6.8 is too old" in said and "delete etcd.local.imageTag" in said
 
 
 @pytest.mark.parametrize("holder", ["1.37.2", "1.36.5", None])
@@ -1960,7 +1960,7 @@ def test_what_stands_in_the_way_of_an_upgrade_is_told_all_at_once() -> None:
         "PodDisruptionBudget shop/web: lets none of its 2 pods go (0 are healthy, 1 have to be), so no node that has one can be drained; repair its pods",
         "cp2: its API server is not ready (refused)",
         "etcd member cp3: is not healthy",
-        "cp1, cp2, cp3: etcd 3.5.24 stands in the way of Kubernetes 1.37.2",
+        "cp1, cp2, cp3: etcd 3.5.24 is too old for Kubernetes 1.37.2",
         "cp1: a client uses ipaddresses of networking.k8s.io/v1beta1 (removed in 1.37), which Kubernetes 1.37.2 does not have",
         "cluster_calico_version: the cluster has Calico 3.31.7, which is not tested with Kubernetes 1.37.2; raise it to 3.32 first",
         "w1: /var/lib/containerd has 120 MB left, and the upgrade takes up to 300 MB",
@@ -2018,7 +2018,7 @@ def test_what_a_minor_version_takes_away_is_no_reason_to_stop(cluster: dict[str,
         (
             {**at("1.36.5"), "cluster": {**at("1.36.5")["cluster"], "lease": LEASE}},
             {"lease_verdict": "alive"},
-            f"this cluster: reboot is at work, begun at 2026-11-28T16:53:28Z by {RUN}; wait until it has ended",
+            f"this cluster: reboot is running, begun at 2026-11-28T16:53:28Z by {RUN}; wait until it has ended",
         ),
     ],
 )
@@ -2187,7 +2187,7 @@ def test_a_node_that_nobody_puts_back_is_not_forgotten(differs: dict[str, Any], 
     ("lease", "verdict", "procedure", "words", "refusal"),
     [
         (None, "unknown", "reboot", {}, None),
-        (LEASE, "alive", "reboot", {}, f"this cluster: reboot is at work, begun at 2026-11-28T16:53:28Z by {RUN}; wait until it has ended"),
+        (LEASE, "alive", "reboot", {}, f"this cluster: reboot is running, begun at 2026-11-28T16:53:28Z by {RUN}; wait until it has ended"),
         (LEASE, "dead", "reboot", {}, None),
         (LEASE, "own", "reboot", {}, None),
         (
@@ -2195,7 +2195,7 @@ def test_a_node_that_nobody_puts_back_is_not_forgotten(differs: dict[str, Any], 
             "unknown",
             "reboot",
             {},
-            f"this cluster: reboot is at work, begun at 2026-11-28T16:53:28Z by {RUN}, and this controller cannot tell whether that run is alive; "
+            f"this cluster: reboot is running, begun at 2026-11-28T16:53:28Z by {RUN}, and this controller cannot tell whether that run is alive; "
             "wait until it has "
             "ended; if that run is dead, add -e procedure_takeover=yes",
         ),
@@ -2219,7 +2219,7 @@ def test_a_node_that_nobody_puts_back_is_not_forgotten(differs: dict[str, Any], 
             "to leave it as it is",
         ),
         ({**LEASE, "run": "", "failed": "cp1: it does not boot"}, "unknown", "reboot", {}, None),
-        (LEASE, "alive", "site", {}, f"this cluster: reboot is at work, begun at 2026-11-28T16:53:28Z by {RUN}; wait until it has ended"),
+        (LEASE, "alive", "site", {}, f"this cluster: reboot is running, begun at 2026-11-28T16:53:28Z by {RUN}; wait until it has ended"),
         # What a dead run has left is nothing in the way of a host that joins.
         (LEASE, "dead", "site", {}, None),
         # Who changes nothing that a procedure changes is not kept away.
@@ -2246,7 +2246,7 @@ def test_a_machine_that_did_not_answer_is_not_waited_for_when_a_dead_run_is_take
 
 def test_a_living_run_is_not_taken_over_even_on_request() -> None:
     asked = request(procedure="reboot", found=living(), cluster=cluster(lease=LEASE), words={"procedure_takeover": "yes"}, lease_verdict="alive")
-    with pytest.raises(Refused, match="reboot is at work"):
+    with pytest.raises(Refused, match="reboot is running"):
         make_plan(asked)
 
 

@@ -104,7 +104,7 @@ def test_probes_are_outside_the_fault(options: dict[str, Any], probes: list[str]
 
 
 def test_nobody_is_left_to_measure() -> None:
-    assert scene("haproxy_killed", probes=["cp2"])["problems"] == ["nobody outside cp2 is left to measure"]
+    assert scene("haproxy_killed", probes=["cp2"])["problems"] == ["no host other than cp2 is left to measure from"]
 
 
 def test_etcd_without_a_leader() -> None:

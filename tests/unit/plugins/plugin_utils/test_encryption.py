@@ -157,7 +157,7 @@ def test_a_run_that_was_killed_at_the_last_step_is_seen_to_its_end() -> None:
     done: dict[str, Any] = {"found": encrypting(secrets("new", "identity")), "procedure": "rotate_encryption_key", "inputs": keys(NEW, OLD)}
     assert plan(**done, cluster={**CLUSTER, "lease": lease}, lease_verdict="dead")["todo"] == list(CONTROL_PLANES)
     assert plan(**done, cluster=CLUSTER, words={"encryption_rewrite": "yes"})["todo"] == list(CONTROL_PLANES)
-    with pytest.raises(Refused, match="reboot is at work"):
+    with pytest.raises(Refused, match="reboot is running"):
         plan(**done, cluster={**CLUSTER, "lease": LEASE}, lease_verdict="alive")
 
 

@@ -450,7 +450,7 @@ RESET_REFUSED: list[tuple[str, Any, dict[str, Any], str]] = [
     ),
     ("a part of it", "kubernetes", {"run": ("w1", "w2")}, "cp1, cp2, cp3 and w3: belongs to the cluster, but this run excludes it; run without --limit"),
     ("a silent host", "kubernetes", {"found": {**living(), "w3": None}}, "w3: could not be reached or read"),
-    ("a living run", "kubernetes", {"cluster": cluster(lease=LEASE), "lease_verdict": "alive"}, "this cluster: reboot is at work"),
+    ("a living run", "kubernetes", {"cluster": cluster(lease=LEASE), "lease_verdict": "alive"}, "this cluster: reboot is running"),
 ]
 
 

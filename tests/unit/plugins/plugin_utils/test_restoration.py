@@ -112,7 +112,7 @@ def test_what_a_control_plane_has_of_the_cluster_is_not_in_its_own_way() -> None
 def test_nothing_is_replaced_while_a_procedure_works_on_it() -> None:
     asked: dict[str, Any] = {"cluster": {**CLUSTER, "lease": LEASE}, "words": {"restore_over": "kubernetes"}}
     assert restored(living(), lease_verdict="dead", **asked)["lease"]["takes_over"] == ""
-    assert "reboot is at work" in refused(living(), lease_verdict="alive", **asked)[0]
+    assert "reboot is running" in refused(living(), lease_verdict="alive", **asked)[0]
 
 
 def test_what_a_killed_run_has_begun_to_restore_is_begun_again() -> None:
@@ -130,7 +130,7 @@ def test_what_a_killed_run_has_restored_is_gone_on_with() -> None:
     assert plan["restore"] is None and plan["joining"] == ["cp2", "cp3"] and plan["lease"]["takes_over"] == "controller/1/2/3/4"
     # Another snapshot may have been named this time.
     assert any("goes on with its work, whatever -e restore names" in warning and "restore_over=kubernetes" in warning for warning in plan["warnings"])
-    with pytest.raises(Refused, match="restore is at work"):
+    with pytest.raises(Refused, match="restore is running"):
         make_plan(request(found=found, cluster=cluster, procedure="restore", lease_verdict="alive"))
 
 
