@@ -332,7 +332,7 @@ def test_members_with_enough_to_give_back_are_defragmented(words: dict[str, Any]
 def test_a_threshold_is_a_number() -> None:
     with pytest.raises(Refused, match="- -e etcd_defragment_above: is '100 MB'; write a whole number"):
         plan(found=living(), cluster=CLUSTER, procedure="etcd_defragment", words={"etcd_defragment_above": "100 MB"})
-    with pytest.raises(Refused, match="- -e reboot_timeout: is '20m'; write a whole number"):
+    with pytest.raises(Refused, match="- -e reboot_timeout: is '20m'; the unit is seconds: write 1200"):
         plan(found=living(), cluster=CLUSTER, procedure="reboot", words={"reboot_timeout": "20m"})
 
 
@@ -1129,7 +1129,7 @@ REFUSED = [
     ("a budget without an end", {"inputs": {"cluster_failover_budget": float("inf")}}, "cluster_failover_budget", "inf is not a valid duration"),
     ("checks that are too quick", {"inputs": {"cluster_proxy_check_interval": 20}}, "cluster_proxy_check_interval", "too small for a TLS handshake"),
     ("no budget", {"inputs": {"cluster_failover_budget": 0}}, "cluster_failover_budget", "0 is not a valid duration"),
-    ("text for a budget", {"inputs": {"cluster_failover_budget": "1 s"}}, "cluster_failover_budget", 'is the text "1 s"; write a number'),
+    ("text for a budget", {"inputs": {"cluster_failover_budget": "1 s"}}, "cluster_failover_budget", 'is the text "1 s"; the unit is seconds: write 1'),
     ("an election before the heartbeats", {"inputs": {"cluster_etcd_election_timeout": 400}}, "cluster_etcd_election_timeout", "from 500 to 50000"),
     ("adverts between the steps", {"inputs": {"cluster_vrrp_advert_interval": 105}}, "cluster_vrrp_advert_interval", "in steps of ten"),
     ("a certificate without its key", {"inputs": {"cluster_proxy_check_certificate": "not-for-print"}}, "cluster_proxy_check_certificate", "with its key"),
