@@ -18,8 +18,8 @@ description:
   - It works with every stdout callback. The page C(docs/operations/output.md) describes the keys.
 options:
   result_file:
-    description: Path of the file, which is replaced. By default no file is written.
-    type: path
+    description: Path of the file, which is replaced. Without it, or if it is empty, no file is written.
+    type: str
     env:
       - name: QUORUM_RESULT_FILE
     ini:

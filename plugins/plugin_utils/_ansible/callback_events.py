@@ -29,7 +29,8 @@ class TaskText(str):
 
 def is_ours(play: Any) -> bool:
     """Whether a play is written in one of the collection's playbooks."""
-    return Path(play.get_path().rpartition(":")[0]).resolve().is_relative_to(COLLECTION / "playbooks")
+    file = play.get_path().rpartition(":")[0]  # an ad hoc command has none
+    return bool(file) and Path(file).resolve().is_relative_to(COLLECTION / "playbooks")
 
 
 def one_line(name: object) -> str:

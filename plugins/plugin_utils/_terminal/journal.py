@@ -106,11 +106,13 @@ class Journal:
         """A task has ended on a host. Return the notes that this has made, or added the host to."""
         phase, task = self.phases[-1], outcome.task
         self.hosts.add(outcome.host)
+        host = outcome.machine if task.once else outcome.host
         self.unreachable.discard(outcome.host)
         if outcome.status != "skipped" and not task.is_builtin(*BOOKKEEPING):
-            phase.hosts.add(outcome.machine if task.once else outcome.host)
+            phase.hosts.add(host)
         if outcome.changed and (outcome.status == "ok" or outcome.ignored):
-            phase.changes.setdefault(task.name, []).append(outcome.machine if task.once else outcome.host)
+            phase.changes.setdefault(task.name, []).append(host)
+            self.hosts.add(host)
         notes = [self.note("warning", outcome, as_text(text)) for text in outcome.result.get("warnings") or ()]
         if outcome.status == "unreachable":
             notes.append(self._unreachable(outcome))

@@ -109,7 +109,11 @@ class Progress:
     def flush(self, now: float) -> None:
         """Print what is held back."""
         held, self._held = self._held, []
-        texts = [text for one in held for text in (self._texts_of(one) if isinstance(one, Note) else [one])]
+        texts: list[Text] = []
+        for one in held:
+            new = list(self._texts_of(one)) if isinstance(one, Note) else [one]
+            stands_apart = isinstance(one, Note) and one.kind not in ("warning", "message")
+            texts += [Text(""), *new] if texts and new and stands_apart else new
         if texts:
             self._print([*self._quiet_line(), *[Text("")] * (not self._after_text and self._has_shown), *texts], now, is_text=True)
 

@@ -83,7 +83,7 @@ class Result:
 
 def write(path: str, document: dict[str, Any]) -> None:
     """Replace a file in one step, so that a reader never sees half of it. Raise OSError if that is not possible."""
-    target = Path(path).resolve()
+    target = Path(os.path.expanduser(path)).resolve()
     if target.exists() and not target.is_file():
         raise OSError(0, "It is not a regular file")
     descriptor, temporary = tempfile.mkstemp(dir=target.parent, prefix=f".{target.name}.")

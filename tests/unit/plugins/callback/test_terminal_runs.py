@@ -11,11 +11,13 @@ import json
 import os
 import pty
 import re
+import select
 import signal
 import struct
 import subprocess
 import sys
 import termios
+import time
 from pathlib import Path
 
 import pytest
@@ -61,8 +63,8 @@ def run(directory, *arguments, **named):
     return done.returncode, done.stdout.decode(), json.loads(file.read_text()) if file.exists() else None
 
 
-def run_on_terminal(directory, plays, answers, **variables):
-    """What a terminal of 60 columns receives. `answers` are pairs of a text to wait for, and what to type then."""
+def run_on_terminal(directory, plays, cue, react, **variables):
+    """What a terminal of 60 columns receives. From the text `cue` on, `react` is called with the process and the terminal until it returns True."""
     ours, theirs = pty.openpty()
     fcntl.ioctl(theirs, termios.TIOCSWINSZ, struct.pack("HHHH", 24, 60, 0, 0))
     options = command(directory, plays, hosts=["w1"], **variables)
@@ -71,11 +73,14 @@ def run_on_terminal(directory, plays, answers, **variables):
     received = b""
     with subprocess.Popen(**options, stdin=theirs, stdout=theirs, stderr=theirs) as process:
         os.close(theirs)
+        deadline, has_reacted = time.monotonic() + 120, False
         with contextlib.suppress(OSError):
-            while chunk := os.read(ours, 4096):
-                received += chunk
-                if answers and answers[0][0].encode() in received:
-                    answers.pop(0)[1](process)
+            while time.monotonic() < deadline:
+                if select.select([ours], [], [], 0.2)[0]:
+                    received += os.read(ours, 4096)
+                elif cue.encode() in received and not has_reacted:
+                    has_reacted = react(process, ours)
+            process.terminate()
     os.close(ours)
     return received.decode()
 
@@ -204,16 +209,34 @@ def test_a_result_file_that_cannot_be_written_ends_the_run_at_once(tmp_path):
     assert "The result cannot be written to" in output and "hello" not in output
 
 
+def test_an_empty_name_means_no_result_file(tmp_path):
+    status, output, result = run(tmp_path, SAY, QUORUM_RESULT_FILE="")
+    assert (status, result) == (0, None) and "w1, w2: hello" in output
+
+
+def test_a_prompt_is_not_held_back_or_overwritten(tmp_path):
+    def answer(process, terminal):
+        # Again and again, since Ansible discards what is typed before it reads.
+        os.write(terminal, b"\r")
+
+    plays = [{"name": "Ask", "tasks": [named("Say", debug={"msg": "hello"}), named("Ask", pause={"prompt": "Go on?"})]}]
+    received = run_on_terminal(tmp_path, plays, "Go on?:", answer)
+    assert received.index("hello") < received.index("Go on?") < received.index("Finished in") and "… w1: Ask" not in received
+
+
 def test_a_terminal_has_a_status_line_until_ctrl_c(tmp_path):
-    def interrupt(process):
-        assert json.loads((tmp_path / "result.json").read_text())["status"] == "running"
+    before = {}
+
+    def interrupt(process, _terminal):
+        before.update(json.loads((tmp_path / "result.json").read_text()))
         process.send_signal(signal.SIGINT)
+        return True
 
     plays = [{"name": "Wait", "tasks": [named("Say", debug={"msg": "word " * 20}), named("Wait for the node", wait_for={"timeout": 60})]}]
-    received = run_on_terminal(tmp_path, plays, [("… w1: Wait for the node", interrupt)], NO_COLOR="1")
+    received = run_on_terminal(tmp_path, plays, "… w1: Wait for the node", interrupt, NO_COLOR="1")
     assert re.search(r"\r\x1b\[K +\d:\d\d  … w1: Wait for the node", received)
     lines = [line.rpartition("\r\x1b[K")[2] for line in received.split("\r\n")]
     assert "\x1b" not in "".join(lines) and max(map(len, lines)) <= 60
     assert "".join(lines).count("word") == 20
     assert re.match(r"Stopped after \d:\d\d, during: w1: Wait for the node", lines[-2]) and lines[-1] == ""
-    assert json.loads((tmp_path / "result.json").read_text())["status"] == "interrupted"
+    assert (before["status"], json.loads((tmp_path / "result.json").read_text())["status"]) == ("running", "interrupted")
