@@ -104,7 +104,7 @@ plan:
     inputs:
       description:
         - The inputs of the whole cluster by their names in C(docs/reference/inputs.md) without C(cluster_), with their defaults, and with C(~) in paths
-          of the controller resolved; secrets are left out.
+          of the controller resolved; secrets are left out. Without an endpoint, C(endpoint_name) is the address of the control plane.
       type: dict
     endpoint:
       description:

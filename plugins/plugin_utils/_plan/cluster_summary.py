@@ -51,7 +51,8 @@ def summary(plan: Mapping[str, Any], check_mode: bool, verify: str, is_as_descri
     kubeconfig = inputs["fetch_kubeconfig_to"] or f"/root/.kube/config on {', '.join(serving)}; set cluster_fetch_kubeconfig_to for a copy here"
     done = "is built" if plan["initialise"] else "has grown" if plan["joining"] else "is complete again"
     heading = f"{cluster} {'is restored' if plan['restore'] else done}"
-    ready = "; its nodes are NotReady until you bring up a pod network" if inputs["pod_network"] == "none" else ", and every node of this run is Ready"
+    waiting = "; its nodes are NotReady until you bring up a pod network" if plan["initialise"] else "; new nodes are Ready once your pod network runs there"
+    ready = waiting if inputs["pod_network"] == "none" else ", and every node of this run is Ready"
     return [
         f"Done: {heading}{ready}.",
         *aligned([*rows, (["kubeconfig"], kubeconfig), (["verify it by"], verify)]),

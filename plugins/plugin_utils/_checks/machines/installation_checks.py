@@ -57,8 +57,10 @@ def _programs(situation: Situation, host: Host) -> Iterator[Advice]:
 
 
 def _runtime(situation: Situation, host: Host) -> Iterator[Advice]:
-    """A node that is to get images, or a kubelet of another version, and has a runtime of its own."""
+    """A node that is to get images, or a kubelet of another version, and has another runtime than ours."""
     inputs, found = situation.inputs, host.found
+    if not host.has_own_runtime and host.state not in MEMBER_STATES and not has_usual_containerd(host):
+        yield f"has the criSocket {cri_socket(host)}, and would get containerd", "leave it out, or write cluster_container_runtime: existing"
     if found is None or not host.has_own_runtime:
         return
     if not cri_socket(host):

@@ -50,7 +50,7 @@ def test_a_cluster_that_was_built() -> None:
 def test_a_cluster_that_has_grown() -> None:
     grown = plan(joining_control_planes=["cp3"], joining_workers=["w2"], inputs={"fetch_kubeconfig_to": "/home/me/kubeconfig", "pod_network": "none"})
     assert summary(grown, False, COMMAND)[:4] == [
-        "Done: the cluster kubernetes (Kubernetes 1.37.2) has grown; its nodes are NotReady until you bring up a pod network.",
+        "Done: the cluster kubernetes (Kubernetes 1.37.2) has grown; new nodes are Ready once your pod network runs there.",
         "  cp3           joined as a control plane",
         "  w2            joined as a worker",
         "  kubeconfig    /home/me/kubeconfig",

@@ -257,6 +257,22 @@ def test_a_new_host_has_the_runtime_that_it_is_said_to_have():
     assert "no running container runtime" in refusal(world)
     world["hosts"]["w3"]["cluster_kubeadm_node_config"] = {"nodeRegistration": {"criSocket": CRIO}}
     assert plan(**world)["nodes"]["w3"]["existing_runtime"] == CRIO
+    del world["hosts"]["w3"]["cluster_container_runtime"]
+    assert f"w3: has the criSocket {CRIO}, and would get containerd" in refusal(world)
+
+
+@pytest.mark.parametrize("procedure", ["site", "verify", "reconfigure"])
+def test_the_owners_encryption_and_oidc_are_described_by_their_flags(procedure):
+    file = "/etc/kubernetes/enc/enc.yaml"
+    server = {
+        "extraArgs": [{"name": "encryption-provider-config", "value": file}, {"name": "oidc-issuer-url", "value": "https://id.example.org"}],
+        "extraVolumes": [{"name": "enc", "hostPath": "/etc/kubernetes/enc", "mountPath": "/etc/kubernetes/enc", "readOnly": True}],
+    }
+    server["extraArgs"].append({"name": "oidc-client-id", "value": "kubernetes"})
+    world = by_hand({"cluster_kubeadm_config": {"apiServer": server}})
+    world["found"]["cp1"]["encryption"] = {"flag": file, "layout": None}
+    made = plan(**world, procedure=procedure)
+    assert made["kubeadm"]["cluster_configuration"]["apiServer"] == {"certSANs": [], **server} and not made["encryption"]["described"]
 
 
 def test_the_owners_containerd_loses_nothing():
