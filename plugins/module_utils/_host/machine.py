@@ -149,12 +149,21 @@ def outward_address(targets: Iterable[tuple[socket.AddressFamily, str]] = ((sock
 
 def parse_listeners(text: str) -> list[Socket]:
     """Read /proc/net/tcp or tcp6: the sockets that listen."""
+    return _sockets(text, "0A", 1)
+
+
+def parse_peers(text: str) -> list[Socket]:
+    """Read the same: the established connections, each with the address and port of its other end."""
+    return _sockets(text, "01", 2)
+
+
+def _sockets(text: str, state: str, column: int) -> list[Socket]:
     sockets = []
     for line in text.splitlines()[1:]:
         fields = line.split()
-        if len(fields) < 10 or fields[3] != "0A":
+        if len(fields) < 10 or fields[3] != state:
             continue
-        address, port = fields[1].rsplit(":", 1)
+        address, port = fields[column].rsplit(":", 1)
         # The kernel prints each 32 bit word in the byte order of the machine, which is little-endian wherever Kubernetes runs but s390x.
         words = [bytes.fromhex(address[start : start + 8])[::-1] for start in range(0, len(address), 8)]
         listens_on = ipaddress.ip_address(b"".join(words))

@@ -89,7 +89,7 @@ class Trial:
             if files:
                 # The kubelet sees the manifest and makes the pod anew.
                 static_pods.wait_up(component, before, self.timeout, self.root)
-            elif static_pods.outdated(self.root, [component], RELOAD):
+            elif (change.certificate and component == KUBE_APISERVER) or static_pods.outdated(self.root, [component], RELOAD):
                 static_pods.start_anew(component, self.timeout, self.root)
             else:
                 # It may be an earlier run that has written its file, and was killed.

@@ -112,12 +112,21 @@ def is_outdated(process: Process, root: Path = Path("/"), patience: float = 0.0,
     AuthenticationConfiguration is another than at its start (pkg/kubeapiserver/options/authentication.go of k8s.io/kubernetes v1.37.2).
     """
     newer = [path for path in files_read(process.command, root) if path.stat().st_mtime > process.started]
+    if newer and _has_loaded_certificate(process, newer, root):
+        return False
     flags = [flag for flag in RELOADED_FLAGS if flag != FILE_FLAG or f"--{RELOAD_FLAG}=true" in process.command]
     reloaded = files_read([word for word in process.command if word.lstrip("-").partition("=")[0] in flags], root)
     if not newer or any(path not in reloaded for path in newer):
         return bool(newer)
     server = read_api_server(root)
     return server is None or not wait_until(lambda: _has_read(root, server, newer), Deadline(patience), 1.0, sleep)
+
+
+def _has_loaded_certificate(process: Process, newer: Sequence[Path], root: Path) -> bool:
+    """Tell whether these files are only an API server's serving certificate and key, which it watches, and it shows that certificate."""
+    others = files_read([word for word in process.command if not word.startswith(("--tls-cert-file=", "--tls-private-key-file="))], root)
+    is_api_server = os.path.basename(process.command[0]) == KUBE_APISERVER and read_api_server(root) is not None
+    return is_api_server and not set(newer) & set(others) and why_not_served(KUBE_APISERVER, root) is None
 
 
 def _has_read(root: Path, server: ApiServer, files: Sequence[Path]) -> bool:

@@ -56,7 +56,11 @@ def _backup_path(file: TextFile) -> Path | None:
     content = Path(file.path).read_bytes()
     if content == file.content.encode() or is_unedited(file.path, content):
         return None
-    return DIRECTORY / BACKUPS / f"{os.path.abspath(file.path).lstrip('/')}.{_checksum(content)[:8]}"
+    return _place(os.path.abspath(file.path), content)
+
+
+def _place(name: str, content: bytes) -> Path:
+    return DIRECTORY / BACKUPS / f"{name.lstrip('/')}.{_checksum(content)[:8]}"
 
 
 def _private_directory(name: str) -> None:
@@ -71,6 +75,21 @@ def _copy(source: str, backup: Path) -> None:
     os.chown(beside, status.st_uid, status.st_gid)
     shutil.copystat(source, beside)
     replace(beside, backup)
+
+
+def keep_copy(path: Path) -> str:
+    """Copy a file to the backups, whoever wrote it, and return where it is."""
+    backup = _place(os.path.abspath(path), path.read_bytes())
+    _copy(str(path), backup)
+    return str(backup)
+
+
+def keep_text(name: str, text: str) -> None:
+    """Put a text that is in no file among the backups."""
+    _private_directory(BACKUPS)
+    backup = _place(name, text.encode())
+    backup.parent.mkdir(parents=True, exist_ok=True)
+    backup.write_text(text, encoding="utf-8")
 
 
 def _remember(file: TextFile) -> None:

@@ -73,7 +73,7 @@ def put_back(root: Path) -> list[str]:
 def write(target: Path, content: bytes, mode: int, owner: tuple[int, int] = (0, 0)) -> None:
     """Write a file in one step. What is beside it meanwhile has a name that the kubelet passes over in its directory of manifests."""
     beside = target.with_name(f".{target.name}.quorum")
-    descriptor = os.open(beside, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600)
+    descriptor = os.open(beside, os.O_WRONLY | os.O_CREAT | os.O_TRUNC | os.O_NOFOLLOW, 0o600)
     with os.fdopen(descriptor, "wb") as file:
         os.fchmod(file.fileno(), mode)
         os.fchown(file.fileno(), *owner)
