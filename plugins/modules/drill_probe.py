@@ -35,6 +35,11 @@ options:
     description: Whether one that runs is left alone, and one that was ended, by a reboot for instance, goes on in the records that it has.
     type: bool
     default: false
+  restart:
+    description: With O(continued), whether one that runs is replaced by one with these options, which goes on in its records.
+    type: bool
+    default: false
+    version_added: 0.4.0
   object:
     description: How the names of its objects begin.
     type: str
@@ -144,6 +149,7 @@ def main() -> None:
             **CLIENT_ARGUMENTS,
             "name": {"type": "str", "default": "probe"},
             "continued": {"type": "bool", "default": False},
+            "restart": {"type": "bool", "default": False},
             "object": {"type": "str", "default": "probe"},
             "hosts": {"type": "dict", "default": {}},
             "readyz": {"type": "str", "default": "/readyz"},
@@ -166,7 +172,7 @@ def main() -> None:
     probe = Background(options["name"], Path(options["directory"]))
     try:
         if options["state"] == "present":
-            if options["continued"] and probe.ids():
+            if options["continued"] and not options["restart"] and probe.ids():
                 module.exit_json(changed=False)
             # An interrupted drill left it.
             probe.end(END)

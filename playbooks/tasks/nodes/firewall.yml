@@ -6,7 +6,7 @@
     rolespec_validate: false
   vars:
     firewall_kind: "{{ plan.inputs.firewall }}"
-    firewall_openings: "{{ plan.firewall.openings[inventory_hostname] }}"
+    firewall_openings: "{{ plan.firewall.openings[inventory_hostname] + further_openings | default([]) }}"
     firewall_peers: "{{ plan.firewall.peers }}"
     firewall_pods: "{{ plan.firewall.peers.pods }}"
     firewall_closes: "{{ plan.inputs.firewall_default == 'drop' }}"

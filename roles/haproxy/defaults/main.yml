@@ -32,6 +32,7 @@ haproxy_health_address: ""
 haproxy_etcd_address: ""
 haproxy_etcd_port: 16445
 
+haproxy_further_binds: []
 haproxy_monitor_port: 16444
 haproxy_state_file: ""
 haproxy_virtual_address: ""

@@ -124,6 +124,12 @@ argument_specs:
           - It must be in a dedicated directory below C(/run). Empty for none.
         type: str
         default: ""
+      haproxy_further_binds:
+        description: Further places on which the API is served, each as C(address:port), such as the port of an endpoint that is being replaced.
+        type: list
+        elements: str
+        default: []
+        version_added: 0.4.0
       haproxy_virtual_address:
         description: >-
           The virtual IP that keepalived moves. If set, a healthy proxy that holds it reports this in O(haproxy_state_file), so that a returning host does not

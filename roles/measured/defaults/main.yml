@@ -10,6 +10,7 @@ measured_rate: 5
 measured_write_rate: 2
 measured_readyz: /readyz
 measured_service_port: 0
+measured_restart: false
 # Seconds.
 measured_longest: 43200
 measured_tail: 2

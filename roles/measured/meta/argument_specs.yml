@@ -90,6 +90,11 @@ argument_specs:
         description: The path that each request reads first. A request counts as lost if it fails.
         type: str
         default: /readyz
+      measured_restart:
+        description: Whether a probe that runs is replaced too, for instance to measure another endpoint. The records continue.
+        type: bool
+        default: false
+        version_added: 0.4.0
       measured_service_port:
         description: The node port of a Service from which each probe also requests C(/) on its own host, over HTTP, at the same rate. 0 for none.
         type: int

@@ -16,6 +16,7 @@
       quorum.kubeadm.drill_probe:
         name: client
         continued: true
+        restart: "{{ measured_restart }}"
         address: "{{ measured_clients[inventory_hostname] }}"
         port: "{{ measured_endpoint_port }}"
         server_name: "{{ measured_endpoint_name }}"
@@ -25,6 +26,7 @@
         object: "{{ inventory_hostname | lower | regex_replace('[_:]+', '-') }}"
         rate: "{{ measured_rate }}"
         write_rate: "{{ measured_write_rate }}"
+        readyz: "{{ measured_readyz }}"
         service_port: "{{ measured_service_port }}"
         seconds: "{{ measured_longest }}"
         directory: "{{ __measured_directory }}"
