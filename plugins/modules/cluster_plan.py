@@ -36,6 +36,7 @@ options:
       - etcd_defragment
       - upgrade
       - reconfigure
+      - change_endpoint
       - rotate_encryption_key
       - renew_certificates
       - remove_node
@@ -314,6 +315,12 @@ plan:
           C(own_etcd), whether kubeadm brings the etcd of that version, the name of the C(snapshot) of etcd, and C(nodes), by host that has something to do
           C(mode) (V(apply) or V(node)) and C(drain).
       type: dict
+    change_endpoint:
+      description:
+        - What C(change_endpoint) does, None for other procedures - the new C(server), the hosts of each of the C(stages), the work on each of the C(hosts),
+          the firewall's C(openings) for the old endpoint, the C(documents) for kubeadm-config, what is C(probed), and the C(id) of the change.
+      type: dict
+      version_added: 0.4.0
     restore:
       description:
         - The snapshot that the first control plane begins with, None where there is none - its C(path) on the controller, or on the control plane C(host),

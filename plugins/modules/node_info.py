@@ -73,6 +73,11 @@ options:
   snapshot:
     description: A file on this host, of which to tell whether a cluster can be restored from it.
     type: path
+  endpoint_use:
+    description: Whether to read how the host uses and serves the control plane endpoint, for a change of it.
+    type: bool
+    default: false
+    version_added: 0.4.0
   etcd_revision:
     description: Whether to read the revision of etcd's data.
     type: bool
@@ -384,6 +389,15 @@ node:
     restoring:
       description: Whether this control plane begins with a snapshot, by a run of M(quorum.kubeadm.kubeadm_restore) that has not come to its end.
       type: bool
+    endpoint_use:
+      description:
+        - The servers of the host's C(kubeconfigs) and their C(addresses), the collection's C(own_entries) in C(/etc/hosts), what O(resolve) is
+          C(resolved_by_others) to, its HAProxy and keepalived as C(daemons), and the C(record) of a change that has begun.
+        - On a control plane also the API server's shutdown C(flags), why kubeadm C(cannot_sign) its certificate, and the C(references) to an endpoint in
+          ConfigMaps and pods.
+      returned: when O(endpoint_use=true)
+      type: dict
+      version_added: 0.4.0
     upgrade:
       description:
         - What an upgrade has to know, None when O(upgrade=false).
@@ -411,6 +425,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.facts import read_endpoint_use
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import firewall, hosts_file, machine, node_settings, registries
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software import daemons, package_proxy, repository_keys
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state import encryption_at_rest
@@ -631,6 +646,7 @@ def node(
     snapshot: str | None = None,
     etcd_revision: bool = False,
     pending_updates: bool = False,
+    endpoint_use: bool = False,
 ) -> dict[str, Any]:
     """Read the node."""
     busy = wait_for_earlier(root, patience)
@@ -724,6 +740,7 @@ def node(
         "etcd_revision": data_revision(root) if etcd_revision else None,
         "restoring": restoring,
         "upgrade": facts,
+        **({"endpoint_use": read_endpoint_use(resolve, serves, runner, from_dns, root)} if endpoint_use else {}),
     }
 
 
@@ -744,6 +761,7 @@ def main() -> None:
             "kernel_modules": {"type": "list", "elements": "str", "default": []},
             "unused_address": {"type": "str"},
             "snapshot": {"type": "path"},
+            "endpoint_use": {"type": "bool", "default": False},
             "etcd_revision": {"type": "bool", "default": False},
         },
         supports_check_mode=True,

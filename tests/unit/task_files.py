@@ -56,6 +56,7 @@ def choices() -> dict[str, list[Any]]:
         "plan": [{"inputs": {"endpoint_type": kind, "pod_network": network}} for kind in inputs["endpoint_type"] for network in inputs["pod_network"]],
         "node": [{"control_plane": True}, {"control_plane": False}],
         "work": [*passed("work", "visits.yml"), *passed("work", "visit.yml"), *passed("work", "preparation.yml")],
+        "stage": passed("stage", "stage.yml"),
         "step": passed("step", "measure.yml"),
         "entry_point": ["main", *passed("entry_point", "kubernetes.yml")],
         "containerd_source": ["bundle", "repository"],

@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_kinds import Fault
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import as_address
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import ENDPOINT_TYPES
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import ONCE, option
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import MOVED, option
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.value_checks import (
     _advert,
     _answer_time,
@@ -50,7 +50,7 @@ class EndpointInputs:
         "Leave it out with `none`.",
         check=_endpoint_host,
         required=True,
-        effective=ONCE,
+        effective=MOVED,
         example="api.example.org",
     )
     endpoint_address: str = option(
@@ -64,7 +64,7 @@ class EndpointInputs:
         None,
         "Port of the endpoint. Not set: " + ", ".join(f"{row.port} for `{name}`" for name, row in ENDPOINT_TYPES.items() if row.named) + ".",
         check=_port,
-        effective=ONCE,
+        effective=MOVED,
     )
     balancer_test: str = option(
         "fail",

@@ -91,6 +91,10 @@ class Procedure:
     """Whether members get the inventory's settings. Which ones differ is found after the plan, so every node of the run counts as visited."""
     renews_certificates: bool = False
     """Whether expired certificates are its work, and so no obstacle."""
+    stops_proxy: bool = True
+    """Whether a visit may stop a node's HAProxy, so that the virtual IP has to leave it first."""
+    stops_api_server: Callable[[Situation, Host], bool] = lambda _situation, _host: True
+    """Whether the visit of a control plane may stop its API server, so that proxies have to turn away from it first."""
     changes_endpoint: bool = False
     """Whether the inventory's endpoint may be another one than the cluster has."""
     can_wait: bool = False

@@ -12,6 +12,7 @@ from datetime import datetime, timezone
 from typing import Any, NotRequired, TypedDict
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import Cluster
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.facts import EndpointUse
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.scheduled_snapshots import ScheduledSnapshots
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.machine import Interface, Route, System
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.kubelet_serving import KubeletServing
@@ -120,6 +121,7 @@ class Node(Membership):
     etcd_revision: int | None
     restoring: bool
     upgrade: UpgradeFacts | None
+    endpoint_use: NotRequired[EndpointUse]
 
 
 @dataclass(frozen=True)

@@ -298,6 +298,7 @@ def make_plan(request: Request) -> Plan:
         calico_installed=situation.calico_installed,
         upgrade=situation.upgrade,
         restore=None,
+        change_endpoint=None,
         encryption=encryption.planned(situation),
         warnings=[*warnings_of(situation), *obstacles.warnings(situation, _todo(situation), _drains(situation))],
         summary=[*request.procedure.summary(situation), *_beside_profile(situation)],

@@ -49,7 +49,7 @@ def questions(variables: Mapping[str, Any], procedure: str, host: str = "", word
         "reboot_hint": False,
         "upgrade": False,
         "kernel_modules": wanted_modules(inputs, read.hosts[""]) if joins else [],
-        "unused_address": (joins and ENDPOINT_TYPES[inputs.endpoint_type].floating and inputs.endpoint_address) or None,
+        "unused_address": ((joins or row.changes_endpoint) and ENDPOINT_TYPES[inputs.endpoint_type].floating and inputs.endpoint_address) or None,
         "snapshot": None,
         "etcd_revision": False,
         **row.questions(host, words or {}),

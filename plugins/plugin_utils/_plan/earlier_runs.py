@@ -23,16 +23,19 @@ def check_lease(situation: Situation) -> Iterator[Problem]:
         return
     what, by = f"{lease['procedure']} is running", f"begun at {lease['since']} by {lease['run']}"
     dead = f"if that run is dead, add -e {TAKEOVER}=yes"
+    earlier = PROCEDURES.get(lease["procedure"])
     if situation.request.lease_verdict == "alive":
         yield Problem("this cluster", f"{what}, {by}", "wait until it has ended")
+    elif earlier and earlier.changes_endpoint and procedure.gives_steps and situation.request.restoration is None:
+        # It would remove the old endpoint's port and name, which some nodes may still use.
+        yield Problem("this cluster", f"{lease['procedure']} did not finish", f"run `ansible-playbook {earlier.playbook}` again first")
     elif situation.said(TAKEOVER) or TAKEOVER not in procedure.words:
         return
     elif situation.request.lease_verdict == "unknown" and lease["run"]:
         yield Problem("this cluster", f"{what}, {by}, and this controller cannot tell whether that run is alive", f"wait until it has ended; {dead}")
     elif lease["procedure"] != procedure.name and not _only_forgets(situation):
         ended = lease["failed"] or f"its run, {by}, is dead"
-        known = PROCEDURES.get(lease["procedure"])
-        command = f"run `ansible-playbook {known.playbook}` again first, with the same options" if known else "end it first"
+        command = f"run `ansible-playbook {earlier.playbook}` again first, with the same options" if earlier else "end it first"
         yield Problem("this cluster", f"{lease['procedure']} did not finish ({ended})", f"{command}, or add -e {TAKEOVER}=yes to leave it as it is")
 
 

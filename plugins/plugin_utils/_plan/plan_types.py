@@ -225,6 +225,7 @@ class Plan(TypedDict):
     calico_installed: bool
     upgrade: Upgrade | None
     restore: PlannedRestore | None
+    change_endpoint: dict[str, Any] | None
     encryption: PlannedEncryption
     warnings: list[str]
     summary: list[str]

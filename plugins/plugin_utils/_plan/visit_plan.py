@@ -19,12 +19,13 @@ def _visit(host: Host, situation: Situation) -> PlannedVisit:
     ready = [other for other in others for found in [situation.hosts[other].found] if found and found["api_ready"]]
     mover = situation.endpoint_type.floating and host.host in situation.endpoint_type.proxies(situation.inventory)
     # Nobody takes what the only one gives away, and kubeadm itself asks the endpoint.
-    hands_over = mover and any(proxy.host != host.host for proxy in situation.proxies)
+    hands_over = mover and situation.request.procedure.stops_proxy and any(proxy.host != host.host for proxy in situation.proxies)
+    turned_away = host.control_plane and others and situation.request.procedure.stops_api_server(situation, host)
     return PlannedVisit(
         name=host.name,
         control_plane=host.control_plane,
         serving=(ready or others or [host.host])[0],
-        proxies=[proxy.host for proxy in situation.proxies if situation.proxies_left_out.get(proxy.host, True)] if host.control_plane and others else [],
+        proxies=[proxy.host for proxy in situation.proxies if situation.proxies_left_out.get(proxy.host, True)] if turned_away else [],
         address=situation.inputs.endpoint_address if hands_over else "",
         # Among those that leave, the others of them: leadership is well with any that stays.
         later=[names[other] for other in walk[walk.index(host.host) + 1 :] if not leaves or other not in situation.hosts] if host.control_plane else [],

@@ -4,7 +4,7 @@
 
 # Required.
 
-# The endpoint's name: in the API servers' certificates, in kubeconfigs, and in /etc/hosts of the control planes. It cannot change later. Prefer a
+# The endpoint's name: in the API servers' certificates, in kubeconfigs, and in /etc/hosts of the control planes. It should last. Prefer a
 # name of your own, which can point to another load balancer later; the load balancer's DNS name works too.
 cluster_endpoint_name: api.example.org
 # The load balancer's address. Omit it if only the load balancer's DNS name is stable, as on AWS: then cluster_endpoint_name must be in the machines'

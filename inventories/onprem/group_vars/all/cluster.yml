@@ -4,7 +4,7 @@
 
 # Required.
 
-# The endpoint's name: in /etc/hosts of every node, in the API servers' certificates, and in kubeconfigs. It cannot change later.
+# The endpoint's name: in /etc/hosts of every node, in the API servers' certificates, and in kubeconfigs. change_endpoint changes it later.
 cluster_endpoint_name: api.example.org
 # The VIP: an unused address in the network of the control planes, or of the hosts in the group proxies.
 cluster_endpoint_address: 192.0.2.10

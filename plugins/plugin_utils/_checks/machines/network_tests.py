@@ -35,7 +35,8 @@ def _lacks(host: Host, package: str) -> bool:
 
 def plan_vrrp(situation: Situation) -> dict[str, VrrpTest]:
     """The pairs of proxies in the run of which at least one is about to get keepalived."""
-    if situation.inputs.port_test == "skip" or not situation.request.procedure.gives_steps or situation.endpoint_type.mover != "keepalived":
+    procedure = situation.request.procedure
+    if situation.inputs.port_test == "skip" or not (procedure.gives_steps or procedure.changes_endpoint) or situation.endpoint_type.mover != "keepalived":
         return {}
     proxies = [(host, str(carrier[1])) for host in situation.proxies if host.in_run and (carrier := situation.carrier(host))]
     tests = {

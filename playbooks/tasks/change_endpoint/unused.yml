@@ -1,0 +1,5 @@
+---
+- name: Check that no kubelet or pod is connected to the old endpoint
+  quorum.kubeadm.old_endpoint:
+    state: unused
+    peers: "{{ own.old_peers }}"

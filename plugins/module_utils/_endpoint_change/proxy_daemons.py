@@ -1,0 +1,151 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""HAProxy and keepalived on a host, whoever set them up, as services or as static pods: what they serve, and how they are stopped."""
+
+from __future__ import annotations
+
+import ipaddress
+import re
+from collections.abc import Iterator
+from pathlib import Path
+from typing import TypedDict
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import yaml_reader
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.unit_files import PROPERTIES, unit_properties
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host import machine
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_remains import PROXIES, SYSTEMD
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import MANIFESTS, image
+
+HAPROXY, KEEPALIVED, REPORTER = "haproxy", "keepalived", "quorum-api-health"
+WATCHER = "quorum-proxy-state"
+# The files that the collection writes for each daemon, as patterns. The last one marks the daemon as ours, so it is removed last.
+OWN_FILES = {
+    HAPROXY: (f"{SYSTEMD}/{WATCHER}.service", *PROXIES["haproxy.service"]),
+    KEEPALIVED: PROXIES["keepalived.service"],
+    REPORTER: (f"{SYSTEMD}/{REPORTER}.service",),
+}
+HEADER = "# Managed by Ansible, role quorum.kubeadm."
+CONFIGURATIONS = {HAPROXY: "etc/haproxy/haproxy.cfg", KEEPALIVED: "etc/keepalived/keepalived.conf"}
+
+
+class Daemon(TypedDict):
+    """A daemon that runs, starts at boot, or was configured by the collection."""
+
+    own: bool
+    manifest: str
+    """The path of its static pod manifest; empty for a service."""
+    addresses: list[str]
+    """keepalived: its virtual addresses."""
+    ports: list[int]
+    """HAProxy: the ports that it binds."""
+    backend_ports: list[int]
+    """HAProxy: the ports to which it forwards."""
+
+
+def text(path: Path) -> str:
+    """Return the text of a file, empty if there is none."""
+    return path.read_text(encoding="utf-8", errors="replace") if path.is_file() else ""
+
+
+def virtual_addresses(configuration: str) -> list[str]:
+    """Return the virtual addresses of all instances in a keepalived.conf."""
+    plain = re.sub(r"[#!].*", "", configuration)
+    found = []
+    for block in re.findall(r"\bvirtual_ipaddress(?:_excluded)?\s*\{([^}]*)\}", plain):
+        for words in filter(None, map(str.split, block.splitlines())):
+            try:
+                found.append(str(ipaddress.ip_interface(words[0]).ip))
+            except ValueError:  # a variable, which stays as it is: it matches no address
+                found.append(words[0])
+    return list(dict.fromkeys(found))
+
+
+def _ports(addresses: list[str]) -> list[int]:
+    """An address without a port counts as port 0."""
+    last = (one.rpartition(":")[2] for text in addresses for one in text.split(",") if not one.startswith(("/", "unix@")))
+    return sorted({int(port) if port.isdecimal() else 0 for port in last})
+
+
+def haproxy_ports(configuration: str) -> tuple[list[int], list[int]]:
+    """Return the ports that a haproxy.cfg binds, and those of its servers."""
+    lines = [line.partition("#")[0].split() for line in configuration.splitlines()]
+    place = {"server": 2, "server-template": 3}
+    servers = [words[place[words[0]]] for words in lines if words and len(words) > place.get(words[0], len(words))]
+    return _ports([words[1] for words in lines if words[:1] == ["bind"] and words[1:]]), _ports(servers)
+
+
+def _static_pods(name: str, root: Path) -> Iterator[Path]:
+    """The kubelet reads every file of the directory whose name does not begin with a dot."""
+    for path in sorted((root / MANIFESTS).glob("[!.]*")):
+        if name in (image(text(path)) or "").rpartition("/")[2]:
+            yield path
+
+
+def _mounted_configuration(name: str, manifest: str, root: Path) -> Path:
+    default = Path(CONFIGURATIONS[name])
+    mounted = [root / entry.value.lstrip("/") for entry in yaml_reader.scalars(manifest) if entry.path[-2:] == ("hostPath", "path")]
+    files = [path / default.name if path.is_dir() else path for path in mounted]
+    return next((path for path in files if path.suffix == default.suffix and path.is_file()), root / default)
+
+
+def _is_in_use(unit: str, runner: Runner) -> bool:
+    shown = next(iter(unit_properties(runner(["systemctl", "show", f"--property={PROPERTIES}", unit]).stdout)), {})
+    return shown.get("ActiveState", "inactive") not in ("inactive", "failed") or shown.get("UnitFileState") == "enabled"
+
+
+def read_daemons(name: str, runner: Runner, root: Path) -> list[Daemon]:
+    """Return the static pods and the service of one of the three daemons."""
+    own = (root / OWN_FILES[name][-1]).exists()
+    if name == REPORTER:
+        return [Daemon(own=True, manifest="", addresses=[], ports=[], backend_ports=[])] if own else []
+    places = [(f"/{path.relative_to(root)}", _mounted_configuration(name, text(path), root)) for path in _static_pods(name, root)]
+    # A package enables its service also where nobody has configured it.
+    if own or (text(root / CONFIGURATIONS[name]) and _is_in_use(f"{name}.service", runner)):
+        places.append(("", root / CONFIGURATIONS[name]))
+    daemons = []
+    for manifest, path in places:
+        # A static pod goes on with the file that it has mounted, also after ours has replaced it.
+        is_known = name == HAPROXY and not (manifest and text(path).startswith(HEADER))
+        ports, backend_ports = haproxy_ports(text(path)) if is_known else ([], [])
+        addresses = virtual_addresses(text(path)) if name == KEEPALIVED else []
+        daemons.append(Daemon(own=own and not manifest, manifest=manifest, addresses=addresses, ports=ports, backend_ports=backend_ports))
+    return daemons
+
+
+def own_files(name: str, root: Path) -> list[Path]:
+    """Return the files that the collection wrote for a daemon; none if it is someone else's."""
+    patterns = OWN_FILES[name] if (root / OWN_FILES[name][-1]).exists() else ()
+    return [path for pattern in patterns for path in sorted(root.glob(pattern))]
+
+
+def checked(runner: Runner, *argv: str) -> None:
+    """Run a command, and raise Refused if it fails."""
+    done = runner(argv)
+    if done.rc:
+        raise Refused(f"`{' '.join(argv)}` failed: {done.stderr.strip()}")
+
+
+def stop_service(name: str, runner: Runner, root: Path) -> bool:
+    """Stop and disable a service, and HAProxy's watcher after it; return whether one was in use."""
+    watcher = [WATCHER] if name == HAPROXY and (root / OWN_FILES[HAPROXY][0]).exists() else []
+    units = [f"{unit}.service" for unit in (name, *watcher) if _is_in_use(f"{unit}.service", runner)]
+    for unit in units:
+        checked(runner, "systemctl", "disable", "--now", unit)
+    return bool(units)
+
+
+def placed(address: str, runner: Runner) -> list[tuple[str, str]]:
+    """Return the interfaces that have an address, each with the address and its prefix length."""
+    interfaces = machine.parse_addresses(runner(["ip", "-json", "address"]).stdout)
+    return [(one["name"], f"{address}/{found['prefix']}") for one in interfaces for found in one["addresses"] if found["address"] == address]
+
+
+def release(address: str, runner: Runner) -> bool:
+    """Take an address off all interfaces; return whether one had it."""
+    places = placed(address, runner)
+    for interface, with_prefix in places:
+        checked(runner, "ip", "address", "del", with_prefix, "dev", interface)
+    return bool(places)

@@ -1,0 +1,84 @@
+#!/usr/bin/python
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Set single flags of an API server."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: api_server_flags
+short_description: Set flags in an API server's manifest, and measure its restart
+version_added: 0.4.0
+author: Quorum contributors (@quorum)
+description:
+  - Changes only the lines of these flags, so that edits by hand stay. The old manifest is copied to C(/var/lib/quorum.kubeadm/backups).
+  - If the API server does not start, the old manifest is restored.
+  - An API server without C(--shutdown-watch-termination-grace-period) is killed three seconds after it has closed its port. It would otherwise wait for
+    its watches until the kubelet kills it after 30 seconds.
+  - Move traffic away from the node first. Requires C(become).
+extends_documentation_fragment:
+  - quorum.kubeadm.attributes.changes
+  - quorum.kubeadm.internal
+options:
+  flags:
+    description: The value of each flag, by its name without dashes. An empty value removes the flag.
+    type: dict
+    required: true
+"""
+
+EXAMPLES = r"""
+- name: Let the API server fail its readiness check before it stops
+  quorum.kubeadm.api_server_flags:
+    flags: {shutdown-delay-duration: 5s}
+"""
+
+RETURN = r"""
+seconds:
+  description: The time from when the old API server closed its port until the new one was ready; 0 without a restart.
+  returned: success
+  type: float
+  sample: 11.4
+restored:
+  description: Whether the API server runs with its old manifest again.
+  returned: when it does not start
+  type: bool
+"""
+
+from pathlib import Path
+
+from ansible.module_utils.basic import AnsibleModule
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.api_server import restart_with, with_flags
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import BusyError, exclusively
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.reconfiguration import Failed
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.backups import keep_copy
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import API_SERVER_MANIFEST
+
+ROOT = Path("/")
+
+
+def main() -> None:
+    """Entry point."""
+    module = AnsibleModule(argument_spec={"flags": {"type": "dict", "required": True}}, supports_check_mode=True)
+    path, seconds = ROOT / API_SERVER_MANIFEST, 0.0
+    try:
+        # The next run waits for this lock, and so does not take a restart for a failure.
+        with exclusively(ROOT):
+            there = path.read_text(encoding="utf-8")
+            wanted = with_flags(there, {name: str(value or "") for name, value in module.params["flags"].items()})
+            if wanted != there and not module.check_mode:
+                keep_copy(path)
+                seconds = restart_with(wanted, ROOT)
+    except Failed as error:
+        module.fail_json(msg=str(error), restored=error.restored)
+    except Refused as error:
+        module.fail_json(msg=str(error), restored=True)
+    except (BusyError, OSError) as error:
+        module.fail_json(msg=str(error))
+    module.exit_json(changed=wanted != there, seconds=round(seconds, 1))
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,107 @@
+#!/usr/bin/python
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Point the kubeconfigs in a cluster's ConfigMaps at an endpoint."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: endpoint_config_maps
+short_description: Point the ConfigMaps kube-proxy and cluster-info at the control plane endpoint
+version_added: 0.4.0
+author: Quorum contributors (@quorum)
+description:
+  - Changes the server of the kubeconfigs in C(kube-system/kube-proxy) and C(kube-public/cluster-info). A ConfigMap that does not exist is skipped.
+  - Before that, saves them and C(kubeadm-config) in C(/var/lib/quorum.kubeadm/backups/configmaps).
+  - Does not restart kube-proxy. M(quorum.kubeadm.kubeadm_upload) restarts its pods if they are older than the ConfigMap.
+  - Runs on a control plane, and requires C(become).
+extends_documentation_fragment:
+  - quorum.kubeadm.attributes.changes
+  - quorum.kubeadm.internal
+options:
+  server:
+    description: The URL of the endpoint.
+    type: str
+    required: true
+  change:
+    description:
+      - Identifies this change of the endpoint. It is written into an annotation of C(kube-proxy), so that the pods count as older than the ConfigMap also
+        where only the address behind the name changes.
+    type: str
+    default: ""
+"""
+
+EXAMPLES = r"""
+- name: Use the new endpoint
+  quorum.kubeadm.endpoint_config_maps:
+    server: https://api.example.org:16443
+"""
+
+RETURN = r"""
+config_maps:
+  description: The ConfigMaps that were changed, or would be.
+  returned: success
+  type: list
+  elements: str
+  sample: [kube-proxy, cluster-info]
+"""
+
+import json
+from typing import Any, Mapping
+
+from ansible.module_utils.basic import AnsibleModule
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import OURS
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.references import KUBECONFIG_MAPS, config_map, with_server
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import RESTART, Kubectl, KubectlError, KubernetesObject
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.backups import keep_text
+
+ANNOTATION = f"{OURS}endpoint-change"
+
+
+def _keep(found: KubernetesObject) -> None:
+    """In a form that `kubectl replace -f` takes."""
+    metadata = {name: value for name, value in found["metadata"].items() if name in ("name", "namespace", "labels", "annotations")}
+    keep_text(f"configmaps/{metadata['name']}.json", json.dumps({**found, "metadata": metadata}, indent=2))
+
+
+def patch_for(found: KubernetesObject, key: str, server: str, change: str) -> dict[str, Any]:
+    """Return the merge patch for a ConfigMap; empty if it needs none."""
+    there = found.get("data", {}).get(key, "")
+    wanted = with_server(there, server)
+    is_marked = not change or found["metadata"].get("annotations", {}).get(ANNOTATION) == change
+    return {**({"data": {key: wanted}} if wanted != there else {}), **({} if is_marked else {"metadata": {"annotations": {ANNOTATION: change}}})}
+
+
+def point(params: Mapping[str, Any], check_mode: bool, kubectl: Kubectl) -> list[str]:
+    """Patch the ConfigMaps that differ, and return their names."""
+    configuration = config_map(kubectl, "kube-system", "kubeadm-config")
+    if configuration and not check_mode:
+        _keep(configuration)
+    changed = []
+    for name, (namespace, key) in KUBECONFIG_MAPS.items():
+        found = config_map(kubectl, namespace, name)
+        patch = patch_for(found, key, params["server"], params["change"] if name == "kube-proxy" else "") if found else {}
+        if found and patch:
+            changed.append(name)
+            if not check_mode:
+                _keep(found)
+                kubectl("--namespace", namespace, "patch", "configmap", name, "--type=merge", "--patch-file=/dev/stdin", stdin=json.dumps(patch))
+    return changed
+
+
+def main() -> None:
+    """Entry point."""
+    module = AnsibleModule(argument_spec={"server": {"type": "str", "required": True}, "change": {"type": "str", "default": ""}}, supports_check_mode=True)
+    try:
+        changed = point(module.params, module.check_mode, local_kubectl(Deadline(RESTART)))
+    except (KubectlError, NoControlPlane, OSError) as error:
+        module.fail_json(msg=str(error))
+    module.exit_json(changed=bool(changed), config_maps=changed)
+
+
+if __name__ == "__main__":
+    main()

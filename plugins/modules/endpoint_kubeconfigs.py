@@ -1,0 +1,122 @@
+#!/usr/bin/python
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Point the kubeconfigs of a node at an endpoint."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: endpoint_kubeconfigs
+short_description: Point a node's kubeconfigs at the control plane endpoint
+version_added: 0.4.0
+author: Quorum contributors (@quorum)
+description:
+  - Changes the server in C(admin.conf), C(super-admin.conf), C(kubelet.conf), and in copies of C(admin.conf) in C(~/.kube/config). Credentials stay.
+  - A kubelet, controller manager or scheduler that uses the API server on its own node keeps it. The latter two are pointed at it if they do not.
+  - Restarts the components whose kubeconfig is newer than their process. Pods keep running.
+  - Also restarts a kubelet that has not yet seen O(server) in kube-proxy's ConfigMap, since it would start the next kube-proxy with the old one.
+  - Changed files are copied to C(/var/lib/quorum.kubeadm/backups) first. Requires C(become).
+extends_documentation_fragment:
+  - quorum.kubeadm.attributes.changes
+  - quorum.kubeadm.internal
+options:
+  server:
+    description: The URL of the endpoint.
+    type: str
+    required: true
+  old_peers:
+    description: Where the old endpoint listens, each as C(address:port). A kubelet that is still connected to one of them is restarted.
+    type: list
+    elements: str
+    default: []
+"""
+
+EXAMPLES = r"""
+- name: Use the new endpoint
+  quorum.kubeadm.endpoint_kubeconfigs:
+    server: https://api.example.org:16443
+"""
+
+RETURN = r"""
+files:
+  description: The files that were changed, or would be.
+  returned: success
+  type: list
+  elements: str
+  sample: [/etc/kubernetes/kubelet.conf]
+restarted:
+  description: The components that were restarted.
+  returned: success
+  type: list
+  elements: str
+  sample: [kubelet]
+"""
+
+from collections.abc import Collection, Mapping
+from pathlib import Path
+from typing import Any
+
+from ansible.module_utils.basic import AnsibleModule
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.unit_files import look_at_units
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change import clients
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.references import with_server
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import answer
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet, static_pods
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state import kept_files
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.backups import keep_copy
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.kubeconfig_copies import find_copies
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ADMIN_KUBECONFIG, KUBELET_KUBECONFIG, read_api_server
+
+# Seconds for each component.
+PATIENCE = 180
+
+
+def to_change(server: str, root: Path) -> dict[Path, str]:
+    """Return the server for each file that has another one."""
+    own = read_api_server(root)
+    wrong = {path: own.url if own and path in clients.LOCAL else server for path, there in clients.read_servers(root).items() if there != server}
+    # Before admin.conf: they are recognised by being like it.
+    copies = find_copies(root, every=True) if ADMIN_KUBECONFIG in wrong else []
+    return {**dict.fromkeys(copies, server), **{root / path: url for path, url in wrong.items()}}
+
+
+def kubelet_is_behind(server: str, old_peers: Collection[str], runner: Runner, root: Path) -> bool:
+    """Tell whether the kubelet still works with something of the old endpoint."""
+    units = look_at_units(runner, ["kubelet.service"], [str(root / KUBELET_KUBECONFIG)])
+    stays = any(name.startswith("kubelet ") for name in clients.connected(old_peers, root))
+    return bool(units.stale) or stays or any(seen != server for seen in clients.kube_proxy_servers(root))
+
+
+def work(params: Mapping[str, Any], check_mode: bool, runner: Runner, root: Path = Path("/")) -> dict[str, Any]:
+    """Change the files, and restart what reads them."""
+    files = to_change(params["server"], root)
+    restarted = []
+    if not check_mode:
+        for path, url in files.items():
+            keep_copy(path)
+            status = path.stat()
+            kept_files.write(path, with_server(path.read_text(encoding="utf-8"), url).encode(), status.st_mode & 0o777, (status.st_uid, status.st_gid))
+        restarted = static_pods.outdated(root, list(clients.LOCAL.values()))
+        for component in restarted:
+            static_pods.start_anew(component, PATIENCE, root)
+        if kubelet_is_behind(params["server"], params["old_peers"], runner, root):
+            kubelet.restart(runner)
+            restarted.append("kubelet")
+        kubelet.wait_up(PATIENCE, runner, root)
+    return {"changed": bool(files or restarted), "files": [str(path) for path in files], "restarted": restarted}
+
+
+def main() -> None:
+    """Entry point."""
+    module = AnsibleModule(
+        argument_spec={"server": {"type": "str", "required": True}, "old_peers": {"type": "list", "elements": "str", "default": []}},
+        supports_check_mode=True,
+    )
+    answer(module, work, static_pods.NotUp, ValueError)
+
+
+if __name__ == "__main__":
+    main()

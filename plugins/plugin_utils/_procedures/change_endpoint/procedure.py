@@ -1,0 +1,32 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The procedure `change_endpoint`: move an existing cluster to the endpoint that the inventory describes."""
+
+from __future__ import annotations
+
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import TAKEOVER, WALKS, Procedure
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.change_endpoint import checks, plan, summary
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.change_endpoint.change import KEEP_OLD
+
+CHANGE_ENDPOINT = Procedure(
+    name="change_endpoint",
+    playbook="quorum.kubeadm.change_endpoint",
+    aspects=WALKS | {"building"},
+    walks=True,
+    words=(TAKEOVER, KEEP_OLD),
+    switches=(KEEP_OLD,),
+    writes=("/etc", "/var/lib"),
+    changes_endpoint=True,
+    stops_proxy=False,
+    stops_api_server=plan.stops_api_server,
+    checks=(checks.check_whole_cluster, checks.check_type),
+    obstacles=(checks.check_change,),
+    questions=lambda _host, _words: {"endpoint_use": True},
+    todo=plan.todo,
+    planned=plan.planned,
+    notes=summary.notes,
+    warnings=summary.warnings,
+    summary=summary.summary,
+    closing=summary.closing,
+)

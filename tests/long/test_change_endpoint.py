@@ -1,0 +1,149 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The endpoint of running clusters is changed. The tests of one cluster follow each other; with --keep and --running each can run alone."""
+
+from __future__ import annotations
+
+import base64
+import contextlib
+import random
+import re
+import subprocess
+
+import pytest
+from harness import by_hand, checks, client, machines
+from harness.commands import report
+from harness.machines import CONTROL_PLANES, CP1, CP2, CP3, NODES, W1, W2
+from harness.waiting import wait_for
+
+NAME = "api.lab.test"
+VIP = {"cluster_endpoint_type": "vip", "cluster_endpoint_name": NAME, "cluster_endpoint_address": by_hand.VIP, "cluster_statistics_password": "lab-only"}
+NODE_LOCAL = {"cluster_endpoint_type": "node_local", "cluster_endpoint_address": ""}
+RECORD = "/var/lib/quorum.kubeadm/endpoint-change.json"
+# Seconds that a change takes at least, from its plan on.
+DURATION = 90
+
+
+def workload():
+    pods = client.get("pods", "--namespace=served-pods")["items"]
+    assert pods
+    return {pod["metadata"]["uid"]: pod["status"]["containerStatuses"][0]["restartCount"] for pod in pods}
+
+
+def api_servers():
+    return [machine.run("pgrep", "-x", "kube-apiserver") for machine in CONTROL_PLANES]
+
+
+def assert_moved(cluster, server, nodes, *words):
+    """Everything names the server, and another run has nothing to do."""
+    for namespace, name in (("kube-system", "kubeadm-config"), ("kube-system", "kube-proxy"), ("kube-public", "cluster-info")):
+        assert server in "".join(client.get("configmap", name, f"--namespace={namespace}")["data"].values()), name
+    for node in nodes:
+        kubeconfig = "admin.conf" if node in CONTROL_PLANES else "kubelet.conf"
+        assert f"server: https://{server}\n" in node.read(f"/etc/kubernetes/{kubeconfig}"), node
+        assert not node.exists(RECORD), node
+    checks.assert_changed_nothing(cluster.run("change_endpoint", *words).says("^Plan: the cluster has the endpoint"))
+
+
+def holders(nodes):
+    return [node for node in nodes if f" {by_hand.VIP}/" in node.run("ip", "-oneline", "address")]
+
+
+def kill_after(cluster, seconds):
+    """Returns whether the run was still active then."""
+    run = cluster.start("change_endpoint")
+    run.wait_for("the plan", lambda: run.lines("^Plan: "))
+    with contextlib.suppress(subprocess.TimeoutExpired):
+        run.process.wait(seconds)
+    if not run.active:
+        run.succeeds()
+        return False
+    report(f"killing it after {seconds:.0f} s, at", *run.lines("^PLAY ")[-1:], *run.lines("^TASK ")[-1:])
+    run.kill()
+    return True
+
+
+@pytest.mark.needs(by_hand=by_hand.SINGLE)
+def test_a_single_control_plane_becomes_highly_available(cluster):
+    members, pods = by_hand.NODES[by_hand.SINGLE], workload()
+    by_hand.adopt(cluster)
+    machines.create(CP2, CP3)
+    with cluster.inventory.editing("hosts.yml") as groups:
+        groups["control_planes"]["hosts"].update({machine.name: {"ansible_host": machine.address} for machine in (CP2, CP3)})
+    cluster.inventory.update(**VIP)
+    cluster.refuses("site").says("quorum.kubeadm.change_endpoint")
+    cluster.run("change_endpoint", "--check").says("^Downtime: the only API server, on cp1, restarts once")
+    assert not CP1.exists(RECORD)
+
+    run = cluster.run("change_endpoint").says("is away for about", f"with the server {CP1.address}:6443")
+    report(*run.lines("^Downtime: |^[✓✗]  |failed twice"))
+    announced, measured = (float(re.search(rf"{words} ([\d.]+) seconds", run.output)[1]) for words in ("is away for about", "was away for"))
+    assert measured < 2 * announced
+    assert_moved(cluster, f"{NAME}:16443", members)
+
+    cluster.run("site")
+    checks.assert_healthy(cluster, (*CONTROL_PLANES, W1, W2))
+    machines.power_off(CP1)
+    try:
+        wait_for("a write without cp1", lambda: client.kubectl("create", "configmap", "without-cp1"), seconds=60)
+        client.wait_for_readiness(CP1, "Unknown")
+        assert list(client.readiness().values()).count("True") == 4
+        assert workload() == pods
+    finally:
+        machines.power_on(CP1)
+
+
+@pytest.mark.needs(by_hand=by_hand.GUIDED, reusable=True)
+def test_a_guides_endpoint_is_replaced_on_the_same_address(cluster, vault):
+    nodes = by_hand.NODES[by_hand.GUIDED]
+    by_hand.adopt(cluster, vault)
+    # A guide's endpoint does not keep our bounds, so only the report counts.
+    before = cluster.start("drill", vault, drill_confirm="yes", drill_faults=["haproxy_killed"], drill_output=cluster.logs / "before")
+    before.wait()
+    report(*before.says(r"^ *[✓✗]").lines(r"^ *[✓✗]"))
+
+    cluster.inventory.update(**VIP, cluster_endpoint_port=16443)
+    checks.assert_no_request_lost(cluster.run("change_endpoint", vault))
+    assert_moved(cluster, f"{NAME}:16443", nodes, vault)
+    assert len(holders(nodes)) == 1
+    for machine in CONTROL_PLANES:
+        assert f":{by_hand.PORT} " not in machine.run("ss", "-Hltn")
+        assert "check_haproxy" in machine.shell("cat /var/lib/quorum.kubeadm/backups/etc/keepalived/keepalived.conf.*")
+    assert_hand_edits_hold()
+    after = cluster.run("drill", vault, drill_confirm="yes", drill_faults=["haproxy_killed"], drill_output=cluster.logs / "after")
+    report(*after.lines(r"^ *[✓✗]"))
+
+
+def assert_hand_edits_hold():
+    assert all(by_hand.OIDC_FLAGS[0] in "".join(machine.running("kube-apiserver")) for machine in CONTROL_PLANES)
+    assert f"maxPods: {by_hand.MAX_PODS}" in W1.read("/var/lib/kubelet/config.yaml")
+    assert base64.b64decode(client.get("secret", "kept")["data"]["text"]).decode() == by_hand.SECRET
+
+
+@pytest.mark.needs(reusable=True)
+def test_from_vip_to_node_local_and_back(cluster):
+    before = api_servers()
+    for inputs, holding in ((NODE_LOCAL, 0), ({}, 1)):
+        cluster.inventory.describe(inputs)
+        checks.assert_no_request_lost(cluster.run("change_endpoint"))
+        assert_moved(cluster, f"{NAME}:16443", NODES)
+        assert len(holders(NODES)) == holding
+        checks.assert_converged(cluster)
+    assert not W1.running("haproxy")
+    assert api_servers() == before
+
+
+@pytest.mark.needs()
+def test_it_is_killed_at_five_random_moments(cluster, pytestconfig):
+    seed = random.randrange(100_000) if pytestconfig.option.seed is None else pytestconfig.option.seed
+    report(f"to repeat it: tests/long/run five_random_moments --seed={seed}")
+    chance, before = random.Random(seed), api_servers()
+    for number in range(5):
+        name, port = f"api{number}.lab.test", 17443 + number
+        cluster.inventory.describe({"cluster_endpoint_name": name, "cluster_endpoint_port": port, "cluster_endpoint_address": f"198.18.64.{9 - number % 2}"})
+        assert kill_after(cluster, chance.random() * DURATION)
+        cluster.run("change_endpoint")
+        assert_moved(cluster, f"{name}:{port}", NODES)
+    checks.assert_converged(cluster)
+    assert api_servers() == before

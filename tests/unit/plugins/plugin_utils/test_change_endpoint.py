@@ -1,0 +1,280 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What a change of the endpoint plans and refuses, from each kind of endpoint and at each stage."""
+
+from __future__ import annotations
+
+import copy
+
+import pytest
+import yaml
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+
+from .test_cluster_plan import ADDRESSES, CLUSTER, CONTROL_PLANES, LEASE, LEAVING, control_plane, node, plan, worker
+
+VIP, OTHER_VIP, NAME = "198.18.64.10", "198.18.64.9", "api.lab.test"
+FLAGS = {flag["name"]: flag["value"] for flag in LEAVING}
+USUAL_NAMES = ["kubernetes", "kubernetes.default", "kubernetes.default.svc", "kubernetes.default.svc.cluster.local", "10.96.0.1"]
+NODE_LOCAL = {"cluster_endpoint_type": "node_local", "cluster_endpoint_address": ""}
+BALANCED = {"cluster_endpoint_type": "load_balancer", "cluster_endpoint_address": "192.0.2.50"}
+LEFT = {**LEASE, "procedure": "change_endpoint"}
+
+
+def daemon(own=False, manifest="", addresses=(), ports=(), backend_ports=()):
+    return {"own": own, "manifest": manifest, "addresses": list(addresses), "ports": list(ports), "backend_ports": list(backend_ports)}
+
+
+class Living:
+    """A cluster whose files and ConfigMaps all name one server, at one address."""
+
+    def __init__(self, server, address, control_planes=CONTROL_PLANES, endpoint=True, names=(), flags=FLAGS):
+        members, url = (*control_planes, "w1"), f"https://{server}"
+        self.found = {host: node(host) for host in CONTROL_PLANES}
+        for host in members:
+            is_control_plane = host in control_planes
+            found = self.found[host] = copy.deepcopy(control_plane(host) if is_control_plane else worker(host))
+            found["listening"] = [one for one in found["listening"] if one["process"] not in ("haproxy", "api-health")]
+            served = {"name": "apiserver", "path": "", "not_before": None, "not_after": "2099-01-01T00:00:00Z"}
+            found["certificates"] = [{**served, "names": [host, ADDRESSES[host], *USUAL_NAMES, *names]}] if is_control_plane else []
+            found["endpoint_use"] = {
+                "record": None,
+                "kubeconfigs": {"admin.conf" if is_control_plane else "kubelet.conf": url},
+                "addresses": [address],
+                "own_entries": [],
+                "resolved_by_others": [],
+                "daemons": {"haproxy": [], "keepalived": [], "quorum-api-health": []},
+                "flags": dict(flags) if is_control_plane else {},
+                "cannot_sign": "",
+                "references": {"config_maps": {"kube-proxy": url, "cluster-info": url}, "pods": {}} if is_control_plane else None,
+            }
+        server_fields = {"certSANs": list(names), "extraArgs": [{"name": name, "value": value} for name, value in {"v": "2", **flags}.items()]}
+        document = {"apiVersion": "kubeadm.k8s.io/v1beta4", "apiServer": server_fields, **({"controlPlaneEndpoint": server} if endpoint else {})}
+        self.cluster = {
+            **copy.deepcopy(CLUSTER),
+            "endpoint": server if endpoint else None,
+            "documents": {**CLUSTER["documents"], "cluster": yaml.safe_dump(document)},
+            "nodes": [one for one in CLUSTER["nodes"] if one["name"] in members],
+            "etcd_members": [one for one in CLUSTER["etcd_members"] if one["name"] in members],
+        }
+        self.members = members
+
+    def use(self, host):
+        return self.found[host]["endpoint_use"]
+
+    def proxies(self, port, hosts=CONTROL_PLANES, own=False, static=False, vip=VIP, listens="0.0.0.0"):
+        """HAProxy on these hosts, and keepalived with the address on the last one."""
+        for host in hosts:
+            manifest = "/etc/kubernetes/manifests/{}.yaml" if static else ""
+            daemons = self.use(host)["daemons"]
+            daemons["haproxy"] = [daemon(own, manifest.format("haproxy"), ports=[port], backend_ports=[6443])]
+            daemons["keepalived"] = [daemon(own, manifest.format("keepalived"), addresses=[vip])] if vip else []
+            daemons["quorum-api-health"] = [daemon(own=True)] if own and host in CONTROL_PLANES else []
+            self.found[host]["listening"].append({"port": port, "address": listens, "process": "haproxy"})
+        if vip:
+            self.found[hosts[-1]]["interfaces"][1]["addresses"].append({"address": vip, "prefix": 32})
+        return self
+
+    def named(self, address):
+        for host in self.members:
+            self.use(host)["own_entries"] = [{"name": NAME, "address": address}]
+        return self
+
+    def plan(self, inputs=None, procedure="change_endpoint", **options):
+        return plan(found=self.found, cluster=self.cluster, workers=("w1",), procedure=procedure, inputs=inputs, **options)
+
+    def refusal(self, inputs=None, **options):
+        with pytest.raises(Refused) as refused:
+            self.plan(inputs, **options)
+        return str(refused.value)
+
+
+def single():
+    return Living("198.18.64.11:6443", "198.18.64.11", control_planes=("cp1",), endpoint=False, flags={})
+
+
+def guided(**options):
+    return Living(f"{VIP}:8443", VIP, names=[VIP], flags={}).proxies(8443, **options)
+
+
+def ours():
+    return Living(f"{NAME}:16443", VIP, names=[NAME, VIP]).proxies(16443, own=True).named(VIP)
+
+
+def local():
+    return Living(f"{NAME}:16443", "127.0.0.1", names=[NAME]).proxies(16443, (*CONTROL_PLANES, "w1"), True, vip="", listens="127.0.0.1").named("127.0.0.1")
+
+
+def of_hosts(made, key):
+    return {host: work[key] for host, work in made["change_endpoint"]["hosts"].items() if work[key]}
+
+
+def stopped(made, key):
+    return {host: [one["name"] for one in daemons] for host, daemons in of_hosts(made, key).items()}
+
+
+def test_a_single_control_plane_gets_a_virtual_ip_and_the_others_wait_for_site():
+    made = single().plan({"cluster_kubeadm_defaults": True})
+    assert made["todo"] == ["cp1", "w1"] and list(made["proxies"]) == ["cp1"] and not made["drains"]
+    assert of_hosts(made, "added_names") == {"cp1": [NAME, VIP]} and of_hosts(made, "removed_names") == {}
+    assert of_hosts(made, "flags") == {"cp1": FLAGS}
+    # The API server's own address is no endpoint that goes away.
+    assert "198.18.64.11:6443" not in of_hosts(made, "old_peers")["w1"]
+    assert made["summary"][-1].startswith("Downtime: the only API server, on cp1, restarts once and is away for about")
+    assert "site` joins cp2 and cp3" in made["closing"][-1]
+    assert any("with the server 198.18.64.11:6443;" in line for line in made["closing"])
+    assert made["change_endpoint"]["probed"]["first"]["port"] == 6443
+
+
+def test_kubeadm_config_gets_the_endpoint_and_keeps_what_the_inventory_lacks():
+    document = yaml.safe_load(single().plan()["change_endpoint"]["documents"]["last"])
+    assert document["controlPlaneEndpoint"] == f"{NAME}:16443"
+    assert document["apiServer"] == {"certSANs": [NAME, VIP], "extraArgs": [{"name": "v", "value": "2"}, *LEAVING]}
+
+
+def test_no_api_server_restarts_that_has_the_flags_even_with_other_values():
+    living = single()
+    living.use("cp1")["flags"] = dict.fromkeys(FLAGS, "20s")
+    made = living.plan()
+    assert of_hosts(made, "flags") == {} and not any("Downtime" in line for line in made["summary"])
+
+
+@pytest.mark.parametrize("living", [ours, local])
+def test_nothing_is_to_do_where_the_cluster_has_the_endpoint(living):
+    made = living().plan(NODE_LOCAL if living is local else {})
+    assert made["todo"] == [] and made["summary"] == ["Plan: the cluster has the endpoint that the inventory describes."]
+
+
+def test_an_adopted_endpoint_is_left_alone():
+    inputs = {"cluster_endpoint_type": "external", "cluster_endpoint_name": VIP, "cluster_endpoint_port": 8443, "cluster_endpoint_address": ""}
+    assert guided().plan(inputs)["todo"] == []
+
+
+def test_a_guides_standbys_stop_first_and_its_holder_last_and_its_port_stays_until_the_end():
+    made = guided().plan()
+    stages = made["change_endpoint"]["stages"]
+    assert (stages["standbys"], stages["serve"], stages["hand_over"]) == (["cp1", "cp2"], ["cp1", "cp2"], ["cp3"])
+    assert stopped(made, "displaced") == dict.fromkeys(CONTROL_PLANES, ["keepalived"]) and stopped(made, "retired") == {}
+    assert of_hosts(made, "further_binds") == dict.fromkeys(CONTROL_PLANES, ["*:8443"]) and of_hosts(made, "kept_addresses") == {}
+    assert of_hosts(made, "old_peers")["w1"] == [f"{VIP}:8443"]
+    # The address is handed over once, and proxies turn away from an API server that restarts.
+    assert (made["visits"]["cp3"]["address"], made["visits"]["cp3"]["proxies"]) == ("", list(CONTROL_PLANES))
+
+
+def test_static_pods_with_the_same_port_make_way_and_with_another_stay_until_the_end():
+    assert stopped(guided(static=True).plan({"cluster_endpoint_port": 8443}), "displaced")["cp3"] == ["keepalived", "haproxy"]
+    made = guided(static=True).plan()
+    assert (stopped(made, "displaced")["cp3"], stopped(made, "retired")["cp3"], of_hosts(made, "further_binds")) == (["keepalived"], ["haproxy"], {})
+
+
+def test_an_old_virtual_ip_stays_on_its_holder_and_in_the_certificates_until_the_end():
+    made = ours().plan({"cluster_endpoint_address": OTHER_VIP})
+    work = made["change_endpoint"]["hosts"]["cp3"]
+    assert (work["kept_addresses"], work["record"]["virtual"], work["added_names"], work["removed_names"]) == ([VIP], [VIP], [OTHER_VIP], [VIP])
+    assert work["entries"]["before"] == [{"name": NAME, "address": VIP}] and work["entries"]["visited"] == [{"name": NAME, "address": OTHER_VIP}]
+    assert made["visits"]["cp3"]["proxies"] == []
+
+
+def test_an_old_name_stays_until_the_end_and_for_ever_in_extra_sans():
+    made = ours().plan({"cluster_endpoint_name": "new.lab.test"})
+    entries = made["change_endpoint"]["hosts"]["w1"]["entries"]
+    assert {when: [one["name"] for one in some] for when, some in entries.items()} == {
+        "before": ["new.lab.test", NAME],
+        "visited": ["new.lab.test", NAME],
+        "last": ["new.lab.test"],
+    }
+    assert of_hosts(made, "removed_names")["cp1"] == [NAME]
+    assert [NAME in yaml.safe_load(text)["apiServer"]["certSANs"] for text in made["change_endpoint"]["documents"].values()] == [True, False]
+    assert of_hosts(ours().plan({"cluster_endpoint_name": "new.lab.test", "cluster_extra_sans": [NAME]}), "removed_names") == {}
+
+
+def test_from_vip_to_node_local_and_back():
+    made = ours().plan(NODE_LOCAL)
+    assert stopped(made, "displaced") == {} and stopped(made, "retired") == dict.fromkeys(CONTROL_PLANES, ["keepalived"])
+    assert of_hosts(made, "further_binds") == dict.fromkeys(CONTROL_PLANES, ["*:16443"]) and of_hosts(made, "old_peers")["w1"] == [f"{VIP}:16443"]
+    made = local().plan()
+    assert stopped(made, "retired") == {"w1": ["haproxy"]} and of_hosts(made, "further_binds") == {}
+    assert of_hosts(made, "old_peers")["w1"] == ["127.0.0.1:16443"]
+
+
+def test_before_a_load_balancer_our_daemons_stop_and_the_owners_stay():
+    assert stopped(ours().plan(BALANCED), "retired")["cp1"] == ["keepalived", "haproxy", "quorum-api-health"]
+    made = guided().plan(BALANCED)
+    assert stopped(made, "retired") == {} and any("keepalived and HAProxy left running" in line for line in made["closing"])
+
+
+def test_our_daemons_stay_if_the_new_name_leads_to_them():
+    living = ours()
+    for host in living.members:
+        living.use(host)["resolved_by_others"] = [VIP]
+    assert stopped(living.plan({"cluster_endpoint_type": "external", "cluster_endpoint_port": 16443, "cluster_endpoint_address": ""}), "retired") == {}
+
+
+def moved_from_guide():
+    """All has moved, and the last stage is left."""
+    living = ours()
+    for host in living.members:
+        living.use(host)["record"] = {"since": "2026-01-01T00:00:00Z", "servers": ["old.lab.test:8443", f"{NAME}:16443"], "addresses": [VIP], "virtual": []}
+    living.found["cp1"]["certificates"][0]["names"].append("old.lab.test")
+    living.found["cp1"]["listening"].append({"port": 8443, "address": "0.0.0.0", "process": "haproxy"})
+    living.use("cp1")["daemons"]["haproxy"][0]["ports"].append(8443)
+    return living
+
+
+def test_the_record_tells_a_later_run_what_is_left_of_the_old_endpoint():
+    made = moved_from_guide().plan()
+    assert made["todo"] == ["cp1"] and made["change_endpoint"]["id"].startswith("2026-01-01T00:00:00Z")
+    assert (of_hosts(made, "further_binds"), of_hosts(made, "removed_names")) == ({"cp1": ["*:8443"]}, {"cp1": ["old.lab.test"]})
+    assert made["change_endpoint"]["probed"]["first"] == made["change_endpoint"]["probed"]["then"]
+
+
+def test_after_a_killed_run_every_node_is_visited_and_site_is_refused():
+    living = moved_from_guide()
+    living.cluster["lease"] = LEFT
+    assert living.plan(lease_verdict="dead")["todo"] == [*CONTROL_PLANES, "w1"]
+    assert "change_endpoint did not finish" in living.refusal(procedure="site", lease_verdict="dead")
+
+
+def test_the_old_endpoint_stays_on_request_or_while_a_pod_names_it():
+    assert guided().plan(words={"keep_old_endpoint": True})["change_endpoint"]["stages"]["retire"] == []
+    living = moved_from_guide()
+    living.use("cp1")["references"]["pods"] = {"old.lab.test:8443": ["kube-system/cilium-x"], "10.96.0.1:443": ["default/other"]}
+    made = living.plan()
+    assert made["todo"] == [] and "stays, since it is used by kube-system/cilium-x;" in made["closing"][-1]
+
+
+def test_a_pod_that_names_the_api_server_itself_is_only_warned_of():
+    living = single()
+    living.use("cp1")["references"]["pods"] = {"198.18.64.11:6443": ["kube-system/cilium-x"]}
+    made = living.plan()
+    assert made["change_endpoint"]["stages"]["retire"] and any("kube-system/cilium-x names 198.18.64.11:6443" in text for text in made["warnings"])
+
+
+@pytest.mark.parametrize(
+    ("living", "edit", "options", "said"),
+    [
+        (ours, None, {"run": CONTROL_PLANES}, "--limit: excludes w1"),
+        (ours, lambda it: it.cluster["nodes"].append(CLUSTER["nodes"][-1]), {}, "w3: is in the cluster and not among"),
+        (single, lambda it: it.use("cp1").update(cannot_sign="it has no ca.key"), {}, f"lacks {NAME} and {VIP}, and it has no ca.key"),
+        (single, lambda it: it.found["w1"].update(taken_by="02:00:00:00:00:01"), {}, "in use by a machine that is not among"),
+        (single, lambda it: it.found["cp1"]["interfaces"][1]["addresses"].append({"address": VIP, "prefix": 32}), {}, "no keepalived there has it"),
+        (single, lambda it: it.found["cp1"]["listening"].append({"port": 16443, "address": "::", "process": "nginx"}), {}, "is taken by nginx"),
+        (single, None, {"inputs": {"cluster_endpoint_type": "external", "cluster_endpoint_address": ""}}, f"DNS has no address for {NAME} on cp1 and w1"),
+        (guided, lambda it: it.use("cp2")["daemons"]["haproxy"][0]["backend_ports"].append(80), {}, "cp2: its HAProxy also forwards"),
+        (guided, lambda it: it.use("cp2")["daemons"]["keepalived"][0]["addresses"].append("198.18.64.80"), {}, "also has 198.18.64.80"),
+        (guided, lambda it: it.use("cp2")["daemons"]["keepalived"][0]["addresses"].clear(), {}, "has no virtual_ipaddress"),
+        (lambda: guided(static=True), None, {"inputs": {**NODE_LOCAL, "cluster_endpoint_port": 8443}}, "write another cluster_endpoint_port"),
+        (ours, None, {"inputs": {"cluster_endpoint_type": "none", "cluster_endpoint_name": "", "cluster_endpoint_address": ""}}, "cannot be removed"),
+    ],
+)
+def test_what_cannot_be_done_safely_is_refused(living, edit, options, said):
+    it = living()
+    if edit:
+        edit(it)
+    assert said in it.refusal(**options)
+
+
+@pytest.mark.parametrize("living", [single, guided])
+def test_site_points_to_this_procedure(living):
+    assert "run `ansible-playbook quorum.kubeadm.change_endpoint`" in living().refusal(procedure="site")
