@@ -6,9 +6,10 @@
 from __future__ import annotations
 
 import json
+import shutil
 from dataclasses import dataclass, field
 
-from . import checks, client, guests, machines
+from . import by_hand, checks, client, guests, machines
 from .commands import AS_ROOT, STATE, CommandFailed, command, environment, report
 from .inventory import PREVIOUS, PREVIOUS_VERSION, VERSION, Inventory
 from .machines import NODES, Machine
@@ -33,11 +34,19 @@ class Needs:
     """False for new machines without a cluster."""
     reusable: bool = False
     """Whether the test leaves the same machines, with a cluster that its last inputs describe completely."""
+    by_hand: str = ""
+    """One of by_hand.NODES, for a cluster that the collection has not built. Of `inputs`, only the version counts. A test gets its inventory by adopting it."""
+
+    @property
+    def version(self):
+        return self.inputs.get("cluster_kubernetes_version", VERSION)
 
     def is_met_by(self, left):
         """`left` is what Lab.release has recorded."""
         if not (self.built and left.get("reusable")):
             return False
+        if self.by_hand or left.get("by_hand"):
+            return self.by_hand == left.get("by_hand") and set(left["identity"]["versions"].values()) == {self.version}
         return (left["inputs"], left["suite"], set(left["identity"]["versions"])) == (self.inputs, self.suite, {node.name for node in self.nodes})
 
 
@@ -66,7 +75,9 @@ class Lab:
         left = json.loads(self.record.read_text()) if self.record.exists() else {}
         left = left if now and left.get("identity") == now else {}
         self.record.write_text(json.dumps({**left, "reusable": False}))
-        if self.running and needs.built:
+        if needs.by_hand:
+            self._provide_by_hand(needs, now, left)
+        elif self.running and needs.built:
             self._take_running(needs, now, known=bool(left))
         elif needs.is_met_by(left) and self._is_healthy(needs.nodes):
             report("the cluster that is there fits")
@@ -76,7 +87,22 @@ class Lab:
 
     def release(self, needs, passed):
         reusable = passed and needs.reusable and not self.running
-        self.record.write_text(json.dumps({"identity": identity(), "inputs": self.inventory.inputs, "suite": needs.suite, "reusable": reusable}))
+        inputs = {} if needs.by_hand else self.inventory.inputs
+        self.record.write_text(json.dumps({"identity": identity(), "inputs": inputs, "suite": needs.suite, "reusable": reusable, "by_hand": needs.by_hand}))
+
+    def _provide_by_hand(self, needs, now, left):
+        """With --running, any cluster that is up will do, and the inventory stays."""
+        if self.running and now:
+            return
+        if needs.is_met_by(left):
+            report("the cluster that is there fits")
+            client.wait_for_pods()
+        else:
+            self.clear()
+            report("creating machines")
+            machines.create(*by_hand.NODES[needs.by_hand])
+            by_hand.build(needs.by_hand, needs.version)
+        shutil.rmtree(self.inventory.path, ignore_errors=True)
 
     def clear(self):
         self.remove_containers()
