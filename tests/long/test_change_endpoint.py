@@ -1,7 +1,7 @@
 # Copyright: Quorum contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The endpoint of running clusters is changed. The tests of one cluster follow each other; with --keep and --running each can run alone."""
+"""The endpoint of running clusters is changed."""
 
 from __future__ import annotations
 
@@ -14,6 +14,7 @@ import subprocess
 import pytest
 from harness import by_hand, checks, client, machines
 from harness.commands import report
+from harness.inventory import PREVIOUS, VERSION
 from harness.machines import CONTROL_PLANES, CP1, CP2, CP3, NODES, W1, W2
 from harness.waiting import wait_for
 
@@ -94,7 +95,7 @@ def test_a_single_control_plane_becomes_highly_available(cluster):
         machines.power_on(CP1)
 
 
-@pytest.mark.needs(by_hand=by_hand.GUIDED, reusable=True)
+@pytest.mark.needs(PREVIOUS, by_hand=by_hand.GUIDED)
 def test_a_guides_endpoint_is_replaced_on_the_same_address(cluster, vault):
     nodes = by_hand.NODES[by_hand.GUIDED]
     by_hand.adopt(cluster, vault)
@@ -113,6 +114,11 @@ def test_a_guides_endpoint_is_replaced_on_the_same_address(cluster, vault):
     assert_hand_edits_hold()
     after = cluster.run("drill", vault, drill_confirm="yes", drill_faults=["haproxy_killed"], drill_output=cluster.logs / "after")
     report(*after.lines(r"^ *[✓✗]"))
+
+    cluster.inventory.update(cluster_kubernetes_version=VERSION)
+    cluster.run("upgrade", vault)
+    checks.assert_version(VERSION, nodes)
+    assert_hand_edits_hold()
 
 
 def assert_hand_edits_hold():
