@@ -1,6 +1,6 @@
 ---
 # One stage that is not a visit: runs the task file `stage` on the hosts that the plan lists for it, unless something has failed before.
-- name: "{{ title }}"
+- name: "{{ title | default('Run a stage') }}"
   hosts: control_planes:workers:proxies
   gather_facts: false
   vars:
