@@ -190,6 +190,7 @@
         kubeadm_init_kube_proxy_configuration: "{{ plan.kubeadm.kube_proxy_configuration }}"
         kubeadm_init_fetch_kubeconfig_to: "{{ plan.inputs.fetch_kubeconfig_to }}"
         kubeadm_init_fetch_kubeconfig_server: "{{ plan.fetch_kubeconfig_server }}"
+        kubeadm_init_keep_kubeconfig: "{{ plan.inputs.kubeadm_defaults and not plan.initialise }}"
         # Those who join get them with their credentials.
         kubeadm_init_upload_certificates: false
         kubeadm_init_reset: "{{ node.reset }}"

@@ -36,7 +36,8 @@ options:
     description:
       - Fields of kubeadm's ClusterConfiguration.
       - C(kubernetesVersion) and C(controlPlaneEndpoint) are required, here or as O(kubernetes_version) and O(endpoint). Without the first, kubeadm would
-        look up the newest version on the internet; without the second, no other control plane could join.
+        look up the newest version on the internet; without the second, no other control plane could join. A node that is a control plane already
+        needs only the first.
     type: dict
     default: {}
   init_configuration:
@@ -196,10 +197,11 @@ class Outcome(TypedDict):
     diff: dict[str, str]
 
 
-def documents(params: Mapping[str, Any]) -> list[config.Document]:
+def documents(params: Mapping[str, Any], needs_endpoint: bool = True) -> list[config.Document]:
     """Complete kubeadm's documents, or raise Refused when they lack what kubeadm would make up."""
     params = kubeadm_options.init_params(params)
-    missing = [field for field in ("kubernetesVersion", "controlPlaneEndpoint") if not params["cluster_configuration"].get(field)]
+    needed = ("kubernetesVersion", "controlPlaneEndpoint") if needs_endpoint else ("kubernetesVersion",)
+    missing = [field for field in needed if not params["cluster_configuration"].get(field)]
     if missing:
         raise Refused(
             f"cluster_configuration lacks {' and '.join(missing)}: write the exact version, and the name and port that all nodes reach, "
@@ -274,9 +276,10 @@ def make_authority(params: Mapping[str, Any], check_mode: bool, runner: Runner, 
 
 def initialise(params: Mapping[str, Any], check_mode: bool, runner: Runner, root: Path = ROOT) -> Outcome:
     """Initialise the control plane, or say why that must not be."""
-    wanted = documents(params)
     traces, membership = read_traces(root), actual_membership(root, PATIENCE)
     state = membership["state"]
+    # A cluster that is there already may have been built without an endpoint.
+    wanted = documents(params, needs_endpoint=state != "control_plane")
     if state == "worker":
         raise Refused(
             "this node is a worker: kubeadm init must not run here. "

@@ -145,6 +145,11 @@ argument_specs:
         description: Whether to install the admin kubeconfig as /root/.kube/config.
         type: bool
         default: true
+      kubeadm_init_keep_kubeconfig:
+        description: Whether root's kubeconfig belongs to someone else, as in a cluster that was built by hand. It is then never written.
+        type: bool
+        default: false
+        version_added: 0.4.0
       kubeadm_init_fetch_kubeconfig_to:
         description: The path on the controller for a copy of the kubeconfig, mode 0600. If empty, none is fetched.
         type: str

@@ -30,7 +30,7 @@
     kube_proxy_configuration: "{{ kubeadm_init_kube_proxy_configuration }}"
     upload_certificates: "{{ kubeadm_init_upload_certificates }}"
     reset: "{{ kubeadm_init_reset }}"
-    kubeconfig: "{{ kubeadm_init_root_kubeconfig | ternary('/root/.kube/config', omit) }}"
+    kubeconfig: "{{ (kubeadm_init_root_kubeconfig and not kubeadm_init_keep_kubeconfig) | ternary('/root/.kube/config', omit) }}"
   register: kubeadm_init_result
 
 - name: Fetch the kubeconfig

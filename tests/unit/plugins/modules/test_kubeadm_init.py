@@ -112,6 +112,12 @@ def test_what_kubeadm_would_make_up_has_to_be_said(kubeadm: Kubeadm, lacking: st
         work({**PARAMS, "cluster_configuration": cluster}, True, kubeadm, kubeadm.node("clean"))
 
 
+def test_a_control_plane_that_is_there_needs_no_endpoint(kubeadm: Kubeadm) -> None:
+    cluster = {"kubernetesVersion": "v1.37.2"}
+    initialise(kubeadm)
+    assert not initialise(kubeadm, cluster_configuration=cluster)["changed"]
+
+
 def test_second_run_changes_nothing(kubeadm: Kubeadm) -> None:
     initialise(kubeadm)
     outcome = initialise(kubeadm)
