@@ -123,9 +123,11 @@ def test_an_error_waits_for_the_other_hosts_but_not_for_ever(terminal):
     terminal.tick(10, has_status_line=True)
     assert terminal.lines == []
     terminal.tick(31, has_status_line=True)
-    terminal.ended(failure("w2", JOIN, "no token"), 40)
-    terminal.flush(40)
-    assert terminal.words == ["✗ w1: Join", "no token", "✗ w2: Join: see above"]
+    terminal.started("w3", JOIN, "w3", 31)
+    for host, second in (("w2", 40), ("w3", 100)):
+        terminal.ended(failure(host, JOIN, "no token"), second)
+        terminal.tick(second + 50, has_status_line=True)
+    assert terminal.words == ["✗ w1: Join", "no token", "✗ w2, w3: Join: see above"]
 
 
 def test_a_later_play_does_not_repeat_an_error(terminal):
