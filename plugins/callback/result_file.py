@@ -29,7 +29,6 @@ requirements:
   - enabled in the configuration, C(callbacks_enabled = quorum.kubeadm.result_file)
 """
 
-import sys
 import time
 from pathlib import Path
 from typing import Any
@@ -43,7 +42,8 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._terminal.journal i
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._terminal.result import Result, Status, write
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._terminal.text import clean
 
-WARNING, ERROR = "[WARNING]: ", "[ERROR]: "
+WARNING = "[WARNING]: "
+ERROR = "[ERROR]: "
 INTERRUPTED = "User interrupted execution"
 
 
@@ -104,7 +104,7 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # the base class is u
             events.at_exit(self._exit)
         # An earlier run's success must not outlive a run that is killed. Ansible would turn any exception into a warning.
         if not self._save("running"):
-            sys.exit(1)
+            raise SystemExit(1)
         self._is_open = True
 
     def v2_playbook_on_play_start(self, play: Any) -> None:

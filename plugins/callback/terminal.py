@@ -15,7 +15,7 @@ description:
   - Shows the collection's playbooks as their plan, one line for each play with its duration and changes, and their summary.
   - Prints an error or a warning once, as text, with the hosts that had it.
   - On a terminal, a status line names the running task. Elsewhere, a task that takes long gets a line of its own.
-  - Plays of other playbooks, and all plays with C(-v) or C(--step), are shown by P(ansible.builtin.default#callback), whose options apply to them.
+  - Plays of other playbooks, and all plays with C(-v) or C(--step), are shown by the callback C(ansible.builtin.default), whose options apply to them.
 extends_documentation_fragment:
   - ansible.builtin.default_callback
   - ansible.builtin.result_format_callback
