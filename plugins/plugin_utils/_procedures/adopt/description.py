@@ -78,7 +78,9 @@ def refine(facts: Facts, description: Description, seen: drift.Seen) -> None:
     for host, answer in seen.files.items():
         if answer["problem"]:
             description.note("unmanaged", "hand edits", f"are unknown, because kubeadm fails: {answer['problem']}", host)
-    _share(facts, description)
+    # What an only node has may be true of it alone, such as its providerID.
+    if len(seen.files) > 1:
+        _share(facts, description)
 
 
 def planned(facts: Facts, description: Description, procedure: Procedure, planner: Planner) -> tuple[Mapping[str, Any] | None, list[Problem]]:

@@ -103,10 +103,11 @@ def further_hosts(facts: Facts, listed_only: Collection[str]) -> list[dict[str, 
     hosts = []
     for node in facts.cluster["nodes"]:
         host, is_free = host_of(node, facts), node["name"] not in (*facts.connections, "localhost")
-        address = node["name"] if by_name or not node["addresses"] else node["addresses"][0]
+        # The API server validates a node's name, but not what its kubelet reports as addresses.
+        address = node["name"] if by_name else next(filter(as_address, node["addresses"]), node["name"])
         if host is None and (is_free or address not in facts.connections):
             hosts.append({"name": node["name"] if is_free else address, "address": address, "like": first})
-        elif host in listed_only and as_address(host) and is_free:
+        elif host and host in listed_only and as_address(host) and is_free:
             hosts.append({"name": node["name"], "address": _address(host, facts), "like": host})
     return hosts
 

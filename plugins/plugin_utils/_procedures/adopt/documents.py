@@ -115,7 +115,7 @@ def _api_server_files(host: str, facts: Facts, description: Description) -> None
     for name, input_name in API_SERVER_INPUTS.items():
         if flag(manifest, name) == PATHS[name]:
             fields = {field: value for field, value in mapping(facts.text(host, PATHS[name])).items() if field not in ("apiVersion", "kind")}
-            description.set(**{input_name: None if fields == api_server_files.AUDIT_POLICY else fields}, audit_log=input_name == "audit_policy" or None)
+            description.set(None, **{input_name: None if fields == api_server_files.AUDIT_POLICY else fields}, audit_log=input_name == "audit_policy" or None)
     if flag(manifest, encryption_at_rest.FILE_FLAG) == encryption_at_rest.FILE:
         _encryption(host, facts, description)
 

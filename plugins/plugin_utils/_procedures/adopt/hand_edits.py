@@ -153,7 +153,7 @@ def describe_files(facts: Facts, description: Description) -> None:
             continue
         files.append(file)
         if flag == FILE_FLAG:
-            description.note("described", "encryption at rest", f"by {path}, in cluster_files; rotate_encryption_key does not change that file")
+            description.note("described", "encryption at rest", f"by {path}, in cluster_files: from now on, change its keys in the vault and run reconfigure")
     description.set(files=files)
     components = [description.get("kubeadm_config").get(name, {}) for name in COMPONENTS]
     directories = (f"/{PKI}/", f"{description.situation(facts).certificates_dir}/")
