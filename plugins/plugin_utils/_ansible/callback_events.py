@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import atexit
 import os
+import re
 from collections.abc import Callable
 from pathlib import Path
 from typing import Any
@@ -39,8 +40,8 @@ def one_line(name: object) -> str:
 
 
 def task_of(task: Any) -> Task:
-    """A task, named without its role."""
-    return Task(one_line(task.name or task.action), str(task.resolved_action or task.action), task.run_once is True)
+    """A task, named without its role and without the prefix of its file, as in `Enter | Drain the node`."""
+    return Task(re.sub(r"^[\w-]+ \| ", "", one_line(task.name or task.action)), str(task.resolved_action or task.action), task.run_once is True)
 
 
 def outcome_of(result: Any, status: Status, ignored: bool = False) -> Outcome:

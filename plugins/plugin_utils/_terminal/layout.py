@@ -8,14 +8,24 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from itertools import groupby
 
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.inventory_lines import BEGIN, END
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._terminal.progress import Text
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._terminal.text import is_table_row, narrowed, wrapped
 
 
+def _lines(texts: Sequence[Text]) -> Iterator[Text]:
+    """Each line by itself. Those that are meant to be pasted into the inventory stay as they are."""
+    is_yaml = False
+    for text in texts:
+        for line in text.text.split("\n"):
+            if line.lstrip().startswith(BEGIN):
+                is_yaml = line.strip() != END
+            yield text._replace(text=line, verbatim=text.verbatim or is_yaml)
+
+
 def fitted(texts: Sequence[Text], width: int) -> Iterator[Text]:
     """The lines of some texts: paragraphs wrapped, and tables narrowed."""
-    lines = [text._replace(text=line) for text in texts for line in text.text.split("\n")]
-    for is_table, group in groupby(lines, lambda line: not line.verbatim and is_table_row(line.text)):
+    for is_table, group in groupby(_lines(texts), lambda line: not line.verbatim and is_table_row(line.text)):
         rows = list(group)
         if is_table and len(rows) > 1:
             parts = narrowed([row.text for row in rows], width)

@@ -60,7 +60,7 @@ class Progress:
         self._held_since = self._last_held = self._last_shown = 0.0
         self._shown: dict[Note, int] = {}
         self._waits: dict[str, int] = {}
-        self._after_text = self._has_shown = False
+        self._after_text = self._after_block = self._has_shown = False
 
     def begin(self, name: str, now: float, is_batch: bool = False) -> None:
         """A play, or a batch of one, begins."""
@@ -114,7 +114,9 @@ class Progress:
         for one in held:
             new = list(self._texts_of(one)) if isinstance(one, Note) else [one]
             stands_apart = isinstance(one, Note) and one.kind not in ("warning", "message")
-            texts += [Text(""), *new] if texts and new and stands_apart else new
+            if new:
+                texts += [Text("")] * (bool(texts or self._after_text) and (stands_apart or self._after_block)) + new
+                self._after_block = stands_apart
         if texts:
             self._print([*self._quiet_line(), *[Text("")] * (not self._after_text and self._has_shown), *texts], now, is_text=True)
 
@@ -187,7 +189,7 @@ class Progress:
         yield Text((start + ": ".join(filter(None, (names, what)))).rstrip(), style, verbatim=True)
         if self._check_mode or len(phase.changes) <= LISTED_CHANGES:
             for task, changed in phase.changes.items():
-                yield Text(f"{MARGIN}  {host_list(changed, 30)}: {task}", "faint")
+                yield Text(f"{MARGIN}  {task}" if set(changed) == hosts else f"{MARGIN}  {host_list(changed, 30)}: {task}", "faint")
 
     def _texts_of(self, note: Note) -> Iterator[Text]:
         """What is new in a note."""

@@ -56,7 +56,14 @@ def test_each_batch_with_changes_has_a_line():
         terminal.begin("Upgrade", number * 10, is_batch=True)
         terminal.ended(Outcome(host, WRITE, changed=host != "cp1"), number * 10)
     terminal.pause(30)
-    assert terminal.words == ["0:10 ✓ Upgrade 10 s cp1", "0:20 ✓ Upgrade 10 s cp2: 1 change", "cp2: Write", "0:30 ✓ Upgrade 10 s cp3: 1 change", "cp3: Write"]
+    assert terminal.words == ["0:10 ✓ Upgrade 10 s cp1", "0:20 ✓ Upgrade 10 s cp2: 1 change", "Write", "0:30 ✓ Upgrade 10 s cp3: 1 change", "Write"]
+
+
+def test_a_change_names_its_hosts_if_they_are_not_those_of_the_phase(terminal):
+    for host, task in (("w1", WRITE), ("w2", WRITE), ("w2", JOIN)):
+        terminal.ended(Outcome(host, task, changed=True), 1)
+    terminal.pause(1)
+    assert terminal.words == ["0:01 ✓ Join nodes 1 s w1, w2: 2 changes", "Write", "w2: Join"]
 
 
 def test_a_phase_that_did_nothing_has_no_line(terminal):
@@ -73,7 +80,7 @@ def test_many_changes_are_listed_only_in_check_mode(check_mode, listed, ending):
     for number in range(5):
         terminal.ended(Outcome("w1", Task(f"Write {number}"), changed=True), 1)
     terminal.finish(2, failed=False)
-    assert sum("w1: Write" in line for line in terminal.lines) == listed
+    assert sum("Write" in line for line in terminal.lines) == listed
     assert terminal.lines[-1].endswith(ending)
 
 

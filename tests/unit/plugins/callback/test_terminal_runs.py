@@ -37,7 +37,7 @@ def command(directory, plays, *words, hosts=("w1", "w2"), **variables):
     (directory / "ssh").chmod(0o755)
     lost = {"ansible_connection": "ssh", "ansible_ssh_executable": str(directory / "ssh")}
     members = {host: lost if host.startswith("lost") else LOCAL for host in hosts}
-    groups = {"control_planes": {"hosts": {host: members.pop(host) for host in hosts if host.startswith("cp")}}, "workers": {"hosts": members}, "proxies": {}}
+    groups = {"control_planes": {"hosts": {host: members.pop(host) for host in hosts if host.startswith("cp")}}, "workers": {"hosts": members}}
     (directory / "hosts.yml").write_text(yaml.safe_dump(groups))
     if not isinstance(plays, str):
         (directory / "play.yml").write_text(yaml.safe_dump([{"hosts": "all", "gather_facts": False, **play} for play in plays], sort_keys=False))
@@ -108,7 +108,7 @@ TROUBLE = [
         "strategy": "free",
         "tasks": [
             {
-                "block": [named("Join", shell=r"printf '{{ inventory_hostname }} is \033]0;title\007broken\010' >&2; exit 3")],
+                "block": [named("Worker | Join", shell=r"printf '{{ inventory_hostname }} is \033]0;title\007broken\010' >&2; exit 3")],
                 "rescue": RESCUE,
                 "when": "inventory_hostname in ('w1', 'w2')",
             },
@@ -171,7 +171,7 @@ def test_a_refusal_of_the_plan(tmp_path, callback):
     status, output, result = run(tmp_path, "quorum.kubeadm.site", *words, hosts=["cp1"], ANSIBLE_STDOUT_CALLBACK=callback, QUORUM_PHASES_FILE="phases.json")
     assert status == 2
     assert output.count("there is no such input") == 1
-    assert [word in output for word in ("Origin:", "fatal:", "above", "PLAY RECAP", "on hosts  changed")] == [callback == "default"] * 5
+    assert [word in output for word in ("Origin:", "fatal:", "above", "PLAY RECAP", "on hosts  changed", "ignoring: proxies")] == [callback == "default"] * 6
     (error,) = result["errors"]
     assert (result["status"], error["task"], error["hosts"]) == ("failed", "Plan the run", [])
     assert "there is no such input" in error["message"] and "fatal" not in error["message"]

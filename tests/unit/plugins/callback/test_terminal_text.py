@@ -77,5 +77,11 @@ def test_a_wide_table_gets_headings_of_two_lines():
     ]
 
 
+def test_lines_for_the_inventory_are_not_wrapped():
+    pasted = ["# --- group_vars/all/cluster.yml", "motd: |", "  " + "word " * 20, "# --- end"]
+    lines = [one.text for one in fitted([Text("\n".join([*pasted, "word " * 20]))], 60)]
+    assert lines[:4] == pasted and len(lines) == 6
+
+
 def test_a_status_line_keeps_its_duration():
     assert truncated(" 0:20  … w1: Wait until every node is Ready (20 s)", 30) == " 0:20  … w1: Wait unti… (20 s)"
