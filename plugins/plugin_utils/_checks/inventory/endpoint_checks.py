@@ -16,7 +16,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_end
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import ClusterInputs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import PREFIX
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.failover import Timings, over_budget, priorities
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host, grouped
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host, grouped, peer_addresses
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Listener
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 
@@ -57,8 +57,14 @@ def check_endpoint(situation: Situation) -> Iterator[Problem]:
 
 def _no_endpoint(situation: Situation) -> Iterator[Problem]:
     inputs, others = situation.inputs, " or ".join(name for name, row in ENDPOINT_TYPES.items() if row.named)
-    if situation.course.initialise and situation.request.procedure.gives_steps:
-        yield Problem("cluster_endpoint_type", "is none, but a cluster is built or restored only with an endpoint", f"write {others}")
+    restoration, only = situation.request.restoration, situation.control_planes[0]
+    archived = restoration.snapshot["cluster"] if restoration and restoration.snapshot else None
+    before = [address for member in archived["etcd_members"] for address in peer_addresses(member)] if archived else []
+    if situation.is_new:
+        yield Problem("cluster_endpoint_type", "is none, but a new cluster needs an endpoint", f"write {others}")
+    elif before and str(only.address) not in before:
+        wrong = f"has the address {only.address}, but the nodes of a cluster without an endpoint know only {listed(before)}"
+        yield Problem(only.host, wrong, "give the machine that address")
     elif len(situation.control_planes) > 1:
         yield Problem(
             "control_planes",

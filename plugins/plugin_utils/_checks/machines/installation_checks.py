@@ -25,10 +25,15 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation im
 
 Advice = tuple[str, str]
 
+BY_HAND = "take etcd's snapshot and the keys out of the archive, and restore them with `etcdutl snapshot restore` and kubeadm"
+
 
 def check_certificates_dir(situation: Situation) -> Iterator[Problem]:
     directory, inputs = situation.certificates_dir, situation.inputs
     if directory == f"/{PKI}":
+        return
+    if situation.request.restoration:
+        yield Problem("cluster_kubeadm_config", "has certificatesDir, which restore does not support", BY_HAND)
         return
     if situation.course.initialise:
         yield Problem("cluster_kubeadm_config", "has certificatesDir, which is only for an existing cluster", f"leave it out, certificates are in /{PKI}")
@@ -38,6 +43,11 @@ def check_certificates_dir(situation: Situation) -> Iterator[Problem]:
     unlinked = [host.host for host in situation.control_planes if host.found and (host.state == "clean" or host.found.get("certificates_dir") == directory)]
     for name in services if unlinked else ():
         yield Problem(f"cluster_{name}", f"needs the certificates in /{PKI} on {listed(unlinked)}", f"make that a link to {directory} there")
+
+
+def warn_of_restore(situation: Situation) -> Iterator[str]:
+    if situation.certificates_dir != f"/{PKI}":
+        yield f"restore does not support the certificatesDir {situation.certificates_dir}. If you need this snapshot, {BY_HAND}."
 
 
 def _programs(situation: Situation, host: Host) -> Iterator[Advice]:

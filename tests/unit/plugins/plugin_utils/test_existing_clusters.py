@@ -20,6 +20,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_quest
 from ...samples import condition
 from .test_cluster_plan import ADDRESSES, CONTROL_PLANES, at, node, plan
 from .test_drift import KUBELET, differing, seen
+from .test_restoration import SNAPSHOT, refused, restored
 from .test_verification import healthy
 
 VIP = "198.18.64.10"
@@ -65,9 +66,9 @@ def by_hand(inputs=None, endpoint=None, control_planes=("cp1",), version="1.37.2
 
 
 def refusal(world, **differs):
-    with pytest.raises(Refused) as refused:
+    with pytest.raises(Refused) as error:
         plan(**world | differs)
-    return "\n".join(map(str, refused.value.problems))
+    return "\n".join(map(str, error.value.problems))
 
 
 def with_cri_o(world):
@@ -93,6 +94,22 @@ def test_a_cluster_without_an_endpoint_keeps_kubeadms_defaults(procedure):
     assert api_server_names(made["nodes"]["cp1"], configuration)[-2:] == ["10.96.0.1", "198.18.64.11"]
 
 
+def test_a_cluster_without_an_endpoint_is_restored_at_its_address():
+    world = by_hand()
+    found, snapshot = world.pop("found") | {"cp1": node("cp1")}, SNAPSHOT | {"cluster": world.pop("cluster")}
+    del world["hosts"]["cp1"]
+    made = restored(found, snapshot, **world)
+    assert made["nodes"]["cp1"]["step"] == "init" and "controlPlaneEndpoint" not in made["kubeadm"]["cluster_configuration"]
+    (problem,) = refused(found | {"cp1": node("cp4", hostname="cp1")}, snapshot, **world)
+    assert "know only 198.18.64.11; give the machine that address" in problem
+
+
+def test_the_outage_of_the_only_api_server_is_announced():
+    renew = {"procedure": "renew_certificates", "words": {"renew_all": True}}
+    assert any("cp1 is the only control plane" in line for line in plan(**by_hand(), **renew)["warnings"])
+    assert not any("only control plane" in line for line in plan(**guided(), **renew)["warnings"])
+
+
 def test_no_control_plane_joins_a_cluster_without_an_endpoint():
     assert "run `ansible-playbook quorum.kubeadm.change_endpoint`" in refusal(by_hand(), control_planes=("cp1", "cp2"))
 
@@ -100,7 +117,7 @@ def test_no_control_plane_joins_a_cluster_without_an_endpoint():
 @pytest.mark.parametrize(
     ("inputs", "problem"),
     [
-        ({}, "a cluster is built or restored only with an endpoint"),
+        ({}, "a new cluster needs an endpoint"),
         (EXTERNAL, "'198.18.64.10' is not a DNS name"),
         ({"cluster_pod_subnets": []}, "cluster_pod_subnets: is empty"),
         ({"cluster_kubeadm_config": {"certificatesDir": "/srv/pki"}}, "has certificatesDir, which is only for an existing cluster"),
@@ -295,7 +312,7 @@ def kubespray():
 
 def test_kubesprays_layout_is_verified_and_archived_but_not_reconfigured():
     assert plan(**kubespray(), procedure="verify")["kubeadm"]["cluster_configuration"]["certificatesDir"] == "/etc/kubernetes/ssl"
-    assert plan(**kubespray(), procedure="snapshot")["primary"] == "cp1"
+    assert any("restore does not support" in line for line in plan(**kubespray(), procedure="snapshot")["warnings"])
     assert "its kubelet reads /etc/kubernetes/kubelet-config.yaml" in refusal(kubespray(), procedure="reconfigure")
 
 
