@@ -32,11 +32,11 @@ def _own_modules(loaded: Sequence[str], of_network: Sequence[str]) -> list[str]:
     return next((own for own in candidates if list(dict.fromkeys([*own, *of_network])) == list(loaded)), list(loaded))
 
 
-def _kernel(host: str, facts: Facts, description: Description) -> None:
+def _kernel(host: str, of_network: Sequence[str], facts: Facts, description: Description) -> None:
     sysctls = facts.own_text(host, SYSCTLS)
     if not sysctls:
         return
-    modules = _own_modules(_lines(facts.own_text(host, MODULES)), network_modules(description.situation(facts).inputs))
+    modules = _own_modules(_lines(facts.own_text(host, MODULES)), of_network)
     implied = (*FORWARDING, *(BRIDGED if "br_netfilter" in modules else ()))
     settings = {name.strip(): value.strip() for line in _lines(sysctls) for name, _equals, value in [line.partition("=")] if name.strip() not in implied}
     description.set(host, kernel_modules=modules, sysctls=settings)
@@ -62,8 +62,7 @@ def _ufw(text: str, planned: Sequence[str]) -> Iterator[Rule]:
     yield from (rule for rule in sources.items() if rule[0] not in planned)
 
 
-def _firewall_ports(host: str, facts: Facts, description: Description) -> list[dict[str, Any]]:
-    needed = plan_firewall(description.situation(facts), {})["openings"].get(host, [])
+def _firewall_ports(host: str, needed: Sequence[firewall.Opening], facts: Facts) -> list[dict[str, Any]]:
     rules = [
         *_nftables(facts.text(host, firewall.RULES)),
         *_firewalld("".join(facts.text(host, path) for path in firewall.POLICIES.values())),
@@ -78,9 +77,10 @@ def _firewall(facts: Facts, description: Description) -> None:
     if ours:
         closes = "policy drop" in facts.text(ours[0], firewall.RULES)
         description.set(firewall=facts.found[ours[0]]["firewall"][0], firewall_default="drop" if closes else "accept")
+    needed = plan_firewall(description.situation(facts), {})["openings"]
     for host in hosts:
         if host in ours:
-            description.set(host, firewall_ports=_firewall_ports(host, facts, description))
+            description.set(host, firewall_ports=_firewall_ports(host, needed.get(host, []), facts))
         elif facts.found[host]["condition"]["firewall"]:
             description.note("stays", "firewall", facts.found[host]["condition"]["firewall"], host)
 
@@ -102,7 +102,8 @@ def describe_swap(facts: Facts, description: Description) -> None:
 
 def describe(facts: Facts, description: Description) -> None:
     """Takes the endpoint, the pod network and kube-proxy as described."""
+    of_network = network_modules(description.situation(facts).inputs)
     for host in description.nodes:
-        _kernel(host, facts, description)
+        _kernel(host, of_network, facts, description)
     _firewall(facts, description)
     _snapshots(facts, description)
