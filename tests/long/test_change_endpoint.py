@@ -77,6 +77,9 @@ def test_a_single_control_plane_becomes_highly_available(cluster):
     cluster.run("change_endpoint", "--check").says("^Downtime: the only API server, on cp1, restarts once")
     assert not CP1.exists(RECORD)
 
+    killed = cluster.start("change_endpoint")
+    killed.wait_for("the new endpoint", lambda: CP1.exists(RECORD) and holders(members))
+    killed.kill()
     run = cluster.run("change_endpoint").says("is away for about", f"with the server {CP1.address}:6443")
     report(*run.lines("^Downtime: |^[✓✗]  |failed twice"))
     announced, measured = (float(re.search(rf"{words} ([\d.]+) seconds", run.output)[1]) for words in ("is away for about", "was away for"))
