@@ -389,6 +389,11 @@ node:
     restoring:
       description: Whether this control plane begins with a snapshot, by a run of M(quorum.kubeadm.kubeadm_restore) that has not come to its end.
       type: bool
+    has_old_endpoint:
+      description: Whether a change of the endpoint has begun on this host, and has not removed the old endpoint yet.
+      returned: when that is so
+      type: bool
+      version_added: 0.4.0
     endpoint_use:
       description:
         - The servers of the host's C(kubeconfigs) and their C(addresses), the collection's C(own_entries) in C(/etc/hosts), what O(resolve) is
@@ -445,7 +450,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._host.neighbour imp
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certificates import read_certificates
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.installation import read_cri_socket, read_kubelet_setup, read_programs
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_ip import read_node_ip
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_remains import own_proxies
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_remains import ENDPOINT_RECORD, own_proxies
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import (
     PATCHES,
     UNFINISHED_MARK,
@@ -740,6 +745,7 @@ def node(
         "etcd_revision": data_revision(root) if etcd_revision else None,
         "restoring": restoring,
         "upgrade": facts,
+        **({"has_old_endpoint": True} if (root / ENDPOINT_RECORD).exists() else {}),
         **({"endpoint_use": read_endpoint_use(resolve, serves, runner, from_dns, root)} if endpoint_use else {}),
     }
 

@@ -67,15 +67,15 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command impor
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, wait_until
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.clients import connected
-from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.facts import RECORD
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.proxy_daemons import release, text
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_remains import ENDPOINT_RECORD
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state import kept_files
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.backups import keep_copy
 
 
 def work(params: Mapping[str, Any], check_mode: bool, runner: Runner, root: Path = Path("/")) -> bool:
     """Bring the host into the state; return whether that changed it."""
-    path = root / RECORD
+    path = root / ENDPOINT_RECORD
     there = json.loads(text(path) or "null")
     if params["state"] == "unused":
         if not check_mode and not wait_until(lambda: not connected(params["peers"], root), Deadline(params["timeout"]), 1.0):
@@ -110,7 +110,7 @@ def main() -> None:
         changed = work(module.params, module.check_mode, run)
     except (Refused, OSError) as error:
         module.fail_json(msg=str(error))
-    module.exit_json(changed=changed, path=f"/{RECORD}")
+    module.exit_json(changed=changed, path=f"/{ENDPOINT_RECORD}")
 
 
 if __name__ == "__main__":

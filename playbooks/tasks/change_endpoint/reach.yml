@@ -8,8 +8,15 @@
     wait: 60
     must_answer: false
   register: reached
-  # Where anonymous requests are turned off, a refusal is an answer too.
-  failed_when: reached is failed or not reached.verified or reached.status not in [200, 401, 403]
+
+- name: Check that an API server has answered
+  ansible.builtin.assert:
+    # Where anonymous requests are turned off, a refusal is an answer too.
+    that: reached.verified and reached.status in [200, 401, 403]
+    fail_msg: >-
+      {{ own.target }}, port {{ plan.endpoint.port }}, does not lead to a ready API server: {{ reached.error or 'it answers ' ~ reached.status }}. Check that
+      firewalls let this port in. No node uses the new endpoint before all reach it.
+    quiet: true
 
 - name: Add the new name to /etc/hosts
   quorum.kubeadm.hosts_entries:

@@ -20,10 +20,9 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.re
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import hosts_file
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import KubectlError
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.backups import DIRECTORY
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_remains import ENDPOINT_RECORD
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import API_SERVER_MANIFEST, flag
 
-RECORD = f"{str(DIRECTORY).lstrip('/')}/endpoint-change.json"
 # The flags with which an API server stops in a way that proxies can follow.
 SHUTDOWN_FLAGS = ("shutdown-delay-duration", "shutdown-watch-termination-grace-period")
 # The owner of the endpoint's line in /etc/hosts.
@@ -100,7 +99,7 @@ def read_endpoint_use(name: str | None, serves: bool, runner: Runner, from_dns: 
     except (KubectlError, NoControlPlane) as error:
         raise Refused(f"the cluster's ConfigMaps and pods cannot be read: {error}") from None
     return EndpointUse(
-        record=json.loads(text(root / RECORD) or "null"),
+        record=json.loads(text(root / ENDPOINT_RECORD) or "null"),
         kubeconfigs=servers,
         addresses=sorted({address for addresses in used.values() for address in addresses}),
         own_entries=entries,

@@ -41,8 +41,12 @@ class Daemon(TypedDict):
     """keepalived: its virtual addresses."""
     ports: list[int]
     """HAProxy: the ports that it binds."""
-    backend_ports: list[int]
-    """HAProxy: the ports to which it forwards."""
+    backends: list[str]
+    """HAProxy: where it forwards to, as its configuration says it."""
+    further: list[str]
+    """keepalived: the keywords in its configuration by which it may do more than move these addresses."""
+    replaced: bool
+    """Whether it is a static pod that goes on with a mounted file which the collection has replaced since. Nothing else is known of it then."""
 
 
 def text(path: Path) -> str:
@@ -63,18 +67,18 @@ def virtual_addresses(configuration: str) -> list[str]:
     return list(dict.fromkeys(found))
 
 
-def _ports(addresses: list[str]) -> list[int]:
-    """An address without a port counts as port 0."""
-    last = (one.rpartition(":")[2] for text in addresses for one in text.split(",") if not one.startswith(("/", "unix@")))
-    return sorted({int(port) if port.isdecimal() else 0 for port in last})
+def further_keywords(configuration: str) -> list[str]:
+    """Return the keywords of a keepalived.conf that read other files or balance other services."""
+    return sorted(set(re.findall(r"^\s*(include[a-z]?|virtual_server)\s", configuration, re.MULTILINE)))
 
 
-def haproxy_ports(configuration: str) -> tuple[list[int], list[int]]:
-    """Return the ports that a haproxy.cfg binds, and those of its servers."""
+def haproxy_places(configuration: str) -> tuple[list[int], list[str]]:
+    """Return the ports that a haproxy.cfg binds, and the addresses of its servers."""
     lines = [line.partition("#")[0].split() for line in configuration.splitlines()]
     place = {"server": 2, "server-template": 3}
     servers = [words[place[words[0]]] for words in lines if words and len(words) > place.get(words[0], len(words))]
-    return _ports([words[1] for words in lines if words[:1] == ["bind"] and words[1:]]), _ports(servers)
+    ports = (one.rpartition(":")[2] for words in lines if words[:1] == ["bind"] for one in "".join(words[1:2]).split(","))
+    return sorted({int(port) for port in ports if port.isdecimal()}), list(dict.fromkeys(servers))
 
 
 def _static_pods(name: str, root: Path) -> Iterator[Path]:
@@ -96,23 +100,25 @@ def _is_in_use(unit: str, runner: Runner) -> bool:
     return shown.get("ActiveState", "inactive") not in ("inactive", "failed") or shown.get("UnitFileState") == "enabled"
 
 
+def _daemon(name: str, configuration: str, own: bool = False, manifest: str = "") -> Daemon:
+    replaced = bool(manifest) and configuration.startswith(HEADER)
+    ports, backends = haproxy_places(configuration if name == HAPROXY and not replaced else "")
+    of_keepalived = configuration if name == KEEPALIVED else ""
+    addresses, further = virtual_addresses(of_keepalived), further_keywords(of_keepalived)
+    return Daemon(own=own, manifest=manifest, addresses=addresses, ports=ports, backends=backends, further=further, replaced=replaced)
+
+
 def read_daemons(name: str, runner: Runner, root: Path) -> list[Daemon]:
     """Return the static pods and the service of one of the three daemons."""
     own = (root / OWN_FILES[name][-1]).exists()
     if name == REPORTER:
-        return [Daemon(own=True, manifest="", addresses=[], ports=[], backend_ports=[])] if own else []
-    places = [(f"/{path.relative_to(root)}", _mounted_configuration(name, text(path), root)) for path in _static_pods(name, root)]
+        return [_daemon(name, "", own)] if own else []
+    pods = [_daemon(name, text(_mounted_configuration(name, text(path), root)), manifest=f"/{path.relative_to(root)}") for path in _static_pods(name, root)]
+    # Enterprise Linux's HAProxy reads that directory too.
+    configuration = "\n".join(map(text, [root / CONFIGURATIONS[name], *sorted(root.glob(f"etc/{name}/conf.d/*.cfg"))]))
     # A package enables its service also where nobody has configured it.
-    if own or (text(root / CONFIGURATIONS[name]) and _is_in_use(f"{name}.service", runner)):
-        places.append(("", root / CONFIGURATIONS[name]))
-    daemons = []
-    for manifest, path in places:
-        # A static pod goes on with the file that it has mounted, also after ours has replaced it.
-        is_known = name == HAPROXY and not (manifest and text(path).startswith(HEADER))
-        ports, backend_ports = haproxy_ports(text(path)) if is_known else ([], [])
-        addresses = virtual_addresses(text(path)) if name == KEEPALIVED else []
-        daemons.append(Daemon(own=own and not manifest, manifest=manifest, addresses=addresses, ports=ports, backend_ports=backend_ports))
-    return daemons
+    is_there = own or (configuration and _is_in_use(f"{name}.service", runner))
+    return [*pods, *([_daemon(name, configuration, own)] if is_there else [])]
 
 
 def own_files(name: str, root: Path) -> list[Path]:

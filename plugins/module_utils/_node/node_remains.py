@@ -35,10 +35,13 @@ POD_NETWORK_FILES = (
     # Whoever joins another pod network would still get pods of this one.
     "etc/cni/net.d/*",
 )
+# Which endpoint a change of it began with.
+ENDPOINT_RECORD = "var/lib/quorum.kubeadm/endpoint-change.json"
 # Patterns of what else is there for a node alone. What belongs to programs, such as the kubelet's unit and containerd's configuration, stays with them.
 FILES = (
     "run/quorum-kubeadm",
     "var/lib/quorum-kubeadm",
+    ENDPOINT_RECORD,
     # Keys and data that a restore began with which was killed.
     *(place.lstrip("/") for place in (STAGED, BEGUN)),
     "usr/local/libexec/quorum-kubeadm",

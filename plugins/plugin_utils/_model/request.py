@@ -121,6 +121,7 @@ class Node(Membership):
     etcd_revision: int | None
     restoring: bool
     upgrade: UpgradeFacts | None
+    has_old_endpoint: NotRequired[bool]
     endpoint_use: NotRequired[EndpointUse]
 
 

@@ -60,7 +60,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.visits impo
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.etcd_topology import is_wasteful
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import Aspect, Check, Procedure
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.earlier_runs import check_lease, warn_of_nodes_left
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.earlier_runs import check_lease, check_old_endpoint, warn_of_nodes_left
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.registry import refused_words
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.firewall_rules import check_firewall, warn_of_firewalls
 
@@ -130,6 +130,7 @@ CHECKS: tuple[tuple[Aspect, Check], ...] = (
     ("building", check_read_files),
     ("unchanged", check_calico),
     ("alone", check_lease),
+    ("alone", check_old_endpoint),
     ("walking", procedure_checks.check_words),
     ("walking", procedure_checks.check_nodes_serve),
     ("encrypting", encryption_checks.check_encryption_inputs),

@@ -26,9 +26,6 @@ def check_lease(situation: Situation) -> Iterator[Problem]:
     earlier = PROCEDURES.get(lease["procedure"])
     if situation.request.lease_verdict == "alive":
         yield Problem("this cluster", f"{what}, {by}", "wait until it has ended")
-    elif earlier and earlier.changes_endpoint and procedure.gives_steps and situation.request.restoration is None:
-        # It would remove the old endpoint's port and name, which some nodes may still use.
-        yield Problem("this cluster", f"{lease['procedure']} did not finish", f"run `ansible-playbook {earlier.playbook}` again first")
     elif situation.said(TAKEOVER) or TAKEOVER not in procedure.words:
         return
     elif situation.request.lease_verdict == "unknown" and lease["run"]:
@@ -37,6 +34,15 @@ def check_lease(situation: Situation) -> Iterator[Problem]:
         ended = lease["failed"] or f"its run, {by}, is dead"
         command = f"run `ansible-playbook {earlier.playbook}` again first, with the same options" if earlier else "end it first"
         yield Problem("this cluster", f"{lease['procedure']} did not finish ({ended})", f"{command}, or add -e {TAKEOVER}=yes to leave it as it is")
+
+
+def check_old_endpoint(situation: Situation) -> Iterator[Problem]:
+    """`site` would remove the old endpoint's port and line in /etc/hosts, and `reconfigure` its names from the certificates, while clients still use it."""
+    procedure = situation.request.procedure
+    hosts = [host.host for host in situation.hosts.values() if host.found and host.found.get("has_old_endpoint")]
+    if hosts and situation.request.restoration is None and (procedure.gives_steps or procedure.applies_settings):
+        write = "run `ansible-playbook quorum.kubeadm.change_endpoint` again first, until it has removed the old endpoint"
+        yield Problem("this cluster", f"change_endpoint did not finish on {listed(hosts)}", write)
 
 
 def warn_of_nodes_left(situation: Situation) -> Iterator[str]:

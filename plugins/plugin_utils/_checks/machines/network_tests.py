@@ -50,7 +50,7 @@ def plan_vrrp(situation: Situation) -> dict[str, VrrpTest]:
 
 
 def _distribution_packages(situation: Situation, host: Host) -> list[str]:
-    proxy = situation.request.procedure.gives_steps and host in situation.proxies
+    proxy = (situation.request.procedure.gives_steps or situation.request.procedure.changes_endpoint) and host in situation.proxies
     without_runtime = host.node and not host.has_own_runtime and host.found is not None and not host.found["containerd"]["version"]
     needed = {
         "haproxy": proxy and _lacks(host, "haproxy"),
@@ -63,13 +63,14 @@ def _distribution_packages(situation: Situation, host: Host) -> list[str]:
 
 def plan_repositories(situation: Situation) -> dict[str, RepositoryTest]:
     """The hosts on which this run installs packages. A run that installs nothing tests nothing."""
-    if situation.inputs.port_test == "skip" or "machines" not in situation.request.procedure.aspects:
+    installs_nodes = "machines" in situation.request.procedure.aspects
+    if situation.inputs.port_test == "skip" or not (installs_nodes or situation.request.procedure.changes_endpoint):
         return {}
     tests = {
         host.host: RepositoryTest(
             repositories=[
                 {"url": one.url, "package": one.package, "version": one.version, "input": one.url_input}
-                for one in (wanted_packages(situation, host) if host.node and not situation.left_to_upgrade(host) else ())
+                for one in (wanted_packages(situation, host) if installs_nodes and host.node and not situation.left_to_upgrade(host) else ())
             ],
             packages=_distribution_packages(situation, host),
         )

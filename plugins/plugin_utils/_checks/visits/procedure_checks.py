@@ -54,7 +54,9 @@ def check_nodes_serve(situation: Situation) -> Iterator[Problem]:
     others = [name for name in silent if name not in expired]
     workers = [in_run[name].host for name in others if name in in_run and not in_run[name].control_plane]
     if others:
-        without = f"; to go on without {listed(workers)}, use {limit_without(situation, workers)}" if workers else ""
+        # No node may miss a change of the endpoint.
+        may_skip = workers and not situation.request.procedure.changes_endpoint
+        without = f"; to go on without {listed(workers)}, use {limit_without(situation, workers)}" if may_skip else ""
         yield Problem(
             listed(others),
             "is not Ready" if len(others) == 1 else "are not Ready",

@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.proxy_daemons import HAPROXY, KEEPALIVED
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_config import API
@@ -14,8 +14,9 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases impor
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory import endpoint_checks
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines.machine_checks import check_own_names
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.change_endpoint.change import Change, change_of
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.change_endpoint.change import KEEP_OLD, Change, change_of
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.change_endpoint.endpoints import use
 
 UNUSED = "write an unused address of the same network"
@@ -87,8 +88,11 @@ def _daemons(change: Change) -> Iterator[Problem]:
     situation, daemons, known = change.situation, change.daemons, {*change.endpoints.addresses, change.daemons.vip}
     elsewhere = "move that to another machine, or choose a cluster_endpoint_type or a group proxies that does not need this host"
     for one in daemons.named(HAPROXY):
-        if one.host in situation.proxies and one.serves_others and not one.daemon["own"]:
-            yield Problem(one.host.host, f"its {one} also forwards to other ports than the API servers', and the run would replace it", elsewhere)
+        backends = daemons.other_backends(one)
+        # A static pod with other ports and files is in nobody's way.
+        if one.host in situation.proxies and backends and (not one.daemon["manifest"] or not change.endpoints.ports.isdisjoint(one.daemon["ports"])):
+            wrong = f"its {one} also forwards to {listed(backends)}, where this cluster has no API server, and the run would replace it"
+            yield Problem(one.host.host, wrong, f"remove servers that are gone from its configuration; otherwise {elsewhere}")
     for one in daemons.displaced:
         others = [address for address in one.daemon["addresses"] if address not in known]
         if one.name == HAPROXY and not (daemons.vip in change.endpoints.addresses and len(situation.proxies) > 1):
@@ -96,9 +100,27 @@ def _daemons(change: Change) -> Iterator[Problem]:
             yield Problem(one.host.host, wrong, "write another cluster_endpoint_port")
         elif one.name == KEEPALIVED and not one.daemon["own"] and others:
             yield Problem(one.host.host, f"its {one} also has {listed(others)}, which is not the endpoint's address, and the run would replace it", elsewhere)
-        elif one.name == KEEPALIVED and not one.daemon["addresses"]:
-            write = "if it serves the endpoint, write its instance into keepalived.conf itself, without `include`; otherwise stop it"
-            yield Problem(one.host.host, f"its {one} has no virtual_ipaddress in keepalived.conf, so the run cannot tell what it would replace", write)
+        elif one.name == KEEPALIVED and (one.daemon["further"] or not one.daemon["addresses"]):
+            has = listed(f"`{word}`" for word in one.daemon["further"]) or "no virtual_ipaddress"
+            write = f"if it serves only the endpoint, write that instance alone into keepalived.conf; otherwise {elsewhere}"
+            yield Problem(one.host.host, f"its {one} has {has} in keepalived.conf, so the run cannot tell what it would replace", write)
+
+
+def _kept_name(change: Change) -> Iterator[Problem]:
+    """The old endpoint cannot stay for its clients if its name leads elsewhere, and nothing has its port there."""
+    situation, endpoints = change.situation, change.endpoints
+    ports = {one.port for one in endpoints.old if one.host == endpoints.new.host}
+    moves = any(not set(use(host)["addresses"]) <= set(endpoints.targets(host)) for host in situation.nodes)
+    listening = [one for proxy in situation.proxies if proxy.found for one in proxy.found["listening"]]
+    taken = any(one["port"] in ports and one["process"] not in (HAPROXY, "kube-apiserver") for one in listening)
+    if change.keeps_old and ports and moves and (taken or not situation.proxies):
+        users = listed(change.blocking_pods[:3]) or KEEP_OLD
+        wrong = f"{endpoints.new.host} would lead to another address, where port {listed(map(str, sorted(ports)))} does not serve the API, but {users} needs it"
+        yield Problem("cluster_endpoint_name", wrong, "write another name, so that both endpoints can serve")
+
+
+def needs_stacked_etcd(situation: Situation, visited: Sequence[Host]) -> str:
+    return "the proxies would check an etcd member on each control plane" if visited and situation.proxies else ""
 
 
 def check_change(situation: Situation) -> Iterator[Problem]:
@@ -106,7 +128,7 @@ def check_change(situation: Situation) -> Iterator[Problem]:
     change = change_of(situation)
     if change is None or change.is_complete:
         return
-    for check in (_control_planes, _targets, _virtual_ip, _daemons):
+    for check in (_control_planes, _targets, _virtual_ip, _daemons, _kept_name):
         yield from check(change)
     # What `site` checks of a host that is to serve an endpoint.
     for shared in (check_own_names, endpoint_checks.check_ports, endpoint_checks.check_statistics):

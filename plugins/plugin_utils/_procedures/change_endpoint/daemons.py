@@ -10,6 +10,7 @@ from typing import NamedTuple
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.proxy_daemons import HAPROXY, KEEPALIVED, REPORTER, Daemon
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import API_SERVER
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import as_address
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.change_endpoint.endpoints import Endpoints, use
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
 
@@ -30,11 +31,6 @@ class Running(NamedTuple):
         """Whether its host has one of its virtual addresses."""
         return any(str(address) in self.daemon["addresses"] for _name, address, _network in self.host.networks())
 
-    @property
-    def serves_others(self) -> bool:
-        """Whether a HAProxy forwards to anything but API servers."""
-        return bool(set(self.daemon["backend_ports"]) - {API_SERVER})
-
 
 class Daemons:
     """The daemons of all hosts."""
@@ -45,6 +41,20 @@ class Daemons:
 
     def named(self, name: str) -> list[Running]:
         return [Running(host, name, daemon) for host in self.endpoints.hosts for daemon in use(host)["daemons"][name]]
+
+    def other_backends(self, one: Running) -> list[str]:
+        """Where a HAProxy forwards to, besides this cluster's API servers and those that are still to join."""
+        request = self.situation.request
+        found = {host: request.found[host] for host in self.situation.inventory.control_planes if host in request.found}
+        names = {name.lower().partition(".")[0] for host, node in found.items() for name in (host, node["hostname"], node["node_name"] or host, "localhost")}
+        addresses = {entry["address"] for node in found.values() for interface in node["interfaces"] for entry in interface["addresses"]}
+
+        def is_ours(backend: str) -> bool:
+            host, _colon, port = backend.rpartition(":")
+            address = as_address(host.strip("[]"))
+            return port == str(API_SERVER) and (str(address) in addresses if address else host.lower().partition(".")[0] in names)
+
+        return [] if one.daemon["own"] else [backend for backend in one.daemon["backends"] if not is_ours(backend)]
 
     def _is_in_the_way(self, one: Running) -> bool:
         is_proxy, daemon = one.host in self.situation.proxies, one.daemon
@@ -77,11 +87,10 @@ class Daemons:
         if one.name == REPORTER:
             return not self.situation.proxies
         if one.name == KEEPALIVED:
-            return self.vip is None and (daemon["own"] or set() < set(daemon["addresses"]) <= self.endpoints.addresses)
-        if daemon["manifest"]:
-            # No ports are known of one whose file our configuration has replaced.
-            return not one.serves_others and (not daemon["ports"] or not self.endpoints.ports.isdisjoint(daemon["ports"]))
-        return not is_proxy and (daemon["own"] or (not one.serves_others and not self.endpoints.ports.isdisjoint(daemon["ports"])))
+            moves_only_old = set() < set(daemon["addresses"]) <= self.endpoints.addresses and not daemon["further"]
+            return self.vip is None and (daemon["own"] or moves_only_old)
+        serves_only_old = bool(daemon["backends"]) and not self.other_backends(one) and not self.endpoints.ports.isdisjoint(daemon["ports"])
+        return daemon["replaced"] or serves_only_old if daemon["manifest"] else not is_proxy and (daemon["own"] or serves_only_old)
 
     @cached_property
     def _left_over(self) -> list[Running]:
@@ -102,6 +111,12 @@ class Daemons:
         """Those that stop in the last stage, keepalived first."""
         return [one for one in self._left_over if one not in self.left_running]
 
+    @property
+    def inherited_ports(self) -> set[int]:
+        """The old ports at which clients will arrive on the new endpoint's hosts, because the name or the virtual IP stays."""
+        keeps_address = self.vip in self.endpoints.addresses
+        return {one.port for one in self.endpoints.old if keeps_address or one.host == self.endpoints.new.host} - {self.endpoints.new.port}
+
     def further_binds(self, host: Host) -> list[str]:
         """Where the HAProxy of a proxy listens for the old endpoint, as `bind` has it, until the last stage."""
         if host not in self.situation.proxies or host.found is None:
@@ -112,6 +127,8 @@ class Daemons:
         # The virtual IP is not always there to be bound.
         places = [("127.0.0.1" if one["address"] == "127.0.0.1" else "::" if ":" in one["address"] else "*", one["port"]) for one in listeners]
         own = self.situation.endpoint_type.proxy_address
+        free = self.inherited_ports - {one["port"] for one in host.found["listening"]}
+        places += [("::" if ":" in (self.vip or "") else own, port) for port in sorted(free)]
         return list(dict.fromkeys(f"{address}:{port}" for address, port in places if port != self.endpoints.new.port or own not in ("*", address)))
 
     @property

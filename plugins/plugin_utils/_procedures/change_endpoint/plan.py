@@ -38,7 +38,7 @@ def _stopped(host: Host, daemons: Iterable[Running]) -> list[dict[str, str]]:
 def _openings(change: Change, host: Host) -> Iterator[Opening]:
     """What the old endpoint needs of a firewall until the last stage."""
     daemons = use(host)["daemons"]
-    old = change.endpoints.ports if daemons[HAPROXY] else set()
+    old = change.endpoints.ports if daemons[HAPROXY] or change.daemons.further_binds(host) else set()
     for port in sorted(old | {one.port for one in change.endpoints.old if host.control_plane and one.port == ports.API_SERVER}):
         yield Opening(purpose="the old endpoint", protocol="tcp", port=str(port), sources=[EVERYBODY])
     if daemons[KEEPALIVED]:

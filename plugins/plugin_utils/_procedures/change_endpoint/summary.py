@@ -70,6 +70,8 @@ def _retiring(change: Change) -> Iterator[Row]:
         yield ["old endpoint"], f"stays, since {_why_kept(change)}"
         return
     yield from _stops(change, change.daemons.retired, "at the end, stop {}")
+    released = {*change.daemons.virtual, *(address for one in change.daemons.retired for address in one.daemon["addresses"])}
+    yield sorted(released), "released at the end: whatever else is reached by this address, such as an ingress, is reached no longer"
     binds = ((host, listed(change.daemons.further_binds(host))) for host in change.situation.proxies)
     yield from _by_text((host, places and f"at the end, stop listening on {places}") for host, places in binds)
     certificates = ((host, listed(change.removed_names(host))) for host in change.situation.control_planes)
@@ -130,9 +132,11 @@ def closing(situation: Situation) -> list[str]:
     if change is None or change.is_complete:
         return [f"Done: {NOTHING}."]
     rows = [*_kubeconfigs(change), (["backups"], f"{DIRECTORY / BACKUPS} on each host has what was replaced there")]
+    if change.endpoints.old:
+        rows.append((["snapshots"], "earlier ones have the old endpoint: take a new one with quorum.kubeadm.snapshot"))
     rows += _stops(change, change.daemons.left_running, "{} left running: stop it if the new endpoint does not depend on it")
     if change.keeps_old:
-        rows.append((["old endpoint"], f"stays, since {_why_kept(change)}; to remove it, change that and {AGAIN}, before any other playbook"))
+        rows.append((["old endpoint"], f"stays, since {_why_kept(change)}; to remove it, change that and {AGAIN}"))
     elif _waiting(situation):
         rows.append((["next"], f"`ansible-playbook quorum.kubeadm.site` joins {listed(_waiting(situation))}"))
     return [f"Done: the cluster's endpoint is {_new(change)}.", *aligned(rows)]

@@ -72,7 +72,8 @@ def kept(tmp_path, monkeypatch):
 
 def test_the_configurations_of_guides_are_read():
     assert proxy_daemons.virtual_addresses(KEEPALIVED) == ["192.0.2.10", "2001:db8::10"]
-    assert proxy_daemons.haproxy_ports(HAPROXY) == ([8443, 8444], [6443])
+    assert proxy_daemons.haproxy_places(HAPROXY) == ([8443, 8444], ["192.0.2.11:6443"])
+    assert [proxy_daemons.further_keywords(KEEPALIVED + more) for more in ("# include x", "include conf.d/*")] == [[], ["include"]]
 
 
 def test_a_static_pod_is_found_with_the_file_that_it_mounts_and_an_unused_package_is_not(tmp_path):

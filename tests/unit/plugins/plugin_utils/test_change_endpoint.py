@@ -22,8 +22,8 @@ BALANCED = {"cluster_endpoint_type": "load_balancer", "cluster_endpoint_address"
 LEFT = {**LEASE, "procedure": "change_endpoint"}
 
 
-def daemon(own=False, manifest="", addresses=(), ports=(), backend_ports=()):
-    return {"own": own, "manifest": manifest, "addresses": list(addresses), "ports": list(ports), "backend_ports": list(backend_ports)}
+def daemon(own=False, manifest="", addresses=(), ports=(), backends=()):
+    return {"own": own, "manifest": manifest, "addresses": list(addresses), "ports": list(ports), "backends": list(backends), "further": [], "replaced": False}
 
 
 class Living:
@@ -68,7 +68,7 @@ class Living:
         for host in hosts:
             manifest = "/etc/kubernetes/manifests/{}.yaml" if static else ""
             daemons = self.use(host)["daemons"]
-            daemons["haproxy"] = [daemon(own, manifest.format("haproxy"), ports=[port], backend_ports=[6443])]
+            daemons["haproxy"] = [daemon(own, manifest.format("haproxy"), ports=[port], backends=["198.18.64.11:6443", "cp2.example.org:6443"])]
             daemons["keepalived"] = [daemon(own, manifest.format("keepalived"), addresses=[vip])] if vip else []
             daemons["quorum-api-health"] = [daemon(own=True)] if own and host in CONTROL_PLANES else []
             self.found[host]["listening"].append({"port": port, "address": listens, "process": "haproxy"})
@@ -162,6 +162,21 @@ def test_a_guides_standbys_stop_first_and_its_holder_last_and_its_port_stays_unt
     assert (made["visits"]["cp3"]["address"], made["visits"]["cp3"]["proxies"]) == ("", list(CONTROL_PLANES))
 
 
+def test_every_proxy_serves_the_old_port_if_the_address_or_the_name_stays():
+    made = Living(f"{VIP}:8443", VIP, names=[VIP]).proxies(8443, hosts=("cp2", "cp3")).plan()
+    assert of_hosts(made, "further_binds") == dict.fromkeys(CONTROL_PLANES, ["*:8443"])
+    # On a control plane, the API server itself has the port.
+    assert of_hosts(Living(f"{NAME}:6443", "192.0.2.50", names=[NAME]).plan(NODE_LOCAL), "further_binds") == {"w1": ["127.0.0.1:6443"]}
+
+
+def test_a_static_pod_of_which_nothing_is_known_stays_unless_its_file_was_replaced():
+    living = single()
+    living.use("w1")["daemons"]["haproxy"] = [daemon(manifest="/etc/kubernetes/manifests/exporter.yaml")]
+    assert stopped(living.plan(), "retired") == {}
+    living.use("w1")["daemons"]["haproxy"][0]["replaced"] = True
+    assert stopped(living.plan(), "retired") == {"w1": ["haproxy"]}
+
+
 def test_static_pods_with_the_same_port_make_way_and_with_another_stay_until_the_end():
     assert stopped(guided(static=True).plan({"cluster_endpoint_port": 8443}), "displaced")["cp3"] == ["keepalived", "haproxy"]
     made = guided(static=True).plan()
@@ -216,6 +231,7 @@ def moved_from_guide():
     living = ours()
     for host in living.members:
         living.use(host)["record"] = {"since": "2026-01-01T00:00:00Z", "servers": ["old.lab.test:8443", f"{NAME}:16443"], "addresses": [VIP], "virtual": []}
+        living.found[host]["has_old_endpoint"] = True
     living.found["cp1"]["certificates"][0]["names"].append("old.lab.test")
     living.found["cp1"]["listening"].append({"port": 8443, "address": "0.0.0.0", "process": "haproxy"})
     living.use("cp1")["daemons"]["haproxy"][0]["ports"].append(8443)
@@ -225,15 +241,19 @@ def moved_from_guide():
 def test_the_record_tells_a_later_run_what_is_left_of_the_old_endpoint():
     made = moved_from_guide().plan()
     assert made["todo"] == ["cp1"] and made["change_endpoint"]["id"].startswith("2026-01-01T00:00:00Z")
-    assert (of_hosts(made, "further_binds"), of_hosts(made, "removed_names")) == ({"cp1": ["*:8443"]}, {"cp1": ["old.lab.test"]})
+    assert (of_hosts(made, "further_binds"), of_hosts(made, "removed_names")) == (dict.fromkeys(CONTROL_PLANES, ["*:8443"]), {"cp1": ["old.lab.test"]})
     assert made["change_endpoint"]["probed"]["first"] == made["change_endpoint"]["probed"]["then"]
 
 
-def test_after_a_killed_run_every_node_is_visited_and_site_is_refused():
+def test_after_a_killed_run_every_node_is_visited():
     living = moved_from_guide()
     living.cluster["lease"] = LEFT
     assert living.plan(lease_verdict="dead")["todo"] == [*CONTROL_PLANES, "w1"]
-    assert "change_endpoint did not finish" in living.refusal(procedure="site", lease_verdict="dead")
+
+
+@pytest.mark.parametrize("procedure", ["site", "reconfigure"])
+def test_nothing_else_removes_an_old_endpoint_that_stays(procedure):
+    assert "change_endpoint did not finish" in moved_from_guide().refusal(procedure=procedure)
 
 
 def test_the_old_endpoint_stays_on_request_or_while_a_pod_names_it():
@@ -261,7 +281,11 @@ def test_a_pod_that_names_the_api_server_itself_is_only_warned_of():
         (single, lambda it: it.found["cp1"]["interfaces"][1]["addresses"].append({"address": VIP, "prefix": 32}), {}, "no keepalived there has it"),
         (single, lambda it: it.found["cp1"]["listening"].append({"port": 16443, "address": "::", "process": "nginx"}), {}, "is taken by nginx"),
         (single, None, {"inputs": {"cluster_endpoint_type": "external", "cluster_endpoint_address": ""}}, f"DNS has no address for {NAME} on cp1 and w1"),
-        (guided, lambda it: it.use("cp2")["daemons"]["haproxy"][0]["backend_ports"].append(80), {}, "cp2: its HAProxy also forwards"),
+        (guided, lambda it: it.use("cp2")["daemons"]["haproxy"][0]["backends"].append("198.18.64.11:80"), {}, "cp2: its HAProxy also forwards"),
+        (guided, lambda it: it.use("cp2")["daemons"]["haproxy"][0]["backends"].append("192.0.2.1:6443"), {}, "also forwards to 192.0.2.1:6443"),
+        (guided, lambda it: it.use("cp2")["daemons"]["keepalived"][0]["further"].append("include"), {}, "has `include` in keepalived.conf"),
+        (guided, lambda it: it.cluster["documents"].update(cluster=it.cluster["documents"]["cluster"] + "etcd: {external: {a: b}}"), {}, "etcd: is external"),
+        (ours, None, {"inputs": BALANCED, "words": {"keep_old_endpoint": True}}, "where port 16443 does not serve the API"),
         (guided, lambda it: it.use("cp2")["daemons"]["keepalived"][0]["addresses"].append("198.18.64.80"), {}, "also has 198.18.64.80"),
         (guided, lambda it: it.use("cp2")["daemons"]["keepalived"][0]["addresses"].clear(), {}, "has no virtual_ipaddress"),
         (lambda: guided(static=True), None, {"inputs": {**NODE_LOCAL, "cluster_endpoint_port": 8443}}, "write another cluster_endpoint_port"),
