@@ -16,7 +16,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.change_
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.change_endpoint.daemons import Running
 
 # Seconds from when an API server closes its port until the next one is ready; docs/operations/change-endpoint.md has the measurement.
-RESTART = 15
+RESTART = 20
 AGAIN = "run `ansible-playbook quorum.kubeadm.change_endpoint` again"
 NOTHING = "the cluster has the endpoint that the inventory describes"
 Row = tuple[list[str], str]
