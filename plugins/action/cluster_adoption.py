@@ -28,7 +28,6 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.adopt import description as steps
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.adopt import discovery, hand_edits, inventory_files, summary
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.adopt.facts import Description, Facts, RefusedAdoption
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.site.procedure import SITE
 
 CONNECTION_VARIABLE = re.compile(
     r"ansible_(host|port|user|connection|password|private_key.*|python_interpreter|pipelining|remote_tmp|timeout|host_key_checking"
@@ -152,7 +151,7 @@ class ActionModule(ControllerAction):
         if secrets and not vault.has_identity(self._loader):
             wrong = f"needs a vault for its secrets ({listed(secrets)}), and this run has no vault password"
             raise RefusedAdoption(Problem("the inventory", wrong, "add --ask-vault-pass or --vault-password-file, with a password of your choice"))
-        lines = summary.lines(description, secrets, differences, steps.planned(facts, description, SITE, _plan)[1], dest.strip(), not self._task.check_mode)
+        lines = summary.lines(description, secrets, differences, steps.refusals_of_site(facts, description, _plan), dest.strip(), not self._task.check_mode)
         if self._task.check_mode:
             lines = [*summary.printable([line for path, text in files.items() for line in (f"# --- {path}", *text.splitlines())]), "# --- end", *lines]
         else:

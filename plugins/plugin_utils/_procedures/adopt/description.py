@@ -19,6 +19,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure im
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Request
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.adopt import discovery, documents, endpoint, hand_edits, machines, software
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.adopt.facts import Description, Facts, RefusedAdoption
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.site.procedure import SITE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.procedure import VERIFY
 
 # Returns the plan of a request, or the problems that refuse it.
@@ -31,6 +32,9 @@ def _note_limits(facts: Facts, description: Description) -> None:
     if facts.has_external_etcd:
         why = "is external, which is not supported yet: playbooks that need its members or change control planes refuse to run"
         description.note("unmanaged", "etcd", why)
+    directory = description.get("kubeadm_config").get("certificatesDir")
+    if directory:
+        description.note("unmanaged", "restore", f"does not support a cluster whose certificatesDir is {directory}")
     for host in description.nodes:
         if host in description.groups["control_planes"] and host in facts.without_ca_key:
             why = "is external (there is no ca.key), which is not supported yet: kubeadm cannot renew or issue certificates"
@@ -83,7 +87,7 @@ def refine(facts: Facts, description: Description, seen: drift.Seen) -> None:
         _share(facts, description)
 
 
-def planned(facts: Facts, description: Description, procedure: Procedure, planner: Planner) -> tuple[Mapping[str, Any] | None, list[Problem]]:
+def _planned(facts: Facts, description: Description, procedure: Procedure, planner: Planner) -> tuple[Mapping[str, Any] | None, list[Problem]]:
     """Run the input reader and a procedure's checks on a description."""
     with TemporaryDirectory() as directory:
         for name, text in description.patches.items():
@@ -93,7 +97,12 @@ def planned(facts: Facts, description: Description, procedure: Procedure, planne
 
 def checked_plan(facts: Facts, description: Description, planner: Planner) -> Mapping[str, Any]:
     """The plan of `verify`. An inventory that even this procedure refuses is of no use."""
-    plan, problems = planned(facts, description, VERIFY, planner)
+    plan, problems = _planned(facts, description, VERIFY, planner)
     if plan is None:
         raise RefusedAdoption(*(problem._replace(subject=f"the inventory for this cluster would be refused: {problem.subject}") for problem in problems))
     return plan
+
+
+def refusals_of_site(facts: Facts, description: Description, planner: Planner) -> list[Problem]:
+    """What the owner has to do before `site` takes the inventory."""
+    return _planned(facts, description, SITE, planner)[1]

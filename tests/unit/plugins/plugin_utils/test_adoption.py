@@ -345,6 +345,7 @@ def test_a_field_that_no_input_takes_is_named_and_the_others_stay(facts):
     description = drafted(facts)
     assert description.shared["kubeadm_config"] == {"apiServer": {"extraArgs": [flags[0], flags[2]]}, "certificatesDir": "/etc/kubernetes/ssl"}
     assert "no-such-flag-at-all" in notes(description, "unmanaged") and "etcd.local.dataDir" in notes(description, "unmanaged")
+    assert "restore : does not support a cluster whose certificatesDir is /etc/kubernetes/ssl" in notes(description, "unmanaged")
 
 
 def test_what_cannot_be_managed_yet_is_named(facts):

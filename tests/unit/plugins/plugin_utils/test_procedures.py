@@ -25,7 +25,9 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.
 ROOT = Path(__file__).parents[4]
 # Those that no user starts are left out: what the others begin and end with, and what they include.
 PARTS = ("look.yml", "begin.yml", "visits.yml", "kubeconfig.yml", "end.yml")
-PLAYBOOKS = sorted(path for path in (ROOT / "playbooks").glob("*.yml") if path.name not in PARTS) + [ROOT / "lab/guide.yml"]
+# It writes the inventory that a procedure plans from.
+WITHOUT_INVENTORY = "adopt.yml"
+PLAYBOOKS = sorted(path for path in (ROOT / "playbooks").glob("*.yml") if path.name not in (*PARTS, WITHOUT_INVENTORY)) + [ROOT / "lab/guide.yml"]
 
 
 def read(path: Path) -> Any:
