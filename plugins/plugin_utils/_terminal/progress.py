@@ -187,7 +187,8 @@ class Progress:
         start = f"{clock(phase.ended):>5}  {'✗' if phase.failed else '✓'} {phase.name:<{min(50, self._width - 38)}} {duration(phase.ended - phase.began):>6}  "
         names = host_list(hosts, self._width - len(start) - len(what) - 2) if hosts else ""
         yield Text((start + ": ".join(filter(None, (names, what)))).rstrip(), style, verbatim=True)
-        if self._check_mode or len(phase.changes) <= LISTED_CHANGES:
+        # Each visit to a node has the same changes, and after a failure they would stand before the error.
+        if self._check_mode or (len(phase.changes) <= LISTED_CHANGES and not phase.is_batch and not phase.failed):
             for task, changed in phase.changes.items():
                 yield Text(f"{MARGIN}  {task}" if set(changed) == hosts else f"{MARGIN}  {host_list(changed, 30)}: {task}", "faint")
 

@@ -56,7 +56,7 @@ def test_each_batch_with_changes_has_a_line():
         terminal.begin("Upgrade", number * 10, is_batch=True)
         terminal.ended(Outcome(host, WRITE, changed=host != "cp1"), number * 10)
     terminal.pause(30)
-    assert terminal.words == ["0:10 ✓ Upgrade 10 s cp1", "0:20 ✓ Upgrade 10 s cp2: 1 change", "Write", "0:30 ✓ Upgrade 10 s cp3: 1 change", "Write"]
+    assert terminal.words == ["0:10 ✓ Upgrade 10 s cp1", "0:20 ✓ Upgrade 10 s cp2: 1 change", "0:30 ✓ Upgrade 10 s cp3: 1 change"]
 
 
 def test_a_change_names_its_hosts_if_they_are_not_those_of_the_phase(terminal):
