@@ -318,7 +318,8 @@ plan:
     change_endpoint:
       description:
         - What C(change_endpoint) does, None for other procedures - the new C(server), the hosts of each of the C(stages), the work on each of the C(hosts),
-          the firewall's C(openings) for the old endpoint, the C(documents) for kubeadm-config, what is C(probed), and the C(id) of the change.
+          the firewall's C(openings) for the old endpoint, the C(documents) for kubeadm-config, what is C(probed), the C(daemon_sets) to restart,
+          and the C(id) of the change.
       type: dict
       version_added: 0.4.0
     restore:

@@ -30,6 +30,11 @@ options:
         where only the address behind the name changes.
     type: str
     default: ""
+  daemon_sets:
+    description: DaemonSets of C(kube-system) that read kube-proxy's ConfigMap. Each is rolled out once for each O(change), and waited for.
+    type: list
+    elements: str
+    default: []
 """
 
 EXAMPLES = r"""
@@ -55,8 +60,9 @@ from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import OURS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.references import KUBECONFIG_MAPS, config_map, with_server
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube import cluster_wait
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import RESTART, Kubectl, KubectlError, KubernetesObject
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import RESTART, Kubectl, KubectlError, KubernetesObject, Reference
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.backups import keep_text
 
 ANNOTATION = f"{OURS}endpoint-change"
@@ -93,14 +99,35 @@ def point(params: Mapping[str, Any], check_mode: bool, kubectl: Kubectl) -> list
     return changed
 
 
+def roll_out(name: str, change: str, check_mode: bool, kubectl: Kubectl) -> bool:
+    """Replace the pods of a DaemonSet, unless an earlier run has begun to; return whether this one did."""
+    target = Reference("DaemonSet", "kube-system", name)
+    is_due = kubectl.objects("get", *target.arguments)[0]["spec"]["template"]["metadata"].get("annotations", {}).get(ANNOTATION) != change
+    if not check_mode:
+        kubectl("patch", *target.arguments, "--type=merge", "--patch", json.dumps({"spec": {"template": {"metadata": {"annotations": {ANNOTATION: change}}}}}))
+        missing = cluster_wait.wait(kubectl.within(), [target])
+        if missing:
+            raise KubectlError(cluster_wait.report(cluster_wait.explain(kubectl.within(), missing), kubectl.deadline.seconds))
+    return bool(is_due)
+
+
 def main() -> None:
     """Entry point."""
-    module = AnsibleModule(argument_spec={"server": {"type": "str", "required": True}, "change": {"type": "str", "default": ""}}, supports_check_mode=True)
+    module = AnsibleModule(
+        argument_spec={
+            "server": {"type": "str", "required": True},
+            "change": {"type": "str", "default": ""},
+            "daemon_sets": {"type": "list", "elements": "str", "default": []},
+        },
+        supports_check_mode=True,
+    )
     try:
-        changed = point(module.params, module.check_mode, local_kubectl(Deadline(RESTART)))
+        kubectl = local_kubectl(Deadline(RESTART))
+        changed = point(module.params, module.check_mode, kubectl)
+        rolled_out = [roll_out(name, module.params["change"], module.check_mode, kubectl.within()) for name in module.params["daemon_sets"]]
     except (KubectlError, NoControlPlane, OSError) as error:
         module.fail_json(msg=str(error))
-    module.exit_json(changed=bool(changed), config_maps=changed)
+    module.exit_json(changed=bool(changed) or any(rolled_out), config_maps=changed)
 
 
 if __name__ == "__main__":

@@ -2,3 +2,10 @@
 - name: Restart the pods of kube-proxy that are older than its ConfigMap
   quorum.kubeadm.kubeadm_upload:
     timeout: "{{ plan.inputs.pod_network_timeout }}"
+
+- name: Restart the other DaemonSets that read that ConfigMap
+  quorum.kubeadm.endpoint_config_maps:
+    server: "{{ change.server }}"
+    change: "{{ change.id }}"
+    daemon_sets: "{{ change.daemon_sets }}"
+  when: change.daemon_sets | length > 0

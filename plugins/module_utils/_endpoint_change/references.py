@@ -28,6 +28,8 @@ class References(TypedDict):
     """The server's URL, by the name of each ConfigMap that exists."""
     pods: dict[str, list[str]]
     """The pods that are told where the API server is, by `host:port`."""
+    daemon_sets: list[str]
+    """The other DaemonSets that mount kube-proxy's ConfigMap, as some pod networks do for its kubeconfig."""
 
 
 def with_server(kubeconfig: str, url: str) -> str:
@@ -61,6 +63,13 @@ def direct_clients(pods: Iterable[KubernetesObject], data: ReadData) -> Iterator
                 yield f"{variables[HOST]}:{variables.get(PORT) or 443}", f"{namespace}/{pod['metadata']['name']}"
 
 
+def sharing_daemon_set(pod: KubernetesObject) -> str | None:
+    """Return the DaemonSet of a pod that mounts kube-proxy's ConfigMap, unless it is kube-proxy."""
+    volumes = pod["spec"].get("volumes", []) if pod["metadata"]["namespace"] == "kube-system" else []
+    owners = [one["name"] for one in pod["metadata"].get("ownerReferences", []) if one["kind"] == "DaemonSet" and one["name"] != "kube-proxy"]
+    return owners[0] if owners and any(volume.get("configMap", {}).get("name") == "kube-proxy" for volume in volumes) else None
+
+
 def read_references(kubectl: Kubectl) -> References:
     """Read the cluster."""
     known: dict[tuple[str, str], Mapping[str, str]] = {}
@@ -72,6 +81,9 @@ def read_references(kubectl: Kubectl) -> References:
 
     servers = {name: kubeconfig_server(data(namespace, name).get(key, "")) for name, (namespace, key) in KUBECONFIG_MAPS.items()}
     pods: dict[str, list[str]] = {}
-    for server, pod in dict.fromkeys(direct_clients(kubectl.pages("/api/v1/pods", "status.phase!=Succeeded,status.phase!=Failed"), data)):
-        pods.setdefault(server, []).append(pod)
-    return References(config_maps={name: server for name, server in servers.items() if server}, pods=pods)
+    sharing = set()
+    for pod in kubectl.pages("/api/v1/pods", "status.phase!=Succeeded,status.phase!=Failed"):
+        sharing.add(sharing_daemon_set(pod))
+        for server, name in dict.fromkeys(direct_clients([pod], data)):
+            pods.setdefault(server, []).append(name)
+    return References(config_maps={name: server for name, server in servers.items() if server}, pods=pods, daemon_sets=sorted(filter(None, sharing)))

@@ -49,7 +49,7 @@ class Endpoints:
         self.hosts = list(situation.hosts.values())
         self.new = servers([situation.endpoint_host_port])[0]
         self.records = [record for host in self.hosts if (record := use(host)["record"])]
-        self.references = use(situation.hosts[situation.course.primary])["references"] or References(config_maps={}, pods={})
+        self.references = use(situation.hosts[situation.course.primary])["references"] or References(config_maps={}, pods={}, daemon_sets=[])
 
     @cached_property
     def in_use(self) -> list[Server]:

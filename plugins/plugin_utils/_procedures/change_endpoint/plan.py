@@ -117,6 +117,7 @@ def planned(situation: Situation) -> dict[str, Any]:
         "change_endpoint": {
             "server": f"https://{change.described['controlPlaneEndpoint']}",
             "id": f"{since} {situation.inputs.endpoint_type} {endpoints.new} {situation.inputs.endpoint_address}".strip(),
+            "daemon_sets": endpoints.references["daemon_sets"],
             "stages": _stages(change),
             "hosts": {host.host: _work(change, host) for host in endpoints.hosts},
             "openings": {host.host: list(_openings(change, host)) for host in endpoints.hosts},

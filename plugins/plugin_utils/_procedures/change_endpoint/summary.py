@@ -62,7 +62,8 @@ def _moving(change: Change) -> Iterator[Row]:
     held = f"; keep {listed(sorted(daemons.virtual))} there, without failover" if daemons.virtual else ", and so hand the virtual IP over"
     yield from _stops(change, (one for one in daemons.displaced if one.host in daemons.holders), f"stop the old {{}} last{held}")
     yield ["the cluster"], "update the ConfigMaps kubeadm-config, kube-proxy and cluster-info"
-    yield _names(situation.nodes), "update the kubeconfigs and restart the kubelet where needed, then kube-proxy; other pods keep running"
+    yield _names(situation.nodes), "update the kubeconfigs, and restart the kubelet where needed"
+    yield ["kube-proxy", *change.endpoints.references["daemon_sets"]], "replace the pods, which read kube-proxy's ConfigMap; other pods keep running"
 
 
 def _retiring(change: Change) -> Iterator[Row]:

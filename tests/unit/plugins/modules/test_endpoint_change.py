@@ -206,3 +206,9 @@ def test_pods_that_are_told_where_the_api_server_is_are_found():
     pods = [{"metadata": {"namespace": "n", "name": name}, "spec": {"containers": [one]}} for name, one in containers.items()]
     found = references.direct_clients(pods, lambda _namespace, name: maps[name])
     assert dict(found) == {"literal:6443": "n/a", "calico:8443": "n/b", "referred:443": "n/c"}
+
+
+@pytest.mark.parametrize(("owner", "mounted", "found"), [("podnet", "kube-proxy", "podnet"), ("podnet", "own", None), ("kube-proxy", "kube-proxy", None)])
+def test_a_daemon_set_that_reads_kube_proxys_kubeconfig_is_found(owner, mounted, found):
+    metadata = {"namespace": "kube-system", "ownerReferences": [{"kind": "DaemonSet", "name": owner}]}
+    assert references.sharing_daemon_set({"metadata": metadata, "spec": {"volumes": [{"configMap": {"name": mounted}}]}}) == found

@@ -47,7 +47,7 @@ class Living:
                 "daemons": {"haproxy": [], "keepalived": [], "quorum-api-health": []},
                 "flags": dict(flags) if is_control_plane else {},
                 "cannot_sign": "",
-                "references": {"config_maps": {"kube-proxy": url, "cluster-info": url}, "pods": {}} if is_control_plane else None,
+                "references": {"config_maps": {"kube-proxy": url, "cluster-info": url}, "pods": {}, "daemon_sets": ["podnet"]} if is_control_plane else None,
             }
         server_fields = {"certSANs": list(names), "extraArgs": [{"name": name, "value": value} for name, value in {"v": "2", **flags}.items()]}
         document = {"apiVersion": "kubeadm.k8s.io/v1beta4", "apiServer": server_fields, **({"controlPlaneEndpoint": server} if endpoint else {})}
@@ -125,6 +125,7 @@ def test_a_single_control_plane_gets_a_virtual_ip_and_the_others_wait_for_site()
     assert "site` joins cp2 and cp3" in made["closing"][-1]
     assert any("with the server 198.18.64.11:6443;" in line for line in made["closing"])
     assert made["change_endpoint"]["probed"]["first"]["port"] == 6443
+    assert made["change_endpoint"]["daemon_sets"] == ["podnet"] and any("kube-proxy, podnet  replace the pods" in line for line in made["summary"])
 
 
 def test_kubeadm_config_gets_the_endpoint_and_keeps_what_the_inventory_lacks():
