@@ -110,8 +110,8 @@ def _without_secrets(value: Any, path: tuple[str, ...] = ()) -> Any:
 def add_to_patch(plan: Mapping[str, Any], edit: Edit, findings: Findings) -> None:
     directory = plan["inputs"]["kubeadm_patches"]
     if not directory:
-        findings.variables()["cluster_kubeadm_patches"] = Template("{{ inventory_dir }}/patches")
-    patch = findings.files.setdefault(f"{directory or 'patches'}/{edit.component}-kept+strategic.yaml", {})
+        findings.variables()["cluster_kubeadm_patches"] = Template("{{ inventory_dir }}/.patches")
+    patch = findings.files.setdefault(f"{directory or '.patches'}/{edit.component}-kept+strategic.yaml", {})
     part, name, value = edit.path[0], edit.path[1], without_secrets(edit.value)
     if part == "container":
         containers = patch.setdefault("spec", {}).setdefault("containers", [])

@@ -129,7 +129,7 @@ class ClusterInputs(ProxyInputs, NetworkInputs, SoftwareInputs, IdentityInputs, 
         "Directory on the controller for the archives that `snapshot` writes and `restore` reads.",
         check=_controller_path,
         convert=_expanded,
-        example='"{{ inventory_dir }}/snapshots"',
+        example="/srv/snapshots",
     )
     snapshot_keep: int = option(7, "Number of snapshots to keep: archives on the controller, and scheduled snapshots on each control plane.", check=_positive)
     snapshot_schedule: str = option(
@@ -200,7 +200,7 @@ class ClusterInputs(ProxyInputs, NetworkInputs, SoftwareInputs, IdentityInputs, 
         "`/etc/kubernetes/quorum.kubeadm/patches`; workers get only the kubelet's.",
         check=_controller_path,
         convert=_expanded,
-        example='"{{ inventory_dir }}/patches"',
+        example='"{{ inventory_dir }}/.patches"',
         effective=RECONFIGURED_NODE,
     )
     files: list[dict[str, Any]] = option(

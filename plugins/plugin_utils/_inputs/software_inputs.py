@@ -39,7 +39,7 @@ class SoftwareInputs:
         "Directory of the bundle on the controller. `{version}` is replaced by the Kubernetes version, so that an upgrade finds the bundle of each version.",
         check=_bundle_path,
         convert=_expanded,
-        example='"{{ inventory_dir }}/bundle"',
+        example="/srv/bundle",
     )
     repository_url: str = option(
         "https://pkgs.k8s.io/core:/stable:/v{minor}",

@@ -107,7 +107,7 @@ def _election(value: int) -> Iterator[Fault]:
 def _certificate_and_key(value: str) -> Iterator[Fault]:
     """The message does not show the value, which is a secret."""
     if "-----BEGIN CERTIFICATE-----" not in value or not re.search("-----BEGIN [A-Z ]*PRIVATE KEY-----", value):
-        example = "\"{{ lookup('ansible.builtin.file', inventory_dir ~ '/certificate.pem') }}\""
+        example = "\"{{ lookup('ansible.builtin.file', inventory_dir ~ '/.files/certificate.pem') }}\""
         yield "is not a certificate with its key", f"write both, PEM, one after the other, such as {example}"
     elif "ENCRYPTED" in value:
         yield "has a password-protected key, which a daemon cannot load", "decrypt it with `openssl pkey`, and keep it in a vault"
@@ -239,7 +239,8 @@ def _absolute(path: str) -> str:
         return f"~/{path.partition('/')[2]}"
     # Of what is somewhere else, a copy.
     rest = path.rstrip("/").rpartition("/")[2] if ":/" in path else path.removeprefix("./")
-    return f'"{{{{ inventory_dir }}}}/{rest}"'
+    # Not in the inventory's directory, whose files Ansible parses or runs.
+    return f"~/{rest}"
 
 
 def _calico_registry(value: str) -> Iterator[Fault]:

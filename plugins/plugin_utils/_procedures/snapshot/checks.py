@@ -16,7 +16,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation im
 
 def check_archiving(situation: Situation) -> Iterator[Problem]:
     if not situation.inputs.snapshot_directory and "cluster_snapshot_directory" not in situation.refused_inputs:
-        yield Problem("cluster_snapshot_directory", "is not set", 'write a directory on the controller, such as "{{ inventory_dir }}/snapshots"')
+        yield Problem("cluster_snapshot_directory", "is not set", "write a directory on the controller, such as /srv/snapshots")
     directory = Path(situation.inputs.snapshot_directory or "/")
     wrong = f"{directory} is not a directory" if directory.is_file() else kubeconfig.unwritable(directory)
     if wrong and situation.inputs.snapshot_directory:

@@ -1136,7 +1136,7 @@ REFUSED = [
     ("a number for a certificate", {"inputs": {"cluster_proxy_check_certificate": 7}}, "cluster_proxy_check_certificate", "is not a text"),
     ("number for a password", {"inputs": {"cluster_statistics_password": 4711}}, "cluster_statistics_password", "is not a text"),
     ("unknown source", {"inputs": {"cluster_install_source": "binary"}}, "cluster_install_source", "write packages or bundle"),
-    ("relative path", {"inputs": {"cluster_fetch_kubeconfig_to": "admin.conf"}}, "cluster_fetch_kubeconfig_to", "{{ inventory_dir }}/admin.conf"),
+    ("relative path", {"inputs": {"cluster_fetch_kubeconfig_to": "admin.conf"}}, "cluster_fetch_kubeconfig_to", "~/admin.conf"),
     ("a mirror of nothing", {"inputs": {"cluster_registry_mirrors": [{"endpoints": [MIRROR]}]}}, MIRRORS, "its entry 1 has no registry"),
     ("nobody mirrors", {"inputs": {"cluster_registry_mirrors": [{"registry": "docker.io"}]}}, MIRRORS, "docker.io has no endpoints"),
     (

@@ -119,8 +119,8 @@ def test_the_value_of_an_environment_variable_is_not_printed() -> None:
 def test_other_fields_of_a_pod_are_kept_by_a_patch() -> None:
     resources = {"requests": {"cpu": "2"}}
     assert pasted(judge("upgrade", world(on_control_planes(manifest(resources=resources))))) == {
-        "group_vars/all": {"cluster_kubeadm_patches": "{{ inventory_dir }}/patches"},
-        "patches/kube-apiserver-kept+strategic.yaml": {"spec": {"containers": [{"name": "kube-apiserver", "resources": resources}]}},
+        "group_vars/all": {"cluster_kubeadm_patches": "{{ inventory_dir }}/.patches"},
+        ".patches/kube-apiserver-kept+strategic.yaml": {"spec": {"containers": [{"name": "kube-apiserver", "resources": resources}]}},
     }
 
 
