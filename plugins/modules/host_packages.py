@@ -47,4 +47,8 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+changed:
+  description: Whether a package was installed or updated, or an interrupted installation was completed.
+  returned: always
+  type: bool
 """

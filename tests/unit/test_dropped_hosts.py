@@ -19,6 +19,7 @@ PLAN = {
     "nodes": {"cp1": {}},
     "primary": "cp1",
     "revoke": False,
+    "visits": {},
     "inputs": {"measure": False},
     "clients": {},
     "left_behind": {"hosts": [], "nodes": [], "notice": ""},

@@ -100,7 +100,7 @@ def test_every_page_that_the_tree_names_exists():
 
 def test_the_chinese_readme_has_the_same_commands_links_and_figures():
     def facts(page):
-        (block,) = re.findall(r"^```sh\n(.*?)^```", PAGES[page], re.MULTILINE | re.DOTALL)
+        block = "".join(re.findall(r"^```sh\n(.*?)^```", PAGES[page], re.MULTILINE | re.DOTALL))
         prose = FENCED.sub("", PAGES[page])
         return {
             "commands": [line.partition("#")[0].strip() for line in block.splitlines()] + re.findall(r"`([^`]+)`", prose),
