@@ -583,3 +583,125 @@ releases:
       name: wait_for_addons
       namespace: ''
     release_date: '2026-12-26'
+  0.4.0:
+    changes:
+      bugfixes:
+      - A procedure that fails before it reaches a node that an earlier run left cordoned
+        names that node, and says how to return it to service.
+      - Advice and examples no longer put a bundle, snapshots, patches or certificates
+        into the inventory's directory, where Ansible parses them as inventories and
+        runs the bundle's programs. If you followed that advice, move them out, or
+        into a hidden directory such as ``.patches``.
+      - No manifest or package index is downloaded for a run that is refused already.
+      - The lines for the inventory that a refused run prints now also mark a text
+        that begins with ``#jinja2:`` as ``!unsafe``.
+      - kubernetes role - only a ``cri-tools`` that no repository has is tolerated,
+        with a warning. Any other error of its installation was ignored too.
+      - measured role - a probe that is resumed after a reboot uses ``measured_readyz``
+        too.
+      major_changes:
+      - The new playbook ``quorum.kubeadm.adopt`` writes the inventory for a kubeadm
+        cluster that already runs, with its hand edits, and with its secrets in a
+        vault. One control plane is enough to find the other nodes, and no host is
+        changed.
+      - The new playbook ``quorum.kubeadm.change_endpoint`` moves a running cluster
+        to another endpoint type, name, address or port, also from no endpoint and
+        from a guide's keepalived and HAProxy.
+      - The playbooks work on kubeadm clusters that were built by other means, with
+        programs outside packages, another ``certificatesDir``, any pod network, and
+        no kube-proxy. See ``docs/configuration/existing-clusters.md``.
+      minor_changes:
+      - The endpoint type ``none`` describes an existing cluster without ``controlPlaneEndpoint``.
+        An existing endpoint may be an IP address, or have no port.
+      - The new callback ``quorum.kubeadm.result_file`` writes the result of any playbook
+        as JSON to the file that ``QUORUM_RESULT_FILE`` names.
+      - The new host input ``cluster_container_runtime`` leaves a host's own runtime
+        alone, such as CRI-O.
+      - The new input ``cluster_kubeadm_defaults`` keeps kubeadm's defaults where
+        the collection has its own.
+      - The refusal of a duration such as ``15m`` states the unit and the number to
+        write. That of a list separated by spaces advises commas or a YAML list.
+      - The refusal of an unsupported Kubernetes version says what to do with a cluster
+        that has it.
+      - The shipped ``ansible.cfg`` selects the new stdout callback ``quorum.kubeadm.terminal``.
+        It shows the plan, one line for each phase, and each error once. To get Ansible's
+        own output back, set ``ANSIBLE_STDOUT_CALLBACK=default`` or delete the line
+        ``stdout_callback`` from ``ansible.cfg``; do so for scripts that read task
+        results or the play recap. ``-v`` also shows Ansible's own output. Plays of
+        other playbooks are shown as before.
+      - drill - measures a keepalived and HAProxy that someone else runs as services
+        on the nodes.
+      - haproxy role - the new variable ``haproxy_further_binds`` serves the API on
+        further addresses and ports.
+      - kubernetes role - the new variables ``kubernetes_existing`` and ``kubernetes_cri_socket``
+        support programs and runtimes that someone else has installed.
+      - measured role - the new variable ``measured_restart`` replaces a running probe,
+        and ``drill_probe`` has the option ``restart`` for it.
+      - node_info - an API server that has loaded its new serving certificate no longer
+        counts as outdated.
+      - node_info - returns ``programs``, ``cri_socket``, ``certificates_dir``, and
+        how the kubelet is started.
+      - phases callback - the table is left out where ``quorum.kubeadm.terminal``
+        has shown the duration of every play.
+      - reboot role - the new variable ``reboot_facts`` takes the result of ``node_info``,
+        so that the role need not gather it again.
+      - upgrade - with APT, ``cri-tools`` is downloaded before the first node is drained.
+      - verify - warns if the package lists on a host have a newer HAProxy, keepalived
+        or containerd, and says how to install it.
+      release_summary: Clusters that were built by other means can be adopted, given
+        an endpoint, and made highly available. The terminal shows one line for each
+        phase; scripts that read Ansible's own output need ``ANSIBLE_STDOUT_CALLBACK=default``.
+    fragments:
+    - adopt.yml
+    - endpoint.yml
+    - foreign.yml
+    - paths.yml
+    - summary.yml
+    - terminal.yml
+    - tidy.yml
+    modules:
+    - description: Read the files that hold the settings of a host
+      name: adoption_info
+      namespace: ''
+    - description: Change the names in an API server's certificate without a restart
+      name: api_server_certificate
+      namespace: ''
+    - description: Set flags in an API server's manifest, and measure its restart
+      name: api_server_flags
+      namespace: ''
+    - description: Read which image of Calico a cluster runs
+      name: calico_info
+      namespace: ''
+    - description: Describe a running cluster as an inventory
+      name: cluster_adoption
+      namespace: ''
+    - description: Point the ConfigMaps kube\-proxy and cluster\-info at the control
+        plane endpoint
+      name: endpoint_config_maps
+      namespace: ''
+    - description: Point a node's kubeconfigs at the control plane endpoint
+      name: endpoint_kubeconfigs
+      namespace: ''
+    - description: Install packages with APT or DNF
+      name: host_packages
+      namespace: ''
+    - description: Track the old control plane endpoint on a host while it is replaced
+      name: old_endpoint
+      namespace: ''
+    - description: Stop a HAProxy or keepalived that serves the old control plane
+        endpoint
+      name: old_proxy
+      namespace: ''
+    plugins:
+      callback:
+      - description: Write the result of a run as JSON
+        name: result_file
+        namespace: null
+      - description: Show the plan, one line for each phase, and each error once
+        name: terminal
+        namespace: null
+      filter:
+      - description: Select the hosts that an earlier run left cordoned
+        name: still_cordoned
+        namespace: null
+    release_date: '2026-12-26'

@@ -25,7 +25,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation im
 
 Advice = tuple[str, str]
 
-BY_HAND = "take etcd's snapshot and the keys out of the archive, and restore them with `etcdutl snapshot restore` and kubeadm"
+BY_HAND = "take etcd's snapshot and the keys out of the archive (docs/operations/backup.md), and restore them by hand"
 
 
 def check_certificates_dir(situation: Situation) -> Iterator[Problem]:
