@@ -129,7 +129,7 @@ def _endpoint(endpoint: dict[str, Any]) -> Iterator[Fault]:
         if not isinstance(endpoint.get(name, False), bool):
             yield f"{name}, which is {shown(endpoint[name])}", field_advice("bool", endpoint[name])
     if "-----BEGIN CERTIFICATE-----" not in str(endpoint.get("ca", "-----BEGIN CERTIFICATE-----")):
-        yield "ca, which is not a certificate", "write it in PEM, such as ca: \"{{ lookup('ansible.builtin.file', inventory_dir ~ '/.files/registry-ca.pem') }}\""
+        yield "ca, which is not a certificate", "write it in PEM, such as ca: \"{{ lookup('ansible.builtin.file', inventory_dir ~ '/.files/ca.pem') }}\""
     if "client_certificate" in endpoint:
         yield from ((f"client_certificate, which {wrong}", write) for wrong, write in _certificate_and_key(str(endpoint["client_certificate"])))
     login = [endpoint[name] for name in ("username", "password") if name in endpoint]
