@@ -8,6 +8,7 @@ from __future__ import annotations
 import re
 import shlex
 from collections.abc import Iterator, Mapping, Sequence
+from itertools import islice
 from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import aligned, listed
@@ -31,7 +32,7 @@ def _table(description: Description, vault: Vault) -> Iterator[str]:
     lines = iter(aligned(row for part in rows.values() for row in part))
     for verdict, heading in HEADINGS.items():
         yield heading if rows[verdict] else f"{heading} nothing."
-        yield from (next(lines) for _row in rows[verdict])
+        yield from islice(lines, len(rows[verdict]))
 
 
 def lines(description: Description, vault: Vault, drift: Drift, refusals: Sequence[Problem], directory: str, written: bool) -> list[str]:

@@ -96,11 +96,12 @@ def test_a_cluster_without_an_endpoint_keeps_kubeadms_defaults(procedure):
 
 def test_a_cluster_without_an_endpoint_is_restored_at_its_address():
     world = by_hand()
-    found, snapshot = world.pop("found") | {"cp1": node("cp1")}, SNAPSHOT | {"cluster": world.pop("cluster")}
+    found, snapshot = world["found"] | {"cp1": node("cp1")}, SNAPSHOT | {"cluster": world["cluster"]}
     del world["hosts"]["cp1"]
-    made = restored(found, snapshot, **world)
+    described = {key: value for key, value in world.items() if key not in ("found", "cluster")}
+    made = restored(found, snapshot, **described)
     assert made["nodes"]["cp1"]["step"] == "init" and "controlPlaneEndpoint" not in made["kubeadm"]["cluster_configuration"]
-    (problem,) = refused(found | {"cp1": node("cp4", hostname="cp1")}, snapshot, **world)
+    (problem,) = refused(found | {"cp1": node("cp4", hostname="cp1")}, snapshot, **described)
     assert "know only 198.18.64.11; give the machine that address" in problem
 
 
