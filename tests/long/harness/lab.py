@@ -87,7 +87,7 @@ class Lab:
 
     def release(self, needs, passed):
         reusable = passed and needs.reusable and not self.running
-        inputs = {} if needs.by_hand else self.inventory.inputs
+        inputs = self.inventory.inputs if passed and not needs.by_hand else {}
         self.record.write_text(json.dumps({"identity": identity(), "inputs": inputs, "suite": needs.suite, "reusable": reusable, "by_hand": needs.by_hand}))
 
     def _provide_by_hand(self, needs, now, left):

@@ -9,6 +9,7 @@ import os
 import re
 import shlex
 from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import replace
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import hosts_file
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import MANIFESTS, STATIC_PODS
@@ -164,8 +165,17 @@ def _note_owner(name: str, port: int, facts: Facts, description: Description) ->
         description.note("stays", "endpoint", f"the load balancer or DNS record behind {name}")
 
 
+def _each_machine_once(facts: Facts, description: Description) -> Facts:
+    """A node that was named by its address is in the run a second time, under the name that the inventory gets."""
+    names = {facts.found[host]["node_name"] for host in description.nodes if host in facts.found} - {None}
+    again = {host for host, found in facts.found.items() if host not in description.nodes and found["node_name"] in names}
+    connections = {host: connection for host, connection in facts.connections.items() if host not in again}
+    return replace(facts, connections=connections, files={host: files for host, files in facts.files.items() if host not in again})
+
+
 def describe(facts: Facts, description: Description) -> None:
     """Describe the endpoint, and put the hosts into the order that its files have."""
+    facts = _each_machine_once(facts, description)
     _keep_order(facts, description)
     stored = facts.cluster["endpoint"] or ""
     parts = split_endpoint(stored)

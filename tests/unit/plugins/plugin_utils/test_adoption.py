@@ -268,6 +268,15 @@ def test_a_virtual_ip_with_the_defaults_keeps_the_order_of_its_control_planes(fa
     assert description.hosts["cp1"] == {"container_runtime": "existing"}
 
 
+@pytest.mark.parametrize("order", [["cp1", "cp2"], ["cp2", "cp1"]])
+def test_a_proxy_that_was_named_by_its_address_counts_once(facts, order):
+    add_control_plane(facts, "cp2", "198.18.64.12")
+    serve(facts, order, order, {})
+    twice = {table: {ADDRESSES["cp1"]: getattr(facts, table)["cp1"], **getattr(facts, table)} for table in ("connections", "found", "files")}
+    description = drafted(replace(facts, **twice))
+    assert (description.groups["control_planes"], description.groups["proxies"]) == (order, [])
+
+
 def test_the_settings_of_a_virtual_ip_are_read_back(facts):
     timings = {"maxconn": 400, "check_interval": 500, "check_timeout": 300, "dead_interval": 2000, "dead_timeout": 400, "dead_fall": 3, "connect_timeout": 250}
     login = {"statistics_user": "operator", "statistics_password": "a \"b\" #c '{{ d }}'"}
