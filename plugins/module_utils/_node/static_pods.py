@@ -8,7 +8,6 @@ All of it without the API server and without the container runtime's tools, whic
 
 from __future__ import annotations
 
-import contextlib
 import os
 import re
 import signal
@@ -43,8 +42,6 @@ PAUSE = 0.2
 ENDED_TOO_OFTEN = 3
 # Seconds that a component may need from its start until it is ready, on a slow machine.
 STARTING = 120
-# Seconds in which an API server that has closed its port finishes the requests that are not watches.
-LINGERING = 5.0
 
 
 class Process(NamedTuple):
@@ -282,21 +279,7 @@ def start_anew(component: str, timeout: float, root: Path = Path("/")) -> None:
     Its container is started anew in the same pod: deleting the mirror pod would do nothing (kubernetes#103575), and the manifest stays where it is,
     because kubeadm wants it there.
     """
-    told = _tell_to_end(component, root)
-    # With kubeadm's defaults an API server closes its port at once, and then waits a minute for watches that never end.
-    lingering = [one for one in told if component == KUBE_APISERVER and not any(word.startswith("--shutdown-") for word in one.command)]
-    if lingering:
-        _kill_after(LINGERING, lingering, root)
-    wait_up(component, [process.pid for process in told], timeout, root)
-
-
-def _kill_after(seconds: float, told: Sequence[Process], root: Path) -> None:
-    def left() -> set[int]:
-        return {one.pid for one in told} & {one.pid for one in processes(KUBE_APISERVER, root)}
-
-    for pid in () if wait_until(lambda: not left(), Deadline(seconds), PAUSE) else left():
-        with contextlib.suppress(ProcessLookupError):
-            os.kill(pid, signal.SIGKILL)
+    wait_up(component, [process.pid for process in _tell_to_end(component, root)], timeout, root)
 
 
 def end(component: str, timeout: float, root: Path = Path("/"), sleep: Callable[[float], None] = time.sleep) -> bool:

@@ -311,14 +311,8 @@ def test_starting_anew_ends_the_process_in_order(node: Path, monkeypatch: pytest
     waited: list[list[int]] = []
     monkeypatch.setattr(os, "kill", lambda pid, number: told.append((pid, number)))
     monkeypatch.setattr(static_pods, "wait_up", lambda component, gone, timeout, root: waited.append(gone))
-    monkeypatch.setattr(static_pods, "LINGERING", 0)
     static_pods.start_anew("kube-apiserver", 5, node)
-    assert (told, waited) == ([(101, signal.SIGTERM), (101, signal.SIGKILL)], [[101]])
-    # One that ends its watches by itself is never killed.
-    told.clear()
-    (node / "proc/101/cmdline").write_text("kube-apiserver\0--shutdown-delay-duration=5s\0", encoding="utf-8")
-    static_pods.start_anew("kube-apiserver", 5, node)
-    assert told == [(101, signal.SIGTERM)]
+    assert (told, waited) == ([(101, signal.SIGTERM)], [[101]])
 
 
 def test_a_component_that_is_to_leave_is_waited_for(node: Path, monkeypatch: pytest.MonkeyPatch) -> None:
