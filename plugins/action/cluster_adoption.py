@@ -72,12 +72,13 @@ def _first(task_vars: Mapping[str, Any], variable: str, key: str) -> Any:
 
 
 def _facts(task_vars: Mapping[str, Any]) -> Facts:
+    """Raises RefusedAdoption unless one cluster has answered."""
     hosts = [str(host) for host in task_vars["groups"]["all"]]
     # The given hosts first: Ansible's order depends on the groups.
     hosts.sort(key=lambda host: host in task_vars["groups"].get("discovered_nodes", []))
     found, settings = _results(task_vars, "found", "node"), _results(task_vars, "settings", "files")
     problems = {**_results(task_vars, "found", "msg"), **_results(task_vars, "found", "problem")}
-    return Facts(
+    facts = Facts(
         cluster=_first(task_vars, "living", "cluster") or unreachable("no control plane serves"),
         connections={host: _connection(host, task_vars["hostvars"]) for host in hosts},
         found={host: found[host]["node"] for host in hosts if host in found},
@@ -86,6 +87,8 @@ def _facts(task_vars: Mapping[str, Any]) -> Facts:
         without_ca_key=frozenset(host for host, result in settings.items() if not result["ca_key"]),
         defaults=_first(task_vars, "kubeadm_defaults", "shared") or {},
     )
+    discovery.check(facts)
+    return discovery.each_machine_once(facts)
 
 
 def _seen(plan: Mapping[str, Any], facts: Facts, task_vars: Mapping[str, Any]) -> drift.Seen:
@@ -124,13 +127,11 @@ class ActionModule(ControllerAction):
 
     def _discover(self, _dest: Any, task_vars: dict[str, Any]) -> dict[str, Any]:
         facts = _facts(task_vars)
-        discovery.check(facts)
         listed_only = [host for host in facts.connections if not os.path.exists(str(task_vars["hostvars"][host].get("inventory_file")))]
         return {"hosts": discovery.further_hosts(facts, listed_only), "configuration": discovery.plain_configuration(facts)}
 
     def _draft(self, _dest: Any, task_vars: dict[str, Any]) -> dict[str, Any]:
         facts = _facts(task_vars)
-        discovery.check(facts)
         if not facts.defaults:
             why = _first(task_vars, "kubeadm_defaults", "problem")
             raise RefusedAdoption(

@@ -276,12 +276,10 @@ def make_authority(params: Mapping[str, Any], check_mode: bool, runner: Runner, 
 
 def initialise(params: Mapping[str, Any], check_mode: bool, runner: Runner, root: Path = ROOT) -> Outcome:
     """Initialise the control plane, or say why that must not be."""
-    # A cluster that is there already may have been built without an endpoint.
-    wanted = documents(params, needs_endpoint=False)
     traces, membership = read_traces(root), actual_membership(root, PATIENCE)
     state = membership["state"]
-    if state != "control_plane":
-        wanted = documents(params)
+    # A cluster that is there already may have been built without an endpoint.
+    wanted = documents(params, needs_endpoint=state != "control_plane")
     if state == "worker":
         raise Refused(
             "this node is a worker: kubeadm init must not run here. "

@@ -5,7 +5,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterator, Mapping
+from dataclasses import replace
 from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import Node
@@ -92,6 +93,16 @@ def host_of(node: Node, facts: Facts) -> str | None:
     return min(hosts, key=lambda host: (host not in facts.found, host != node["name"]), default=None)
 
 
+def each_machine_once(facts: Facts) -> Facts:
+    """A node that was named by its address is in the run a second time, under the name that the inventory gets."""
+    again = {host for node in facts.cluster["nodes"] for host in facts.found if _is_node(host, node, facts) and host != host_of(node, facts)}
+
+    def once(table: Mapping[str, Any]) -> dict[str, Any]:
+        return {host: row for host, row in table.items() if host not in again}
+
+    return replace(facts, connections=once(facts.connections), found=once(facts.found), files=once(facts.files))
+
+
 def further_hosts(facts: Facts, listed_only: Collection[str]) -> list[dict[str, str]]:
     """The hosts to add to the run: each with its name, its address, and the host whose connection variables it gets.
 
@@ -141,5 +152,5 @@ def note_hosts(facts: Facts, description: Description) -> None:
             why = _why_silent(host, facts)
             fate = "in the inventory without its own settings" if host in description.all_hosts else "left out"
             description.note("unmanaged", "no answer", f"{fate} ({why.wrong}); {why.write}, and adopt again", host)
-        elif host not in description.all_hosts and not any(_is_node(host, node, facts) for node in facts.cluster["nodes"]):
+        elif host not in description.all_hosts:
             description.note("stays", "other hosts", "not part of this cluster, and left out", host)

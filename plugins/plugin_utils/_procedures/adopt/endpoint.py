@@ -9,8 +9,8 @@ import os
 import re
 import shlex
 from collections.abc import Iterable, Iterator, Sequence
-from dataclasses import replace
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.proxy_daemons import haproxy_places, virtual_addresses
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import hosts_file
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import MANIFESTS, STATIC_PODS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.settings_files import HAPROXY, HAPROXY_CERTIFICATES, HEALTH_REPORTER, HOSTS, KEEPALIVED
@@ -82,7 +82,7 @@ def _keepalived(facts: Facts, description: Description, routers: Sequence[str]) 
     proxies = _proxies(routers, facts)
     description.groups["proxies"] = [] if proxies == description.groups["control_planes"] else proxies
     text = facts.own_text(proxies[0], KEEPALIVED)
-    address, identity = as_address(_value(r"virtual_ipaddress \{\s+(\S+)", text) or ""), _number(r"virtual_router_id (\d+)", text)
+    address, identity = as_address(next(iter(virtual_addresses(text)), "")), _number(r"virtual_router_id (\d+)", text)
     interval = _value(r"advert_int ([0-9.]+)", text)
     description.set(
         endpoint_address=str(address) if address else None,
@@ -144,9 +144,9 @@ def _servers(host: str, name: str, port: int, facts: Facts) -> Iterator[str]:
     meant = {name, *hosts_file.addresses(facts.text(host, HOSTS), name)}
     listening = [one["process"] for one in facts.found[host]["listening"] if one["port"] == port]
     services = [program for process, program in SERVERS.items() if process in listening]
-    keepalived = set(re.split(r"[\s/{}]+", facts.text(host, KEEPALIVED)))
+    virtual = virtual_addresses(facts.text(host, KEEPALIVED))
     # Where only DNS knows the address, a keepalived beside the proxy is taken to move it.
-    moves = "virtual_ipaddress" in keepalived and (services or not meant.isdisjoint(keepalived))
+    moves = virtual and (services or not meant.isdisjoint(virtual))
     yield from (f"{program} (service)" for program in [*(["keepalived"] if moves else []), *services] if program not in static)
 
 
@@ -165,17 +165,8 @@ def _note_owner(name: str, port: int, facts: Facts, description: Description) ->
         description.note("stays", "endpoint", f"the load balancer or DNS record behind {name}")
 
 
-def _each_machine_once(facts: Facts, description: Description) -> Facts:
-    """A node that was named by its address is in the run a second time, under the name that the inventory gets."""
-    names = {facts.found[host]["node_name"] for host in description.nodes if host in facts.found} - {None}
-    again = {host for host, found in facts.found.items() if host not in description.nodes and found["node_name"] in names}
-    connections = {host: connection for host, connection in facts.connections.items() if host not in again}
-    return replace(facts, connections=connections, files={host: files for host, files in facts.files.items() if host not in again})
-
-
 def describe(facts: Facts, description: Description) -> None:
     """Describe the endpoint, and put the hosts into the order that its files have."""
-    facts = _each_machine_once(facts, description)
     _keep_order(facts, description)
     stored = facts.cluster["endpoint"] or ""
     parts = split_endpoint(stored)
@@ -185,7 +176,7 @@ def describe(facts: Facts, description: Description) -> None:
         return
     name, port = parts
     routers, proxies = ([host for host in facts.files if facts.own_text(host, path)] for path in (KEEPALIVED, HAPROXY))
-    proxies = [host for host in proxies if re.search(rf"bind \S+:{port}$", _section(facts.own_text(host, HAPROXY), "frontend api"), re.MULTILINE)]
+    proxies = [host for host in proxies if port in haproxy_places(_section(facts.own_text(host, HAPROXY), "frontend api"))[0]]
     control_planes = description.groups["control_planes"]
     if proxies:
         kind = "vip" if routers else "node_local"

@@ -273,7 +273,7 @@ def test_a_proxy_that_was_named_by_its_address_counts_once(facts, order):
     add_control_plane(facts, "cp2", "198.18.64.12")
     serve(facts, order, order, {})
     twice = {table: {ADDRESSES["cp1"]: getattr(facts, table)["cp1"], **getattr(facts, table)} for table in ("connections", "found", "files")}
-    description = drafted(replace(facts, **twice))
+    description = drafted(discovery.each_machine_once(replace(facts, **twice)))
     assert (description.groups["control_planes"], description.groups["proxies"]) == (order, [])
 
 
