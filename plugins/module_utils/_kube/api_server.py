@@ -34,6 +34,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.tls_answer imp
 CLIENT = f"{PKI}/apiserver-kubelet-client"
 # Of each configuration that it reads anew while it runs, an API server tells the SHA-256 sum (pkg/util/configmetrics of k8s.io/apiserver v0.35.4 and later).
 _CONFIGURATION = re.compile(r'^apiserver_[a-z]+_config_controller_last_config_info\{(?:[^}]*,)?hash="sha256:([0-9a-f]{64})"', re.MULTILINE)
+_MOUNTED_HOST_PATHS = re.compile(r'^volume_manager_total_volumes\{plugin_name="kubernetes.io/host-path",state="actual_state_of_world"\} (\d+)$', re.MULTILINE)
 
 
 def administrators_context(root: Path) -> ssl.SSLContext:
@@ -93,17 +94,36 @@ def read_own_node(root: Path, server: ApiServer, name: str, timeout: float = 2.0
     return node
 
 
-def static_pods_of(root: Path, address: str, timeout: float = 2.0) -> list[str]:
-    """Return the names of the static pods that the kubelet at this address has taken on, asked for as an API server asks it; none where it does not tell."""
+def _ask_kubelet(root: Path, address: str, path: str, timeout: float) -> str:
+    """Return a kubelet's answer, asked for as an API server asks it; nothing where it does not tell."""
     # It signs its certificate itself.
     context = unverified(client_context(located(root, CA_CERTIFICATE), located(root, f"{CLIENT}.crt"), located(root, f"{CLIENT}.key")))
     port = next(port.number for port in PORTS if port.process == "kubelet")
     try:
-        status, body = request(address, port, "/pods", context, timeout)
-        pods = json.loads(body)["items"] or [] if status == 200 else []
-    except (*FAILURES, ValueError):
+        status, body = request(address, port, path, context, timeout)
+    except FAILURES:
+        return ""
+    return body if status == 200 else ""
+
+
+def _static_pods(root: Path, address: str, timeout: float) -> list[dict[str, Any]]:
+    try:
+        pods = json.loads(_ask_kubelet(root, address, "/pods", timeout))["items"] or []
+    except ValueError:
         return []
-    return [pod["metadata"]["name"] for pod in pods if pod["metadata"].get("annotations", {}).get("kubernetes.io/config.source") == "file"]
+    return [pod for pod in pods if pod["metadata"].get("annotations", {}).get("kubernetes.io/config.source") == "file"]
+
+
+def static_pods_of(root: Path, address: str, timeout: float = 2.0) -> list[str]:
+    """Return the names of the static pods that the kubelet at this address has taken on, asked for as an API server asks it; none where it does not tell."""
+    return [pod["metadata"]["name"] for pod in _static_pods(root, address, timeout)]
+
+
+def has_mounted_host_paths(root: Path, address: str, timeout: float = 2.0) -> bool:
+    """Tell whether the kubelet at this address has mounted as many hostPath volumes as its static pods have. It takes those pods on before all others."""
+    wanted = sum("hostPath" in volume for pod in _static_pods(root, address, timeout) for volume in pod["spec"].get("volumes") or [])
+    mounted = _MOUNTED_HOST_PATHS.search(_ask_kubelet(root, address, "/metrics", timeout))
+    return mounted is not None and int(mounted[1]) >= wanted
 
 
 def wait_ready(root: Path, server: ApiServer, timeout: float) -> str | None:

@@ -20,7 +20,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base import yaml_r
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state import kept_files
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import static_pods_of, why_not_ready
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import has_mounted_host_paths, static_pods_of, why_not_ready
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import CONTROL_PLANE_LABEL, parse_node
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError
@@ -107,10 +107,12 @@ def wait_for_static_pods(root: Path, address: str, sleep: Callable[[float], None
     """Wait until a kubelet that was restarted has taken on the static pods of its manifests, for a while.
 
     Of a manifest that changes before, it starts the new pod beside the old one, which it does not know: the new etcd finds its port taken until the old one
-    has ended. That costs time alone, so a kubelet that tells nobody of its pods does not end the work.
+    has ended. And if it knows the old pod but has not mounted its volumes yet, it waits two minutes for them before it stops that pod
+    (WaitForAttachAndMount in pkg/kubelet/volumemanager of k8s.io/kubernetes v1.37.2).
+    That costs time alone, so a kubelet that tells nobody of its pods does not end the work.
     """
     components = [component for component in STATIC_PODS if (root / MANIFESTS / f"{component}.yaml").exists()]
     for _attempt in attempts(Deadline(PATIENCE), PAUSE, sleep):
         known = static_pods_of(root, address)
-        if all(any(pod.startswith(component) for pod in known) for component in components):
+        if all(any(pod.startswith(component) for pod in known) for component in components) and has_mounted_host_paths(root, address):
             return

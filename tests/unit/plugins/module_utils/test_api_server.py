@@ -197,3 +197,15 @@ def test_the_names_of_a_stranger_are_not_believed(server: Server, tmp_path: Path
     trust(tmp_path, "other")
     with pytest.raises(OSError, match="certificate verify failed"):
         api_server.served_names(tmp_path, at(server))
+
+
+@pytest.mark.parametrize(("mounted", "enough"), [(None, False), (15, False), (16, True), (19, True)])
+def test_the_volumes_of_static_pods_are_counted(tmp_path, monkeypatch, mounted, enough):
+    """Of the captured pods, the static ones have 16 hostPath volumes, and kube-proxy has two more."""
+    series = 'volume_manager_total_volumes{plugin_name="kubernetes.io/host-path",state="%s_state_of_world"} %d\n'
+    answers = {
+        "/pods": (Path(__file__).parents[2] / "fixtures/node/kubelet-pods.json").read_text(),
+        "/metrics": (series % ("actual", mounted) if mounted else "") + series % ("desired", 19),
+    }
+    monkeypatch.setattr(api_server, "_ask_kubelet", lambda _root, _address, path, _timeout: answers[path])
+    assert api_server.has_mounted_host_paths(tmp_path, "198.18.64.13") is enough

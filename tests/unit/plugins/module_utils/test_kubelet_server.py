@@ -62,6 +62,7 @@ def static_pods_that_the_kubelet_knows(monkeypatch: pytest.MonkeyPatch) -> list[
     """What it answers, one answer after the other, the last one again and again."""
     answers = [["kube-apiserver-cp1"]]
     monkeypatch.setattr(kubelet_server, "static_pods_of", lambda _root, _address: answers.pop(0) if len(answers) > 1 else answers[0])
+    monkeypatch.setattr(kubelet_server, "has_mounted_host_paths", lambda _root, _address: True)
     return answers
 
 
@@ -125,3 +126,10 @@ def test_a_manifest_is_not_changed_before_the_kubelet_knows_its_pod(root: Path, 
     known[:] = [[]]
     kubelet_server.wait_for_static_pods(root, "198.18.79.11", pauses.append)
     assert len(pauses) > 2
+
+
+def test_a_manifest_is_not_changed_before_the_kubelet_has_mounted_the_volumes(root, monkeypatch):
+    pauses, mounted = [], iter([False, False, True])
+    monkeypatch.setattr(kubelet_server, "has_mounted_host_paths", lambda _root, _address: next(mounted))
+    kubelet_server.wait_for_static_pods(root, "198.18.79.11", pauses.append)
+    assert len(pauses) == 2
