@@ -18,6 +18,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result, Runner, run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_config import Document, render, reset_configuration
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_output import redact
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.backups import recording
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import (
     ADMIN_KUBECONFIG,
     CA_CERTIFICATE,
@@ -25,7 +26,9 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state i
     ETCD_DATA,
     KUBELET_FILES,
     KUBERNETES,
+    MANIFESTS,
     PKI,
+    STATIC_PODS,
     UNFINISHED_MARK,
     Work,
     certificates_dir,
@@ -37,6 +40,8 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files im
 LOCK = "run/quorum.kubeadm.lock"
 # For how many seconds a kubeadm is waited for that an earlier run has left at work. Each of its phases has a bound of its own, of five minutes at most.
 PATIENCE = 600.0
+# The files of kubeadm's that a reconfiguration replaces, and would otherwise take for the owner's.
+GENERATED = tuple(Path("/", path) for path in (*(f"{MANIFESTS}/{component}.yaml" for component in STATIC_PODS), *KUBELET_FILES.values()))
 _ERRORS = ("error", "Error", "[preflight] Some fatal errors")
 _NOISE = ("To see the stack trace of this error", "[preflight] If you know what you are doing")
 
@@ -145,7 +150,8 @@ def command(arguments: Sequence[str], must_reset: bool) -> str:
 
 def kubeadm(runner: Runner, arguments: Sequence[str], documents: Sequence[Document]) -> Result:
     """Run kubeadm with its configuration on standard input, and raise its own words when it fails."""
-    result = runner(["kubeadm", *arguments, "--config", "/dev/stdin"], render(documents))
+    with recording(GENERATED):
+        result = runner(["kubeadm", *arguments, "--config", "/dev/stdin"], render(documents))
     if result.rc != 0:
         raise KubeadmError("kubeadm " + " ".join(arguments), result)
     return Result(result.rc, redact(result.stdout), redact(result.stderr))

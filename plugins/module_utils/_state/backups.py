@@ -8,12 +8,13 @@ A header proves nothing, since it survives an edit. So the checksums of what was
 
 from __future__ import annotations
 
+import contextlib
 import hashlib
 import os
 import shutil
 import socket
 from pathlib import Path
-from typing import Iterable
+from typing import Iterable, Iterator
 
 from ansible.module_utils.basic import AnsibleModule
 
@@ -92,12 +93,23 @@ def keep_text(name: str, text: str) -> None:
     backup.write_text(text, encoding="utf-8")
 
 
-def _remember(file: TextFile) -> None:
+def _remember(path: str, content: bytes) -> None:
     _private_directory(CHECKSUMS)
-    checksums = list(dict.fromkeys([_checksum(file.content.encode()), *_recorded(file.path)]))
-    beside = _record(file.path).with_suffix(".new")
+    checksums = list(dict.fromkeys([_checksum(content), *_recorded(path)]))
+    beside = _record(path).with_suffix(".new")
     beside.write_text("\n".join(checksums[:REMEMBERED]) + "\n", encoding="ascii")
-    replace(beside, _record(file.path))
+    replace(beside, _record(path))
+
+
+@contextlib.contextmanager
+def recording(paths: Iterable[Path]) -> Iterator[None]:
+    """Record what a program writes to these paths meanwhile. Not where it changes somebody else's content, of which it may keep a part."""
+    before = {path: path.read_bytes() if path.is_file() else None for path in paths}
+    yield
+    for path, old in before.items():
+        new = path.read_bytes() if path.is_file() else None
+        if new is not None and new != old and (old is None or is_unedited(str(path), old)):
+            _remember(str(path), new)
 
 
 def back_up(module: AnsibleModule, files: Iterable[TextFile]) -> dict[str, str]:
@@ -108,7 +120,7 @@ def back_up(module: AnsibleModule, files: Iterable[TextFile]) -> dict[str, str]:
         if not module.check_mode:
             if backup:
                 _copy(file.path, backup)
-            _remember(file)
+            _remember(file.path, file.content.encode())
         if backup:
             backups[file.path] = str(backup)
             kept = "would be kept" if module.check_mode else "is kept"

@@ -10,6 +10,8 @@ from typing import Any
 
 import pytest
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state import backups
 
 from .conftest import RunModule
@@ -53,3 +55,18 @@ def test_retired_encryption_keys_are_not_copied(run_module: RunModule, tmp_path:
     path.write_text("old key")
     monkeypatch.setattr(backups, "ENCRYPTION_FILE", str(path))
     assert write(run_module, "config_files", path, "new key")["backups"] == {}
+
+
+def test_what_kubeadm_writes_for_us_is_ours_until_it_is_edited(run_module, tmp_path, monkeypatch):
+    path = tmp_path / "kubeadm-flags.env"
+    monkeypatch.setattr(kubeadm_run, "GENERATED", [path])
+
+    def is_copied_after_kubeadm_has_written(content):
+        kubeadm_run.kubeadm(lambda _argv, _stdin: Result(0, str(path.write_text(content)), ""), ["upgrade", "node"], [])
+        return bool(write(run_module, "config_files", path, "wanted\n", check_mode=True)["backups"])
+
+    assert not is_copied_after_kubeadm_has_written("--old\n")
+    assert not is_copied_after_kubeadm_has_written("--new\n")
+    path.write_text("--new --by-hand\n")
+    assert is_copied_after_kubeadm_has_written("--new --by-hand\n")
+    assert is_copied_after_kubeadm_has_written("--newer --by-hand\n")
