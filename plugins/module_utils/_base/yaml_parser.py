@@ -10,7 +10,7 @@ leave every other byte as it is. Two things that Kubernetes does not write are e
 from __future__ import annotations
 
 import re
-from typing import NamedTuple, NoReturn
+from typing import Any, NamedTuple, NoReturn
 
 # Aliases of aliases grow exponentially when they are followed.
 MAX_ALIASED_NODES = 100_000
@@ -58,6 +58,15 @@ def parse(text: str) -> list[Node]:
         return _Parser(text).documents()
     except RecursionError:
         raise YamlError("the YAML is nested too deeply") from None
+
+
+def as_data(node: Node) -> Any:
+    """Return a node as texts, lists and dictionaries. An empty collection is a dictionary, and a merge key is a key like others."""
+    if node.value is not None:
+        return node.value
+    if any(key is None for key, _child in node.children):
+        return [as_data(child) for _key, child in node.children]
+    return {key.value: as_data(child) for key, child in node.children if key}
 
 
 def _folded(breaks: str) -> str:

@@ -16,6 +16,7 @@ import json
 from pathlib import Path
 from typing import Any, Dict, List, Mapping, Optional, Tuple, TypedDict
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import yaml_parser
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import API_SERVER_FILES, API_SERVER_MANIFEST, flag
 
 FILE = f"/{API_SERVER_FILES}/encryption.json"
@@ -44,7 +45,12 @@ Secrets = Mapping[Tuple[str, str], str]
 PLAIN = Provider(kind=IDENTITY, name="", mark="")
 
 
-class EncryptionAtRest(TypedDict):
+class _OwnersFile(TypedDict, total=False):
+    own_layout: Layout
+    """What is in the file that the flag names, if that is the owner's and can be understood."""
+
+
+class EncryptionAtRest(_OwnersFile):
     """What a control plane has for encryption at rest."""
 
     flag: Optional[str]
@@ -84,6 +90,15 @@ def _providers(kind: str, settings: Mapping[str, Any]) -> List[Provider]:
     return [Provider(kind=kind, name=key["name"], mark=mark(key["name"], key["secret"])) for key in settings.get("keys") or []]
 
 
+def layout_in(text: str) -> Layout:
+    """Return the providers in a file of YAML or JSON; none if it is no EncryptionConfiguration."""
+    try:
+        (configuration,) = map(yaml_parser.as_data, yaml_parser.parse(text))
+        return layout(configuration) if configuration["kind"] == "EncryptionConfiguration" else {}
+    except (ValueError, KeyError, TypeError, AttributeError):
+        return {}
+
+
 def read(root: Path) -> EncryptionAtRest:
     """Return what this node has."""
     manifest, file = root / API_SERVER_MANIFEST, root / FILE.lstrip("/")
@@ -93,4 +108,8 @@ def read(root: Path) -> EncryptionAtRest:
     except (ValueError, KeyError, TypeError, AttributeError):
         # Somebody else has written it. No provider is one that anybody knows.
         found = {}
-    return EncryptionAtRest(flag=named, layout=found)
+    encryption = EncryptionAtRest(flag=named, layout=found)
+    owners = root / (named or "").lstrip("/")
+    if named != FILE and owners.is_file():
+        encryption["own_layout"] = layout_in(owners.read_text(encoding="utf-8", errors="replace"))
+    return encryption

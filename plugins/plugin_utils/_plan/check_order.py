@@ -136,6 +136,7 @@ CHECKS: tuple[tuple[Aspect, Check], ...] = (
     ("encrypting", encryption_checks.check_encryption_inputs),
     ("encrypting", encryption_checks.check_encryption_keys),
     ("encrypting", encryption_checks.check_own_file),
+    ("encrypting", encryption_checks.check_own_keys),
 )
 
 # What has no meaning where the endpoint's type was refused.

@@ -5,9 +5,22 @@
 
 from __future__ import annotations
 
+import contextlib
 from collections.abc import Iterator
+from pathlib import Path
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import FILE, FILE_FLAG, IDENTITY, KEY_SIZES, KMS, Provider, decoded, mark
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import (
+    FILE,
+    FILE_FLAG,
+    IDENTITY,
+    KEY_SIZES,
+    KMS,
+    Layout,
+    Provider,
+    decoded,
+    layout_in,
+    mark,
+)
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.document_checks import NEW_SECRET
@@ -89,4 +102,37 @@ def check_own_file(situation: Situation) -> Iterator[Problem]:
                 host,
                 f"encrypts by {found['flag'] or FILE}, which these playbooks have not written",
                 f"leave {KEYS} out, and keep that file in cluster_files; or decrypt everything first, as Kubernetes' documentation says",
+            )
+
+
+def _described_files(situation: Situation) -> Iterator[tuple[str, Layout]]:
+    """The EncryptionConfigurations among cluster_files, each with its path on the nodes."""
+    for file in situation.inputs.files:
+        # check_files names a source that cannot be read.
+        with contextlib.suppress(OSError, UnicodeDecodeError):
+            described = layout_in(file["content"] if "content" in file else Path(file["source"]).expanduser().read_text(encoding="utf-8"))
+            if described:
+                yield file["path"], described
+
+
+def check_own_keys(situation: Situation) -> Iterator[Problem]:
+    """An EncryptionConfiguration in cluster_files without the key that API servers encrypt with: the key was rotated on the nodes alone."""
+    if situation.request.restoration or not (situation.request.procedure.applies_settings or situation.joining_as(control_plane=True)):
+        return
+    running = {host.host: host.found["encryption"] for host in situation.control_planes if host.found and host.state == "control_plane"}
+    for path, described in _described_files(situation):
+        known = [provider for providers in described.values() for provider in providers]
+        lost = {
+            (providers[0]["name"], host)
+            for host, found in running.items()
+            if found["flag"] == path
+            for providers in found.get("own_layout", {}).values()
+            if providers and providers[0]["kind"] != IDENTITY and providers[0] not in known
+        }
+        if lost:
+            names, hosts = (listed(sorted(set(column))) for column in zip(*lost))
+            yield Problem(
+                "cluster_files",
+                f"{path} lacks the key {names}, with which {hosts} encrypt now, so objects in etcd would become unreadable",
+                "copy the file from a control plane into the inventory. Remove a key only after another one comes first and all objects were rewritten",
             )

@@ -12,6 +12,8 @@ from typing import Any
 
 import pytest
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state import encryption_at_rest
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import API_SERVER_MANIFEST
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import FILE, Layout, Provider, layout, mark
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import read_inputs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import look
@@ -300,6 +302,46 @@ def test_a_file_that_somebody_else_has_written_is_left_to_them() -> None:
     found["cp2"]["encryption"] = {"flag": "/etc/kubernetes/enc.yaml", "layout": None}
     assert "cp2: encrypts by /etc/kubernetes/enc.yaml, which these playbooks have not written" in refused(found=found, cluster=CLUSTER, inputs=keys(NEW))
     assert plan(found=found, cluster=CLUSTER)
+
+
+OWNERS = "/etc/kubernetes/api-server/owners.yaml"
+
+
+def owners_file(*given):
+    lines = "".join(f"            - name: {one['name']}\n              secret: {one['secret']}\n" for one in given)
+    head = "apiVersion: apiserver.config.k8s.io/v1\nkind: EncryptionConfiguration\nresources:\n  - resources: [secrets]\n    providers:\n"
+    return f"{head}      - aescbc:\n          keys:\n{lines}      - identity: {{}}\n"
+
+
+def rotated_by_hand(root):
+    """A cluster whose API servers encrypt with the key `new` of the owner's file."""
+    for path, text in {OWNERS: owners_file(NEW, OLD), API_SERVER_MANIFEST: f"command:\n- --encryption-provider-config={OWNERS}\n"}.items():
+        (root / path.lstrip("/")).parent.mkdir(parents=True, exist_ok=True)
+        (root / path.lstrip("/")).write_text(text)
+    found = living()
+    for host in CONTROL_PLANES:
+        found[host]["encryption"] = encryption_at_rest.read(root)
+    assert NEW["secret"] not in json.dumps(found)
+    return found
+
+
+@pytest.mark.parametrize("stale", [[OLD], [{**NEW, "secret": NEWEST["secret"]}, OLD]], ids=["without the key", "with another secret"])
+def test_an_owners_file_must_have_the_key_that_encrypts(tmp_path, stale):
+    found = rotated_by_hand(tmp_path)
+    (tmp_path / "source").write_text(owners_file(*stale))
+    message = f"cluster_files: {OWNERS} lacks the key new, with which cp1, cp2 and cp3 encrypt now"
+    for file in ({"content": owners_file(*stale)}, {"source": str(tmp_path / "source")}):
+        inputs = {"cluster_files": [{"path": OWNERS, **file}]}
+        assert message in refused(found=found, cluster=CLUSTER, procedure="reconfigure", inputs=inputs)
+    # site writes the file only for a control plane that joins.
+    assert plan(found=found, cluster=CLUSTER, inputs=inputs)
+    assert "lacks the key new" in refused(found={**found, "cp3": node("cp3")}, cluster=CLUSTER, inputs=inputs)
+
+
+@pytest.mark.parametrize("given", [[NEW, OLD], [NEW], [NEWEST, NEW]], ids=["the same", "without the old key", "with a further key first"])
+def test_an_owners_file_may_take_the_next_step_of_a_rotation(tmp_path, given):
+    inputs = {"cluster_files": [{"path": OWNERS, "content": owners_file(*given)}]}
+    assert plan(found=rotated_by_hand(tmp_path), cluster=CLUSTER, procedure="reconfigure", inputs=inputs)
 
 
 def test_no_control_plane_is_left_behind_by_a_rotation() -> None:
