@@ -28,6 +28,8 @@ UBUNTU_LIKE, PLAIN = ("ubuntu-like", "packages"), ("plain", "bundle")
 DAEMONS = ("containerd.service", "kubelet.service", "haproxy.service", "keepalived.service", "quorum-*.service")
 INOTIFY = "fs.inotify.max_user_instances"
 FULL_NODE = 110
+# Seconds. Emulated guests on two slow cores need longer than any test on containers; the log of results has the time.
+BUILD_LIMIT = 45 * 60
 
 # The same files under a later version, as unattended-upgrades would install them: by apt, after which needrestart runs.
 UPGRADE_LIBSSL = """
@@ -66,7 +68,7 @@ def cluster(request, lab, bare_cluster):
 
 
 def build(cluster):
-    cluster.run("site")
+    cluster.start("site").succeeds(BUILD_LIMIT)
     guests.BUILT.touch()
 
 
