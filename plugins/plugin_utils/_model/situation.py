@@ -406,6 +406,11 @@ class Situation:
         """Whether the cluster has the release of Calico that is described; of a manifest of the user's own, whether it has any."""
         return bool(self.calico_there) and (bool(self.calico_manifest) or self.calico_there == self.calico_version)
 
+    @property
+    def with_old_endpoint(self) -> list[str]:
+        """The hosts on which a change of the endpoint has not removed the old one yet."""
+        return [host.host for host in self.hosts.values() if host.found and host.found.get("has_old_endpoint")]
+
     def joining_as(self, control_plane: bool) -> list[str]:
         """The hosts that join as control planes, or those that join as workers."""
         return [host for host in self.course.joining if self.hosts[host].control_plane is control_plane]

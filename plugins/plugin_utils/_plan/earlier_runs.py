@@ -38,8 +38,7 @@ def check_lease(situation: Situation) -> Iterator[Problem]:
 
 def check_old_endpoint(situation: Situation) -> Iterator[Problem]:
     """`site` would remove the old endpoint's port and line in /etc/hosts, and `reconfigure` its names from the certificates, while clients still use it."""
-    procedure = situation.request.procedure
-    hosts = [host.host for host in situation.hosts.values() if host.found and host.found.get("has_old_endpoint")]
+    procedure, hosts = situation.request.procedure, situation.with_old_endpoint
     if hosts and situation.request.restoration is None and (procedure.gives_steps or procedure.applies_settings):
         write = "run `ansible-playbook quorum.kubeadm.change_endpoint` again first, until it has removed the old endpoint"
         yield Problem("this cluster", f"change_endpoint did not finish on {listed(hosts)}", write)

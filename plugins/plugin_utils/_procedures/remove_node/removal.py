@@ -58,6 +58,9 @@ def planned(host: Host, situation: Situation) -> PlannedLeaving:
 
 def changes_endpoint(situation: Situation) -> bool:
     """Tell whether those that stay serve the endpoint otherwise: without an API server behind it, or without a peer that may have its address."""
+    if situation.with_old_endpoint:
+        # The inventory does not describe the old port, which clients still use.
+        return False
     proxies = situation.endpoint_type.proxies(situation.inventory) if situation.endpoint_type.floating else ()
     # Of one that a killed run has taken out to its end, nobody knows any more what it was.
     forgotten = len(situation.request.removed) > len(situation.leaving)

@@ -74,6 +74,7 @@ def closing(situation: Situation) -> list[str]:
         ("delete from the inventory", described, f"{_listed(described)}, or the next `ansible-playbook quorum.kubeadm.site` lets {them} join again"),
         ("delete from the load balancer", backends, ", ".join(backends)),
         ("close the firewalls", open_to, f"of {', '.join(open_to)}, which this run excluded, by `ansible-playbook quorum.kubeadm.site`"),
+        ("update proxies and firewalls", situation.with_old_endpoint, "by `ansible-playbook quorum.kubeadm.change_endpoint`, and then `site`"),
         (f"kept on {_listed(cleaned)}", cleaned, kept),
         ("keep switched off", dead, f"{_listed(dead)}, which was not cleaned. {CLEAN_LATER}"),
     ]

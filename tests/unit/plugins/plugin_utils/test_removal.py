@@ -78,6 +78,12 @@ def test_the_plan_is_that_of_the_cluster_without_them() -> None:
     assert made["summary"] == ["Plan: without cp1, etcd has 2 healthy of 2 voters, and tolerates no failure."]
 
 
+def test_an_old_endpoint_that_still_serves_is_left_as_it_is():
+    made = removing("cp3", found={host: {**found, "has_old_endpoint": True} for host, found in living().items()})
+    assert made["todo"] == ["cp3"] and not made["endpoint_changes"]
+    assert "  update proxies and firewalls  by `ansible-playbook quorum.kubeadm.change_endpoint`, and then `site`" in made["closing"]
+
+
 def test_a_worker_changes_nothing_for_the_endpoint() -> None:
     made = removing("w2")
     assert made["todo"] == ["w2"] and not made["endpoint_changes"] and made["summary"] == []

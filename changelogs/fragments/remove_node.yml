@@ -1,0 +1,3 @@
+---
+bugfixes:
+  - remove_node - no longer closes the port of an old endpoint that ``change_endpoint`` has kept.
