@@ -88,7 +88,10 @@ def _facts(task_vars: Mapping[str, Any]) -> Facts:
         defaults=_first(task_vars, "kubeadm_defaults", "shared") or {},
     )
     discovery.check(facts)
-    return discovery.each_machine_once(facts)
+    facts = discovery.each_machine_once(facts)
+    # The API server may have been ready only when it was asked under the name that is dropped.
+    discovery.check(facts)
+    return facts
 
 
 def _seen(plan: Mapping[str, Any], facts: Facts, task_vars: Mapping[str, Any]) -> drift.Seen:

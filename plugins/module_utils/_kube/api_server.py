@@ -123,7 +123,7 @@ def has_mounted_host_paths(root: Path, address: str, timeout: float = 2.0) -> bo
     """Tell whether the kubelet at this address has mounted as many hostPath volumes as its static pods have. It takes those pods on before all others."""
     wanted = sum("hostPath" in volume for pod in _static_pods(root, address, timeout) for volume in pod["spec"].get("volumes") or [])
     mounted = _MOUNTED_HOST_PATHS.search(_ask_kubelet(root, address, "/metrics", timeout))
-    return mounted is not None and int(mounted[1]) >= wanted
+    return mounted is not None and 0 < wanted <= int(mounted[1])
 
 
 def wait_ready(root: Path, server: ApiServer, timeout: float) -> str | None:

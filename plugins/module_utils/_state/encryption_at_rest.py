@@ -93,7 +93,7 @@ def _providers(kind: str, settings: Mapping[str, Any]) -> List[Provider]:
 def layout_in(text: str) -> Layout:
     """Return the providers in a file of YAML or JSON; none if it is no EncryptionConfiguration."""
     try:
-        (configuration,) = map(yaml_parser.as_data, yaml_parser.parse(text))
+        (configuration,) = filter(None, map(yaml_parser.as_data, yaml_parser.parse(text)))
         return layout(configuration) if configuration["kind"] == "EncryptionConfiguration" else {}
     except (ValueError, KeyError, TypeError, AttributeError):
         return {}

@@ -115,24 +115,28 @@ def _described_files(situation: Situation) -> Iterator[tuple[str, Layout]]:
                 yield file["path"], described
 
 
+def _readers(resource: str, described: Layout) -> list[Provider]:
+    """The providers of a resource, by its name or by a wildcard; `*.` is the core group."""
+    return next((described[name] for name in (resource, f"*.{resource.partition('.')[2]}", "*.*") if name in described), [])
+
+
 def check_own_keys(situation: Situation) -> Iterator[Problem]:
     """An EncryptionConfiguration in cluster_files without the key that API servers encrypt with: the key was rotated on the nodes alone."""
     if situation.request.restoration or not (situation.request.procedure.applies_settings or situation.joining_as(control_plane=True)):
         return
     running = {host.host: host.found["encryption"] for host in situation.control_planes if host.found and host.state == "control_plane"}
     for path, described in _described_files(situation):
-        known = [provider for providers in described.values() for provider in providers]
         lost = {
             (providers[0]["name"], host)
             for host, found in running.items()
             if found["flag"] == path
-            for providers in found.get("own_layout", {}).values()
-            if providers and providers[0]["kind"] != IDENTITY and providers[0] not in known
+            for resource, providers in found.get("own_layout", {}).items()
+            if providers and providers[0]["kind"] != IDENTITY and providers[0] not in _readers(resource, described)
         }
         if lost:
             names, hosts = (listed(sorted(set(column))) for column in zip(*lost))
             yield Problem(
                 "cluster_files",
-                f"{path} lacks the key {names}, with which {hosts} encrypt now, so objects in etcd would become unreadable",
+                f"{path} lacks the key {names} for a resource that {hosts} encrypt with it now, so objects in etcd would become unreadable",
                 "copy the file from a control plane into the inventory. Remove a key only after another one comes first and all objects were rewritten",
             )

@@ -209,3 +209,5 @@ def test_the_volumes_of_static_pods_are_counted(tmp_path, monkeypatch, mounted, 
     }
     monkeypatch.setattr(api_server, "_ask_kubelet", lambda _root, _address, path, _timeout: answers[path])
     assert api_server.has_mounted_host_paths(tmp_path, "198.18.64.13") is enough
+    answers["/pods"] = ""
+    assert not api_server.has_mounted_host_paths(tmp_path, "198.18.64.13")

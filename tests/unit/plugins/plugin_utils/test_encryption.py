@@ -325,12 +325,20 @@ def rotated_by_hand(root):
     return found
 
 
-@pytest.mark.parametrize("stale", [[OLD], [{**NEW, "secret": NEWEST["secret"]}, OLD]], ids=["without the key", "with another secret"])
+STALE = {
+    "without the key": owners_file(OLD),
+    "with another secret": owners_file({**NEW, "secret": NEWEST["secret"]}, OLD),
+    "for another resource": owners_file(NEW, OLD).replace("[secrets]", "[configmaps, '*.apps']"),
+    "with an empty document": f"---\n{owners_file(OLD)}---\n",
+}
+
+
+@pytest.mark.parametrize("stale", STALE.values(), ids=STALE)
 def test_an_owners_file_must_have_the_key_that_encrypts(tmp_path, stale):
     found = rotated_by_hand(tmp_path)
-    (tmp_path / "source").write_text(owners_file(*stale))
-    message = f"cluster_files: {OWNERS} lacks the key new, with which cp1, cp2 and cp3 encrypt now"
-    for file in ({"content": owners_file(*stale)}, {"source": str(tmp_path / "source")}):
+    (tmp_path / "source").write_text(stale)
+    message = f"cluster_files: {OWNERS} lacks the key new for a resource that cp1, cp2 and cp3 encrypt with it now"
+    for file in ({"content": stale}, {"source": str(tmp_path / "source")}):
         inputs = {"cluster_files": [{"path": OWNERS, **file}]}
         assert message in refused(found=found, cluster=CLUSTER, procedure="reconfigure", inputs=inputs)
     # site writes the file only for a control plane that joins.
@@ -339,8 +347,9 @@ def test_an_owners_file_must_have_the_key_that_encrypts(tmp_path, stale):
 
 
 @pytest.mark.parametrize("given", [[NEW, OLD], [NEW], [NEWEST, NEW]], ids=["the same", "without the old key", "with a further key first"])
-def test_an_owners_file_may_take_the_next_step_of_a_rotation(tmp_path, given):
-    inputs = {"cluster_files": [{"path": OWNERS, "content": owners_file(*given)}]}
+@pytest.mark.parametrize("resource", ["secrets", "'*.'", "'*.*'"])
+def test_an_owners_file_may_take_the_next_step_of_a_rotation(tmp_path, given, resource):
+    inputs = {"cluster_files": [{"path": OWNERS, "content": owners_file(*given).replace("secrets", resource)}]}
     assert plan(found=rotated_by_hand(tmp_path), cluster=CLUSTER, procedure="reconfigure", inputs=inputs)
 
 
