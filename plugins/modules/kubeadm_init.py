@@ -197,16 +197,20 @@ class Outcome(TypedDict):
     diff: dict[str, str]
 
 
-def documents(params: Mapping[str, Any], needs_endpoint: bool = True) -> list[config.Document]:
-    """Complete kubeadm's documents, or raise Refused when they lack what kubeadm would make up."""
-    params = kubeadm_options.init_params(params)
-    needed = ("kubernetesVersion", "controlPlaneEndpoint") if needs_endpoint else ("kubernetesVersion",)
-    missing = [field for field in needed if not params["cluster_configuration"].get(field)]
+def require(cluster_configuration: Mapping[str, Any], *fields: str) -> None:
+    """Raise Refused unless the configuration has these fields."""
+    missing = [field for field in fields if not cluster_configuration.get(field)]
     if missing:
         raise Refused(
             f"cluster_configuration lacks {' and '.join(missing)}: write the exact version, and the name and port that all nodes reach, "
             "there or as kubernetes_version and endpoint"
         )
+
+
+def documents(params: Mapping[str, Any], needs_endpoint: bool = True) -> list[config.Document]:
+    """Complete kubeadm's documents, or raise Refused when they lack what kubeadm would make up."""
+    params = kubeadm_options.init_params(params)
+    require(params["cluster_configuration"], "kubernetesVersion", *(["controlPlaneEndpoint"] if needs_endpoint else []))
     return [
         config.init_configuration(params["init_configuration"], params["certificate_key"]),
         config.cluster_configuration(params["cluster_configuration"]),
@@ -276,10 +280,12 @@ def make_authority(params: Mapping[str, Any], check_mode: bool, runner: Runner, 
 
 def initialise(params: Mapping[str, Any], check_mode: bool, runner: Runner, root: Path = ROOT) -> Outcome:
     """Initialise the control plane, or say why that must not be."""
+    # A cluster that is there already may have been built without an endpoint.
+    wanted = documents(params, needs_endpoint=False)
     traces, membership = read_traces(root), actual_membership(root, PATIENCE)
     state = membership["state"]
-    # A cluster that is there already may have been built without an endpoint.
-    wanted = documents(params, needs_endpoint=state != "control_plane")
+    if state != "control_plane":
+        require(wanted[1], "controlPlaneEndpoint")
     if state == "worker":
         raise Refused(
             "this node is a worker: kubeadm init must not run here. "
