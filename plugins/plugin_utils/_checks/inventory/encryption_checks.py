@@ -15,6 +15,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_a
     IDENTITY,
     KEY_SIZES,
     KMS,
+    EncryptionAtRest,
     Layout,
     Provider,
     decoded,
@@ -91,12 +92,16 @@ def check_encryption_keys(situation: Situation) -> Iterator[Problem]:
             yield Problem(KEYS, f"lacks the key {one['name']}, with which objects in etcd are encrypted", f"add it after yours; {where}; {stop}")
 
 
+def _in_use(situation: Situation) -> dict[str, EncryptionAtRest]:
+    """How each control plane of the cluster encrypts now."""
+    return {host.host: host.found["encryption"] for host in situation.control_planes if host.found and host.state == "control_plane"}
+
+
 def check_own_file(situation: Situation) -> Iterator[Problem]:
     """Control planes that encrypt by a file which somebody else has written: what is in it is not known."""
     if not encryption.is_described(situation.inputs):
         return
-    members = {host.host: host.found["encryption"] for host in situation.control_planes if host.found and host.state == "control_plane"}
-    for host, found in members.items():
+    for host, found in _in_use(situation).items():
         if found["flag"] not in (None, FILE) or found["layout"] == {}:
             yield Problem(
                 host,
@@ -124,11 +129,10 @@ def check_own_keys(situation: Situation) -> Iterator[Problem]:
     """An EncryptionConfiguration in cluster_files without the key that API servers encrypt with: the key was rotated on the nodes alone."""
     if situation.request.restoration or not (situation.request.procedure.applies_settings or situation.joining_as(control_plane=True)):
         return
-    running = {host.host: host.found["encryption"] for host in situation.control_planes if host.found and host.state == "control_plane"}
     for path, described in _described_files(situation):
         lost = {
             (providers[0]["name"], host)
-            for host, found in running.items()
+            for host, found in _in_use(situation).items()
             if found["flag"] == path
             for resource, providers in found.get("own_layout", {}).items()
             if providers and providers[0]["kind"] != IDENTITY and providers[0] not in _readers(resource, described)
