@@ -87,9 +87,7 @@ def _facts(task_vars: Mapping[str, Any]) -> Facts:
         without_ca_key=frozenset(host for host, result in settings.items() if not result["ca_key"]),
         defaults=_first(task_vars, "kubeadm_defaults", "shared") or {},
     )
-    discovery.check(facts)
     facts = discovery.each_machine_once(facts)
-    # The API server may have been ready only when it was asked under the name that is dropped.
     discovery.check(facts)
     return facts
 

@@ -79,7 +79,7 @@ def _is_node(host: str, node: Node, facts: Facts) -> bool:
     if found is None:
         names = {host, _address(host, facts)}
         return not {*names, *(name.partition(".")[0] for name in names if not as_address(name))}.isdisjoint([node["name"], *node["addresses"]])
-    authority = next(one["ca_hash"] for one in facts.found.values() if one["api_ready"])
+    authority = next((one["ca_hash"] for one in facts.found.values() if one["state"] == "control_plane"), None)
     if found["state"] not in MEMBER_STATES or found["ca_hash"] != authority:
         return False
     if found["node_name"]:
