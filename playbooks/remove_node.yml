@@ -58,9 +58,7 @@
     - name: Remove the nodes from the firewall rules
       ansible.builtin.include_tasks: tasks/nodes/firewall.yml
       when:
-        - plan.inputs.firewall != 'none' and inventory_hostname in plan.firewall.openings
-        # The inventory does not describe the old endpoint's port.
-        - not found.node.has_old_endpoint | default(false)
+        - plan.firewall_changes and inventory_hostname in plan.firewall.openings
         - walk.visits.nodes | quorum.kubeadm.failed_visits(hostvars) | length == 0
 
 - name: Copy the admin kubeconfig to the controller

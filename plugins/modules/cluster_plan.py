@@ -192,6 +192,10 @@ plan:
     endpoint_changes:
       description: Whether the endpoint is served otherwise without these nodes.
       type: bool
+    firewall_changes:
+      description: Whether the firewall rules of the other hosts are written again without these nodes.
+      type: bool
+      version_added: 0.5.0
     todo:
       description: >-
         The hosts of this run on which such a procedure has something to do, and those that an earlier run entered and did not leave. None where the

@@ -260,6 +260,7 @@ def make_plan(request: Request) -> Plan:
         leaving={},
         left_behind=left_behind.planned(situation),
         endpoint_changes=False,
+        firewall_changes=False,
         todo=_todo(situation),
         compared=[],
         expired=expired_nodes.expired(situation),

@@ -194,6 +194,7 @@ class Plan(TypedDict):
     leaving: dict[str, PlannedLeaving]
     left_behind: left_behind.LeftBehind
     endpoint_changes: bool
+    firewall_changes: bool
     todo: list[str]
     compared: list[str]
     expired: Order

@@ -68,4 +68,9 @@ def changes_endpoint(situation: Situation) -> bool:
 
 
 def part_of_plan(situation: Situation) -> dict[str, Any]:
-    return {"leaving": {host.host: planned(host, situation) for host in situation.leaving}, "endpoint_changes": changes_endpoint(situation)}
+    return {
+        "leaving": {host.host: planned(host, situation) for host in situation.leaving},
+        "endpoint_changes": changes_endpoint(situation),
+        # As for the proxies: new rules would close an old endpoint's port.
+        "firewall_changes": situation.inputs.firewall != "none" and not situation.with_old_endpoint,
+    }

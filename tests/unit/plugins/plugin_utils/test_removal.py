@@ -84,6 +84,12 @@ def test_an_old_endpoint_that_still_serves_is_left_as_it_is():
     assert "  update proxies and firewalls  by `ansible-playbook quorum.kubeadm.change_endpoint`, and then `site`" in made["closing"]
 
 
+@pytest.mark.parametrize(("kind", "old", "changes"), [("nftables", False, True), ("nftables", True, False), ("none", False, False)])
+def test_firewalls_are_written_again_unless_that_would_close_an_old_endpoint(kind, old, changes):
+    found = {host: {**one, "has_old_endpoint": old} for host, one in living().items()}
+    assert removing("w2", inputs={"cluster_firewall": kind}, found=found)["firewall_changes"] is changes
+
+
 def test_a_worker_changes_nothing_for_the_endpoint() -> None:
     made = removing("w2")
     assert made["todo"] == ["w2"] and not made["endpoint_changes"] and made["summary"] == []
