@@ -10,12 +10,12 @@ from collections.abc import Mapping
 from dataclasses import asdict, dataclass, field
 from pathlib import Path
 
-from . import debian
+from . import conda, debian
 from .assembly import place
 from .oci import Directory, File, Link, Tree, write_image
 from .progress import BundleError, Progress, clock, run_long
 from .toolchain import Go, find_go, needed_version
-from .versions import AGNHOST, Release
+from .versions import AGNHOST, FROM_CONDA, Release
 
 SOURCES = Path(__file__).parent / "sources"
 PODNET_MANIFEST = Path(__file__).parent / "manifests/podnet.yaml"
@@ -76,14 +76,15 @@ def products(release: Release) -> tuple[Product, ...]:
     def directory(name: str) -> str:
         return release.sources.get(name, name)
 
+    kubernetes = Product(
+        "kubernetes",
+        directory("kubernetes"),
+        ("kube-apiserver", "kube-controller-manager", "kube-proxy", "kube-scheduler", "kubeadm", "kubectl", "kubelet"),
+        minutes=8,
+        variables={f"{package}.{name}": value for package in packages for name, value in kubernetes_version.items()},
+    )
     return (
-        Product(
-            "kubernetes",
-            directory("kubernetes"),
-            ("kube-apiserver", "kube-controller-manager", "kube-proxy", "kube-scheduler", "kubeadm", "kubectl", "kubelet"),
-            minutes=8,
-            variables={f"{package}.{name}": value for package in packages for name, value in kubernetes_version.items()},
-        ),
+        *([] if release.kubernetes in FROM_CONDA else [kubernetes]),
         Product("coredns", directory("coredns"), ("coredns",), minutes=0.25, target="."),
         Product(
             "containerd",
@@ -127,7 +128,8 @@ def build(release: Release, cache: Path, staging: Path, progress: Progress) -> d
     wanted = products(release)
     go = find_go(needed_version(product.source / "go.mod" for product in wanted), cache, progress)
     progress.say(f"Go {go.version} ({go.command}), {os.cpu_count()} cores, packages of {distribution}")
-    built = {product.name: compile_product(product, go, cache, progress) for product in wanted}
+    built = {"kubernetes": conda.programs(release.kubernetes, cache)} if release.kubernetes in FROM_CONDA else {}
+    built |= {product.name: compile_product(product, go, cache, progress) for product in wanted}
 
     progress.begin("writing images")
     install_programs(built, staging / "bin")
@@ -198,18 +200,22 @@ def images(release: Release, built: Mapping[str, Path], proxy: Tree) -> dict[str
 
     def control_plane(program: str, files: Tree | None = None) -> tuple[str, Tree, list[str]]:
         path = f"usr/local/bin/{program}"
-        return of(references[program], f"/{path}", {path: File(kubernetes / program), **(files or {})})
+        # conda-forge's programs need the C library, which is among kube-proxy's files.
+        libraries = proxy if release.kubernetes in FROM_CONDA else {}
+        return of(references[program], f"/{path}", {path: File(kubernetes / program), **libraries, **(files or {})})
 
-    etcd_programs = {"usr/local/bin/etcd": "server", "usr/local/bin/etcdctl": "etcdctl", "usr/local/bin/etcdutl": "etcdutl"}
+    def etcd(name: str, reference: str) -> tuple[str, Tree, list[str]]:
+        # As upstream's: the images that kubeadm names have etcdutl from 3.6 on.
+        tools = ("etcdctl",) if name == "etcd" and release.etcd.startswith("3.5.") else ("etcdctl", "etcdutl")
+        files = {f"usr/local/bin/{tool}": File(built[name] / tool) for tool in tools}
+        return of(reference, "/usr/local/bin/etcd", {"usr/local/bin/etcd": File(built[name] / "server"), **files})
+
     return {
         "kube-apiserver": control_plane("kube-apiserver"),
         "kube-controller-manager": control_plane("kube-controller-manager"),
         "kube-scheduler": control_plane("kube-scheduler"),
         "kube-proxy": control_plane("kube-proxy", proxy),
-        **{
-            name: of(reference, "/usr/local/bin/etcd", {path: File(built[name] / program) for path, program in etcd_programs.items()})
-            for name, reference in release.etcds().items()
-        },
+        **{name: etcd(name, reference) for name, reference in release.etcds().items()},
         "coredns": of(references["coredns"], "/coredns", {"coredns": File(built["coredns"] / "coredns")}),
         "pause": (references["pause"], {"pause": File(built["pause"] / "pause")}, ["/pause"]),
         "agnhost": of(release.agnhost_image, "/agnhost", {"agnhost": File(built["agnhost"] / "agnhost")}),

@@ -16,7 +16,7 @@ from pathlib import Path
 from .assembly import place
 from .oci import from_docker_save, sha256
 from .progress import HEARTBEAT_SECONDS, BundleError, Progress, run, run_long
-from .versions import LATER_ETCD, Release
+from .versions import LATER_ETCD, LATER_ETCD_3_5, Release
 
 ARCHITECTURES = {"x86_64": "amd64", "aarch64": "arm64"}
 PROBE_SECONDS = 5.0
@@ -70,7 +70,8 @@ def downloads(release: Release, arch: str, base: Mapping[str, str]) -> tuple[Dow
 
 def images(release: Release) -> dict[str, str]:
     """References by archive name."""
-    return {**release.control_plane_images(), "etcd-later": LATER_ETCD, "agnhost": release.agnhost_image, **release.calico_images()}
+    later = LATER_ETCD_3_5 if release.etcd.startswith("3.5.") else LATER_ETCD
+    return {**release.control_plane_images(), "etcd-later": later, "agnhost": release.agnhost_image, **release.calico_images()}
 
 
 def reachable(release: Release, base: Mapping[str, str]) -> bool:

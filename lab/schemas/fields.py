@@ -19,8 +19,14 @@ DOCUMENTS = {
     "PodSecurityConfiguration": "k8s.io/pod-security-admission/admission/api/v1.PodSecurityConfiguration",
     "Policy": "k8s.io/apiserver/pkg/apis/audit/v1.Policy",
 }
+# The first minor in which a document is v1; before, it is v1beta1.
+STABLE_SINCE = {"AuthenticationConfiguration": 34, "AuthorizationConfiguration": 32}
 # Types that are named and not expanded, although they are plain structs: the collection does not check what is inside.
 NOT_EXPANDED = ("ObjectMeta", "EnvVarSource", "QuantityValue")
+
+
+def documents(minor: int) -> dict[str, str]:
+    return {kind: name.replace("/v1.", "/v1beta1.") if minor < STABLE_SINCE.get(kind, 0) else name for kind, name in DOCUMENTS.items()}
 
 
 def expanded(name: str, declarations: Declarations) -> Any:

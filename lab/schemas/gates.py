@@ -13,8 +13,14 @@ Gates = dict[str, bool | None]
 """The value that each gate is locked to, or None if it can be set."""
 
 LIFECYCLE_LIST = "k8s.io/kubernetes/test/compatibility_lifecycle/reference/versioned_feature_list.yaml"
+# What the minors have in its place that are older than that list.
+BEFORE_THE_LIST = {
+    31: [f"k8s.io/{package}/features/kube_features.go" for package in ("kubernetes/pkg", "apiserver/pkg", "controller-manager/pkg", "component-base/metrics")],
+    32: ["k8s.io/kubernetes/test/featuregates_linter/test_data/versioned_feature_list.yaml"],
+}
 # The gates that the list lacks.
 GO_FILES = ("k8s.io/client-go/features/known_features.go", "k8s.io/component-base/logs/api/v1/kube_features.go")
+CONSTANTS = "k8s.io/kubernetes/pkg/features/kube_features.go"
 KUBEADM_FILE = "k8s.io/kubernetes/cmd/kubeadm/app/features/features.go"
 # k8s.io/component-base/featuregate adds them to every component.
 GROUPS: Gates = {"AllAlpha": None, "AllBeta": None}
@@ -47,6 +53,12 @@ def of_go_file(text: str, minor: int) -> Gates:
     if not gates:
         raise BundleError("a file of GO_FILES in lab/schemas/gates.py defines no feature gate in a form that is known there")
     return gates
+
+
+def by_their_names(gates: Gates, constants: str) -> Gates:
+    """Before Kubernetes 1.35, the sources list a gate by its constant, and a few have another name."""
+    names = dict(re.findall(r'(\w+)\s+featuregate\.Feature\s+=\s+"(\w+)"', constants))
+    return {names.get(name, name): lock for name, lock in gates.items()}
 
 
 def of_kubeadm(text: str) -> list[str]:

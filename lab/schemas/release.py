@@ -1,4 +1,4 @@
-"""Access to one release: its programs in a bundle, and its sources in Go modules."""
+"""Access to one release: its programs in a bundle or from conda-forge, and its sources in Go modules."""
 
 from __future__ import annotations
 
@@ -10,10 +10,8 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import IO, Any
 
-from ..bundle.compiled import SOURCES
 from ..bundle.progress import BundleError, run
 from ..bundle.toolchain import Go
-from ..bundle.versions import Release
 
 GOTYPES = Path(__file__).parent / "gotypes"
 ETCD_MODULE = "go.etcd.io/etcd/server/v3"
@@ -21,19 +19,20 @@ SECONDS = 60
 
 
 class Sources:
-    """The Go modules that the release's go.mod files name, downloaded when they are first needed."""
+    """The Go modules of a release of Kubernetes and of its etcd, downloaded when they are first needed."""
 
-    def __init__(self, release: Release, go: Go, scratch: Path) -> None:
-        self._release, self._go, self._gotypes = release, go, scratch / "gotypes"
+    def __init__(self, version: str, etcd: str, go: Go, scratch: Path) -> None:
+        self._version, self._etcd, self._go, self._gotypes = version, etcd, go, scratch / "gotypes"
         self._modules: dict[str, Path] = {}
         self._declarations: dict[str, Any] = {}
 
     def path(self, name: str) -> Path:
         """Return the directory of an import path, or a file in it."""
-        product, module = ("etcd", ETCD_MODULE) if name.startswith(ETCD_MODULE) else ("kubernetes", "/".join(name.split("/")[:2]))
+        module = ETCD_MODULE if name.startswith(ETCD_MODULE) else "/".join(name.split("/")[:2])
         if module not in self._modules:
-            directory = SOURCES / self._release.sources.get(product, product)
-            answer = run([self._go.command, "mod", "download", "-json", module], cwd=directory, env=self._go.environment())
+            # The staging modules of Kubernetes 1.X.Y are published as 0.X.Y.
+            version = {ETCD_MODULE: self._etcd, "k8s.io/kubernetes": self._version}.get(module, f"0{self._version[1:]}")
+            answer = run([self._go.command, "mod", "download", "-json", f"{module}@v{version}"], cwd=self._gotypes.parent, env=self._go.environment())
             self._modules[module] = Path(json.loads(answer)["Dir"])
         return self._modules[module] / name.removeprefix(module).lstrip("/")
 

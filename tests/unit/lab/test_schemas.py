@@ -166,3 +166,8 @@ def test_a_missing_bundle_and_an_unknown_version_get_advice(tmp_path, capsys):
     with pytest.raises(SystemExit):
         generate.main(["1.2.3"])
     assert "lab/bundle/versions.py has no Kubernetes 1.2.3: add it there" in capsys.readouterr().err
+
+
+def test_a_gate_has_its_own_name_and_not_that_of_its_constant():
+    constants = '\tCPUCFSQuotaPeriod featuregate.Feature = "CustomCPUCFSQuotaPeriod"\n'
+    assert gates.by_their_names({"CPUCFSQuotaPeriod": None, "KMSv2": True}, constants) == {"CustomCPUCFSQuotaPeriod": None, "KMSv2": True}
