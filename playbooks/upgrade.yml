@@ -7,31 +7,39 @@
 
 - name: Upgrade the cluster
   ansible.builtin.import_playbook: tasks/upgrade/one_version.yml
-
-# Where cluster_upgrade_path has a further version: else there is nobody in the group. Three minor versions are supported, so there is seldom a third.
-- name: Gather facts and plan again
-  ansible.builtin.import_playbook: look.yml
   vars:
-    procedure: upgrade
-    everybody: "{{ groups.upgraded_further | default([]) }}"
+    next_round: _2
 
-- name: Upgrade to the next version
-  ansible.builtin.import_playbook: tasks/upgrade/one_version.yml
-  vars:
-    everybody: "{{ groups.upgraded_further | default([]) }}"
-    round: _again
+# Ansible cannot repeat plays, so there is one round for each supported minor version. A round has hosts only if the path has a further version.
+- name: Upgrade to the second version of the path
+  ansible.builtin.import_playbook: tasks/upgrade/next_version.yml
+  vars: {round: _2, next_round: _3}
+
+- name: Upgrade to the third version of the path
+  ansible.builtin.import_playbook: tasks/upgrade/next_version.yml
+  vars: {round: _3, next_round: _4}
+
+- name: Upgrade to the fourth version of the path
+  ansible.builtin.import_playbook: tasks/upgrade/next_version.yml
+  vars: {round: _4, next_round: _5}
+
+- name: Upgrade to the fifth version of the path
+  ansible.builtin.import_playbook: tasks/upgrade/next_version.yml
+  vars: {round: _5, next_round: _6}
+
+- name: Upgrade to the sixth version of the path
+  ansible.builtin.import_playbook: tasks/upgrade/next_version.yml
+  vars: {round: _6, next_round: _7}
+
+- name: Upgrade to the seventh version of the path
+  ansible.builtin.import_playbook: tasks/upgrade/next_version.yml
+  vars: {round: _7, next_round: _8}
 
 - name: Check the upgrade path
-  hosts: "{{ groups.upgraded_further | default([]) }}"
+  hosts: "{{ groups.upgraded_further_8 | default([]) }}"
   gather_facts: false
   tasks:
-    - name: Check that the last version of the upgrade path is reached
-      ansible.builtin.assert:
-        that: further | length == 0
-        fail_msg: "Kubernetes {{ planned.plan.upgrade.version }} is reached. Run the same command again to upgrade to {{ further | first | default('') }}."
-        quiet: true
-      vars:
-        further: "{{ planned.plan.upgrade.further }}"
-      # Where nothing was left to do, --limit keeps the nodes away that come first.
-      when: planned.plan.todo | length > 0
+    - name: Report that the upgrade path has more versions than one run takes
+      ansible.builtin.fail:
+        msg: "Kubernetes {{ planned.plan.upgrade.version }} is reached. Run the same command again to upgrade to {{ planned.plan.upgrade.further[0] }}."
       run_once: true

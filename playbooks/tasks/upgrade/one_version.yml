@@ -73,8 +73,10 @@
     - name: Queue the hosts for the next version
       ansible.builtin.add_host:
         name: "{{ item }}"
-        groups: upgraded_further
-      # A check run has changed nothing, and would plan the same version again.
-      loop: "{{ (planned.plan.upgrade.further | length > 0 and not ansible_check_mode) | ternary(ansible_play_hosts_all, []) }}"
+        groups: upgraded_further{{ next_round | default('') }}
+      # A run that has changed nothing would plan the same version again: in check mode, or where --limit excludes the nodes that come next.
+      loop: "{{ (plan.upgrade.further | length > 0 and plan.todo | length > 0 and not ansible_check_mode) | ternary(ansible_play_hosts_all, []) }}"
+      vars:
+        plan: "{{ planned.plan }}"
       changed_when: false
       run_once: true

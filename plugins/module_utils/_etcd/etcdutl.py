@@ -23,6 +23,8 @@ CTR = ("ctr", "--address", "/run/containerd/containerd.sock", "--namespace", "k8
 MOUNT = "run/quorum.kubeadm.etcdutl"
 LOCK = f"{MOUNT}.lock"
 PROGRAM = "usr/local/bin/etcdutl"
+# Kubernetes built its images of etcd 3.5 without etcdutl (cluster/images/etcd of v1.33.4). The etcdctl of 3.5 takes the same commands.
+PROGRAMS = (PROGRAM, "usr/local/bin/etcdctl")
 # Whoever watches the cluster has seen revisions that the snapshot does not have. The restored etcd begins so far after them that none comes twice, and
 # calls all before that compacted, so that every watch begins anew (https://etcd.io/docs/v3.6/op-guide/recovery/, "Restoring with revision bump").
 BUMP = 1_000_000_000
@@ -95,18 +97,23 @@ def _mount(image: str, runner: Runner, mount: Path, root: Path) -> str:
         if running is None:
             raise
         return running
-    if not (mount / PROGRAM).exists():
-        raise EtcdutlError(f"{image} has no /{PROGRAM}, which upstream's image has since etcd 3.5")
-    return str(mount / PROGRAM)
+    program = _program_in(mount)
+    if program is None:
+        raise EtcdutlError(f"{image} has no /{PROGRAM}, which upstream's image has")
+    return program
+
+
+def _program_in(image_root: Path) -> str | None:
+    return next((str(image_root / name) for name in PROGRAMS if (image_root / name).is_file()), None)
 
 
 def _of_running_etcd(root: Path) -> str | None:
     """Return etcdutl in the container of this node's member. It is run as root, and any pod may call itself etcd: only the member has the database open."""
     for process in (root / "proc").glob("[0-9]*"):
         with contextlib.suppress(OSError):
-            program = process / "root" / PROGRAM
-            if (process / "comm").read_bytes() == b"etcd\n" and _has_open(process, root / ETCD_DATA / "member/snap/db") and program.is_file():
-                return str(program)
+            program = _program_in(process / "root")
+            if (process / "comm").read_bytes() == b"etcd\n" and _has_open(process, root / ETCD_DATA / "member/snap/db") and program:
+                return program
     return None
 
 

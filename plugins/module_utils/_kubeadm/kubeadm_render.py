@@ -167,7 +167,7 @@ def render(described: Described, version: str, work: Path, run_in: RunIn = run_i
     with ThreadPoolExecutor() as side_by_side:
         list(side_by_side.map(lambda phase: kubeadm(run_in(str(target)), ["init", "phase", *phase, "--dry-run"], given), phases))
     places = {**KUBELET_FILES, **(MANIFESTS if described.control_plane else {})}
-    written = {place: text(target / name) for name, place in places.items()}
+    written = {place: text(_written(target, name)) for name, place in places.items()}
     certificates = str(described.cluster.get("certificatesDir") or f"/{PKI}").rstrip("/")
     return {place: content.replace(nowhere, certificates) for place, content in written.items() if content is not None}
 
@@ -196,9 +196,14 @@ def render_shared(described: Described, version: str, work: Path, run_in: RunIn 
         raise KubeadmError("kubeadm config migrate", migrated)
     return Shared(
         cluster=next(document for document in migrated.stdout.split("---\n") if "kind: ClusterConfiguration\n" in document),
-        kubelet=(target / "config.yaml").read_text(encoding="utf-8"),
+        kubelet=_written(target, "config.yaml").read_text(encoding="utf-8"),
         addons="".join(addon.result().stdout for addon in addons),
     )
+
+
+def _written(target: Path, name: str) -> Path:
+    """Return where kubeadm has written a file: 1.31 makes a further directory for each phase."""
+    return next(target.glob(f"tmp/*/{name}"), target / name)
 
 
 def text(path: Path) -> str | None:

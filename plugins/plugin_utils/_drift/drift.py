@@ -318,9 +318,11 @@ def kubelet_words(environment: str) -> list[str]:
     """The flags in kubeadm-flags.env, which Go has quoted (writeKubeletFlagBytesToDisk in phases/kubelet/flags.go)."""
     quoted = environment.strip().partition("=")[2]
     try:
-        return str(json.loads(quoted)).split()
+        words = str(json.loads(quoted)).split()
     except ValueError:
-        return quoted.strip("\"'").split()
+        words = quoted.strip("\"'").split()
+    # It has no effect in any supported minor. Upgrades leave it with the tag that the node joined with, until that to 1.35 removes it.
+    return [word for word in words if not word.startswith("--pod-infra-container-image=")]
 
 
 def _kubelet_changes(there: str | None, wanted: str | None) -> Iterator[Change]:

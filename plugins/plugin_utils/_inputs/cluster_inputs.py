@@ -85,8 +85,8 @@ class IdentityInputs:
     )
     upgrade_path: list[str] = option(
         [],
-        "Versions that `upgrade` installs, in order, ending with `cluster_kubernetes_version`. Required to upgrade by more than one minor version, because "
-        "none can be skipped.",
+        "Versions that `upgrade` installs, in order, ending with `cluster_kubernetes_version`. No minor version can be skipped. If empty, `upgrade` "
+        "takes the newest patch release of each minor in between from the repository or the bundles.",
         check=_kubernetes_versions,
         spelling=without_v,
         example="[1.36.5, 1.37.2]",

@@ -10,7 +10,7 @@ from dataclasses import replace
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.change_checks import check_changes, check_read_files, check_version
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.change_checks import check_changes, check_new_version, check_read_files, check_version
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.membership_checks import (
     check_clusters,
     check_first_init,
@@ -125,6 +125,7 @@ CHECKS: tuple[tuple[Aspect, Check], ...] = (
     ("existing", check_there),
     ("serving", check_serving),
     ("building", check_members),
+    ("building", check_new_version),
     ("building", check_version),
     ("unchanged", check_changes),
     ("building", check_read_files),

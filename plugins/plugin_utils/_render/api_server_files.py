@@ -20,6 +20,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state import encry
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import RELOADED_FLAGS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.api_server_fields import API, DIRECTORY, PATHS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import ClusterInputs
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.upgrade import minor
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.encryption import is_described
 
 AUDIT_LOGS = "/var/log/kubernetes/audit"
@@ -73,23 +74,26 @@ class Row(NamedTuple):
     kind: str
     fields: Callable[[ClusterInputs], Mapping[str, Any]]
     """Its fields by the inputs; nothing where API servers do without it."""
+    stable_since: int = 0
+    """The first minor of Kubernetes that has this version of it; those before take the same fields as v1beta1."""
 
 
 DOCUMENTS = (
     Row("audit-policy-file", "audit.k8s.io/v1", "Policy", lambda inputs: (inputs.audit_policy or AUDIT_POLICY) if inputs.audit_log else {}),
-    Row("authentication-config", API, "AuthenticationConfiguration", lambda inputs: inputs.authentication_config),
-    Row("authorization-config", API, "AuthorizationConfiguration", lambda inputs: inputs.authorization_config),
+    Row("authentication-config", API, "AuthenticationConfiguration", lambda inputs: inputs.authentication_config, stable_since=34),
+    Row("authorization-config", API, "AuthorizationConfiguration", lambda inputs: inputs.authorization_config, stable_since=32),
     Row("admission-control-config-file", API, "AdmissionConfiguration", lambda inputs: inputs.admission_config),
 )
 
 
 def files(inputs: ClusterInputs) -> list[File]:
     """The documents that are wanted."""
-    return [File(path=PATHS[row.flag], content=_text(row, row.fields(inputs))) for row in DOCUMENTS if row.fields(inputs)]
+    return [File(path=PATHS[row.flag], content=_text(row, inputs)) for row in DOCUMENTS if row.fields(inputs)]
 
 
-def _text(row: Row, fields: Mapping[str, Any]) -> str:
-    return str(yaml.safe_dump({"apiVersion": row.version, "kind": row.kind, **fields}, sort_keys=False, width=120))
+def _text(row: Row, inputs: ClusterInputs) -> str:
+    version = row.version if minor(inputs.kubernetes_version) >= row.stable_since else f"{row.version}beta1"
+    return str(yaml.safe_dump({"apiVersion": version, "kind": row.kind, **row.fields(inputs)}, sort_keys=False, width=120))
 
 
 def kubeadms_fields(inputs: ClusterInputs) -> dict[str, Any]:

@@ -10,7 +10,7 @@ from typing import NamedTuple
 
 
 class RemovedSetting(NamedTuple):
-    """A setting in the ConfigMap kubeadm-config that a minor's kubeadm no longer accepts."""
+    """A setting in the ConfigMap kubeadm-config that a minor's kubeadm no longer accepts. Its feature gates are in the generated tables."""
 
     text: str
     """What to search for."""
@@ -36,21 +36,25 @@ class Minor(NamedTuple):
 
 
 MINORS: Mapping[int, Minor] = {
-    35: Minor(pause="3.10.1", etcd="3.6.6-0", oldest_calico=(3, 30)),
+    31: Minor(pause="3.10", etcd="3.5.15-0", oldest_calico=(3, 29)),
+    32: Minor(pause="3.10", etcd="3.5.16-0", oldest_calico=(3, 29)),
+    33: Minor(pause="3.10", etcd="3.5.21-0", oldest_calico=(3, 30)),
+    34: Minor(
+        pause="3.10.1",
+        etcd="3.6.5-0",
+        oldest_calico=(3, 30),
+        # etcd 3.6 makes zombie members of those before 3.5.26 (etcd#20967); kubeadm does not check (kubeadm#3247).
+        oldest_etcd={(3, 5): (3, 5, 26)},
+        # Promoted to registry.k8s.io by k8s.io#9119.
+        etcd_before="3.5.27-0",
+    ),
+    35: Minor(pause="3.10.1", etcd="3.6.6-0", oldest_calico=(3, 30), oldest_etcd={(3, 5): (3, 5, 26)}),
     36: Minor(
         pause="3.10.2",
         etcd="3.6.8-0",
         oldest_calico=(3, 32),
         oldest_containerd=(2, 0, 0),
-        # etcd 3.6 makes zombie members of those before 3.5.26 (etcd#20967); kubeadm does not check (kubeadm#3247).
         oldest_etcd={(3, 5): (3, 5, 26)},
-        removed_settings=(
-            RemovedSetting(
-                "ControlPlaneKubeletLocalMode",
-                "the feature gate ControlPlaneKubeletLocalMode",
-                "take it out by `kubectl -n kube-system edit cm kubeadm-config`",
-            ),
-        ),
     ),
     37: Minor(
         pause="3.10.2",
@@ -73,6 +77,8 @@ MINORS: Mapping[int, Minor] = {
     ),
 }
 OLDEST, NEWEST = min(MINORS), max(MINORS)
+# Older minors are for clusters that exist: upstream no longer maintains them.
+OLDEST_FOR_NEW_CLUSTERS = 35
 
 
 def advice_for_unsupported(minor: int) -> str:

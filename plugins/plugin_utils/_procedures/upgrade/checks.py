@@ -19,9 +19,9 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import cal
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model import upgrade
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import DESPITE_BUDGETS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade import etcd_step
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade import available_versions, etcd_step
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade.steps import etcd_problems, path_problems
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas import feature_gates
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas import feature_gates, tables
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.minors import MINORS
 
 OLDEST_CALICO = {minor: row.oldest_calico for minor, row in MINORS.items()}
@@ -37,7 +37,9 @@ def _raises_minor(following: upgrade.Upgrade | None) -> bool:
 def check_upgrade_path(situation: Situation) -> Iterator[Problem]:
     if situation.configured_version and not situation.refused_inputs & {"cluster_kubernetes_version", "cluster_upgrade_path"}:
         there = upgrade.control_plane_version(situation.versions, situation.configured_version)
-        yield from path_problems(there, situation.inputs.kubernetes_version, situation.inputs.upgrade_path)
+        listed, following = situation.inputs.upgrade_path, situation.upgrade
+        found = [following["version"], *following["further"]] if following else []
+        yield from path_problems(there, situation.inputs.kubernetes_version, listed, found, "" if listed else available_versions.advice(situation))
 
 
 def check_upgrade_hosts(situation: Situation) -> Iterator[Problem]:
@@ -106,6 +108,13 @@ def check_upgrade_settings(situation: Situation) -> Iterator[Problem]:
     for first, phrase, subject, write in REMOVED_SETTINGS:
         if target >= first and phrase in text:
             yield Problem(f"kubeadm-config in kube-system: {subject}", f"Kubernetes 1.{first} no longer has it", write)
+    for gate in (yaml.safe_load(text) or {}).get("featureGates") or {} if target in MINORS else ():
+        if gate not in tables.of(target)["kubeadm_gates"]:
+            yield Problem(
+                f"kubeadm-config in kube-system: the feature gate {gate}",
+                f"kubeadm 1.{target} no longer has it",
+                "take it out of cluster_kubeadm_config, and run `ansible-playbook quorum.kubeadm.reconfigure` with the version that the cluster has",
+            )
 
 
 def check_upgrade_gates(situation: Situation) -> Iterator[Problem]:
@@ -122,6 +131,28 @@ def check_upgrade_gates(situation: Situation) -> Iterator[Problem]:
     for name, variable, gates in there:
         for wrong, _write in feature_gates.faults(gates, upgrade.minor(following["version"])):
             yield Problem(f"{name} in kube-system", wrong, f"take it out of {variable}, and run `ansible-playbook quorum.kubeadm.reconfigure` first")
+
+
+# From this minor on, a kubelet ends on a host with cgroup v1 unless it is told not to.
+FAILS_CGROUP_V1 = 35
+
+
+def check_upgrade_cgroups(situation: Situation) -> Iterator[Problem]:
+    """An upgrade writes a kubelet's configuration from the cluster's ConfigMap and the node's own patch, not from what the inventory says of all nodes."""
+    living, following = situation.request.cluster, situation.upgrade
+    if living is None or following is None or not upgrade.minor(following["there"]) < FAILS_CGROUP_V1 <= upgrade.minor(following["version"]):
+        return
+    stored = (yaml.safe_load(living["documents"]["kubelet"] or "") or {}).get("failCgroupV1") is False
+    described = [host for host in situation.nodes if host.inputs.kubelet_config.get("failCgroupV1") is False]
+    patched = described if len(described) < len(situation.nodes) else []
+    hosts = [host.host for host in situation.nodes if host.found and not host.found["condition"]["cgroup_v2"] and not stored and host not in patched]
+    if hosts:
+        yield Problem(
+            listed(hosts),
+            f"uses cgroup v1, on which the kubelet of Kubernetes {following['version']} does not start",
+            "boot it with systemd.unified_cgroup_hierarchy=1; or write failCgroupV1: false into cluster_kubelet_config and SystemVerification into "
+            "cluster_ignore_preflight_errors, and first run `ansible-playbook quorum.kubeadm.reconfigure` with the version that the cluster has",
+        )
 
 
 def check_upgrade_apis(situation: Situation) -> Iterator[Problem]:
@@ -152,10 +183,11 @@ def check_upgrade_calico(situation: Situation) -> Iterator[Problem]:
     there = release(calico_manifest.node_release(living["addons"].get("calico-node", ""))) if living and _raises_minor(following) else None
     oldest = OLDEST_CALICO.get(upgrade.minor(following["version"])) if following else None
     if there and oldest and there[:2] < oldest and following:
+        is_ours = situation.inputs.pod_network == "calico"
         yield Problem(
-            "cluster_calico_version",
+            "cluster_calico_version" if is_ours else "the pod network",
             f"the cluster has Calico {'.'.join(map(str, there))}, which is not tested with Kubernetes {following['version']}",
-            f"raise it to {oldest[0]}.{oldest[1]} first, by `ansible-playbook quorum.kubeadm.site`",
+            f"raise it to {oldest[0]}.{oldest[1]} first, {'by `ansible-playbook quorum.kubeadm.site`' if is_ours else 'in the way that you installed it'}",
         )
 
 

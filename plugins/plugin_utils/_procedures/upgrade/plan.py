@@ -9,8 +9,8 @@ from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.installation import KEPT_PROGRAMS, has_existing_programs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.upgrade import Upgrade
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade import etcd_step
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.upgrade import Upgrade, control_plane_version
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade import available_versions, etcd_step
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade.steps import next_upgrade
 
 
@@ -21,7 +21,8 @@ def next_step(situation: Situation) -> Upgrade | None:
     # A worker that is down does not hold the others at its next version.
     down = [host.host for host in situation.left_behind if not host.control_plane]
     walked = sorted((one for one in situation.versions if one.host not in down), key=lambda versions: order.index(versions.host))
-    following = next_upgrade(walked, situation.configured_version, situation.inputs.kubernetes_version, situation.inputs.upgrade_path, situation.etcd_tag)
+    path = situation.inputs.upgrade_path or available_versions.path(situation, control_plane_version(walked, situation.configured_version))
+    following = next_upgrade(walked, situation.configured_version, situation.inputs.kubernetes_version, path, situation.etcd_tag)
     following["etcd"] = etcd_step.step(situation, following)
     return following
 

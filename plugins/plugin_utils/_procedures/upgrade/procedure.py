@@ -8,7 +8,7 @@ from __future__ import annotations
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.kubelet_checks import check_removed_flags
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines.machine_checks import APART
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import DESPITE_BUDGETS, DISCARD_SETTINGS, DRAIN_WORDS, TAKEOVER, WALKS, Procedure
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade import checks, losses, plan
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade import checks, later_versions, losses, plan
 
 UPGRADE = Procedure(
     name="upgrade",
@@ -30,6 +30,8 @@ UPGRADE = Procedure(
         checks.check_upgrade_settings,
         checks.check_upgrade_gates,
         check_removed_flags,
+        checks.check_upgrade_cgroups,
+        later_versions.check,
         checks.check_upgrade_apis,
         checks.check_upgrade_calico,
         checks.check_upgrade_room,

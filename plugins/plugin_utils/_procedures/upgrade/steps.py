@@ -26,8 +26,11 @@ OLDEST_ETCD = {number: row.oldest_etcd for number, row in MINORS.items() if row.
 KUBEADM_ETCD = {number: row.etcd for number, row in MINORS.items()}
 
 
-def path_problems(there: str, wanted: str, listed: Sequence[str]) -> list[Problem]:
-    """What is wrong with the way from the control plane's version to the one that is wanted, by way of those that are listed."""
+def path_problems(there: str, wanted: str, listed: Sequence[str], found: Sequence[str] = (), otherwise: str = "") -> list[Problem]:
+    """What is wrong with the way from the control plane's version to the one that is wanted, by way of those that are listed.
+
+    found: the path that was computed, where none is listed. otherwise: advice that completes that one.
+    """
     subject = "cluster_upgrade_path" if listed else "cluster_kubernetes_version"
     if older(wanted, there):
         return [
@@ -42,14 +45,14 @@ def path_problems(there: str, wanted: str, listed: Sequence[str]) -> list[Proble
     for before, after in zip(listed, listed[1:]):
         if not older(before, after):
             return [Problem(subject, f"{after} follows {before}", "write the versions from the oldest to the newest")]
-    steps = path(there, wanted, listed)
+    steps = path(there, wanted, listed or found)
     for before, after in zip([there, *steps], steps):
         if minor(after) > minor(before) + 1:
             return [
                 Problem(
                     subject,
                     f"from {before} to {after} a minor version would be skipped, which neither API servers nor kubeadm allow",
-                    f"write cluster_upgrade_path: [{', '.join(_complete(there, steps))}], each N the newest patch release",
+                    f"write cluster_upgrade_path: [{', '.join(_complete(there, steps))}], each N the newest patch release{otherwise and f'; {otherwise}'}",
                 )
             ]
     return []

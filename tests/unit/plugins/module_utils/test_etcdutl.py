@@ -20,7 +20,8 @@ PLACE = etcdutl.Place("cp1", "https://198.18.64.11:2380", "new")
 class Node:
     """A node whose containerd mounts images, and an etcdutl that answers as that of etcd 3.7.0."""
 
-    def __init__(self, root: Path, broken: str = "") -> None:
+    def __init__(self, root: Path, broken: str = "", program: str = etcdutl.PROGRAM) -> None:
+        self.program = program
         self.mount = root / etcdutl.MOUNT
         self.broken = broken
         self.calls: list[str] = []
@@ -31,7 +32,7 @@ class Node:
         if self.broken and self.broken in words:
             return Result(1, "", f"time=now level=info\nError: {self.broken} is broken\n")
         if words.startswith("mount"):
-            program = self.mount / etcdutl.PROGRAM
+            program = self.mount / self.program
             program.parent.mkdir(parents=True)
             program.touch()
         if words.startswith("unmount"):
@@ -50,6 +51,11 @@ def test_a_member_of_a_new_cluster(tmp_path: Path) -> None:
     assert "--initial-cluster cp1=https://198.18.64.11:2380 --initial-cluster-token new" in restored
     # Without these two, whoever watches the cluster would never hear of what is restored.
     assert "--bump-revision 1000000000 --mark-compacted" in restored and restored.endswith("--skip-hash-check")
+
+
+def test_an_image_of_etcd_3_5_has_only_etcdctl(tmp_path):
+    with etcdutl.etcdutl("registry.k8s.io/etcd:3.5.21-0", Node(tmp_path, program="usr/local/bin/etcdctl"), tmp_path) as program:
+        assert program == f"{tmp_path}/{etcdutl.MOUNT}/usr/local/bin/etcdctl"
 
 
 def test_it_begins_as_far_after_the_snapshot_as_it_is_told(tmp_path: Path) -> None:

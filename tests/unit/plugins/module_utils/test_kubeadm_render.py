@@ -93,6 +93,20 @@ def test_render(tmp_path: Path, control_plane: bool) -> None:
     assert (tmp_path / "patches/etcd+merge.yaml").read_text() == "metadata: {}\n"
 
 
+def test_kubeadm_1_31_writes_into_a_directory_for_each_phase(tmp_path):
+    def run_in(directory):
+        def run(argv, stdin=None):
+            own = Path(directory, "tmp", f"kubeadm-init-dryrun{len(argv[3])}")
+            own.mkdir(parents=True, exist_ok=True)
+            return Kubeadm().run_in(str(own))(argv, stdin)
+
+        return run
+
+    files = kubeadm_render.render(WORKER._replace(control_plane=True), "1.31.4", tmp_path, run_in)
+    assert [Path(place).name for place in files] == ["config.yaml", "kubeadm-flags.env", "etcd.yaml"]
+    assert kubeadm_render.render_shared(WORKER, "1.31.4", tmp_path, run_in)["kubelet"].startswith("config.yaml ")
+
+
 def test_documents_that_kubeadm_refuses(tmp_path: Path) -> None:
     with pytest.raises(KubeadmError, match=r"kubeadm init phase kubelet-start --dry-run failed \(exit status 1\): error: unknown field \"maxPodz\"$"):
         kubeadm_render.render(WORKER, "1.37.2", tmp_path, Kubeadm("kubelet-start").run_in)

@@ -118,7 +118,9 @@ def test_a_disagreement_is_named():
         (36, "TopologyAwareHints", True, "Kubernetes 1.36 does not have"),
         (36, "OfAnotherPatchRelease", True, None),
         (37, "OfAnotherPatchRelease", True, "Kubernetes 1.37 does not have"),
-        (34, "NodeSwap", False, None),
+        (34, "NodeSwap", False, "is always on in Kubernetes 1.34"),
+        (31, "NodeSwap", False, None),
+        (30, "SidecarContainers", False, None),
     ],
 )
 def test_gates_are_those_of_the_minor(minor, name, value, wrong):

@@ -1,0 +1,51 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The path of an upgrade where the inventory has none: the newest patch release of each minor in between, as the bundles or the repository have them."""
+
+from __future__ import annotations
+
+import glob
+import os
+import re
+
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import release
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.upgrade import minor
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import package_repository
+
+
+def _in_bundles(situation: Situation, number: int) -> set[str]:
+    """The versions of a minor that take the place of {version} in the path of a bundle that exists."""
+    before, placeholder, after = situation.inputs.bundle_path.partition("{version}")
+    named = glob.glob(f"{glob.escape(before)}1.{number}.*") if placeholder else []
+    versions = {found[0] for path in named if (found := re.match(rf"1\.{number}\.[0-9]+", path.removeprefix(before)))}
+    return {version for version in versions if os.path.isdir(before + version + after.replace(placeholder, version))}
+
+
+def _in_repository(situation: Situation, number: int) -> set[str]:
+    """The versions of a minor that every kind of package manager among the nodes can install."""
+    url = situation.inputs.repository_url.replace("{minor}", f"1.{number}")
+    forms = {host.found["system"]["packages"] for host in situation.nodes if host.found} & set(package_repository.FORMS)
+    listed = [set(package_repository.versions(f"{url}/{form}", form, "kubeadm") or ()) for form in forms if situation.request.online]
+    return {version for version in set.intersection(*listed) if minor(version) == number} if listed else set()
+
+
+def path(situation: Situation, there: str) -> list[str]:
+    """The versions after the control plane's, the wanted one last. After a minor of which none is known, the source is asked no further."""
+    wanted = situation.inputs.kubernetes_version
+    available = _in_bundles if situation.inputs.install_source == "bundle" else _in_repository
+    between = []
+    for number in range(minor(there) + 1, minor(wanted)):
+        versions = available(situation, number)
+        if not versions:
+            break
+        between.append(max(versions, key=lambda version: release(version) or ()))
+    return [*between, wanted]
+
+
+def advice(situation: Situation) -> str:
+    """How a path with a gap becomes complete, other than by writing it."""
+    if situation.inputs.install_source == "bundle":
+        return "with a bundle of each minor version, and {version} in cluster_bundle_path, the upgrade finds the path itself"
+    return "the upgrade finds the path itself only if the controller can read cluster_repository_url for each minor version"

@@ -1,0 +1,53 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What would stop an upgrade only at a later version of its path is refused before the first."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import replace
+
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.kubelet_checks import check_removed_flags
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines import installation_checks
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines.package_checks import check_packages
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines.software_checks import check_bundle, check_containerd
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import Check
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.upgrade import Upgrade
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade import checks
+
+
+def _check_installations(situation: Situation) -> Iterator[Problem]:
+    return installation_checks.problems(situation, situation.members)
+
+
+# Not that of Calico: no release of it is tested with all versions of a long path, so it is raised on the way.
+CHECKS: tuple[Check, ...] = (
+    check_bundle,
+    check_packages,
+    check_containerd,
+    _check_installations,
+    check_removed_flags,
+    checks.check_upgrade_settings,
+    checks.check_upgrade_gates,
+    checks.check_upgrade_cgroups,
+)
+
+
+def _with_next(situation: Situation, following: Upgrade) -> Situation:
+    procedure = replace(situation.request.procedure, next_upgrade=lambda _situation: following)
+    return replace(situation, request=replace(situation.request, procedure=procedure))
+
+
+def check(situation: Situation) -> Iterator[Problem]:
+    """Each check speaks of the first version that it refuses, since the later ones would repeat it."""
+    following = situation.upgrade
+    if following is None or not following["further"]:
+        return
+    later = [_with_next(situation, {**following, "version": version, "further": []}) for version in following["further"]]
+    for one in CHECKS:
+        # Of the next version, it has spoken by itself.
+        if not any(one(situation)):
+            yield from next((problems for step in later if (problems := list(one(step)))), [])
