@@ -35,7 +35,11 @@ PRODUCTS = {product.name: product for product in compiled.products(RELEASE)}
     ],
 )
 def test_the_sources_are_of_the_versions_in_the_table(release: Release, product: str, module: str, version: str) -> None:
-    text = ({item.name: item for item in compiled.products(release)}[product].source / "go.mod").read_text()
+    products = {item.name: item for item in compiled.products(release)}
+    if product == "kubernetes" and release.kubernetes in FROM_CONDA:
+        assert product not in products
+        return
+    text = (products[product].source / "go.mod").read_text()
     assert re.search(rf"^(?:\t|require ){re.escape(module)} v{re.escape(getattr(release, version))}\b", text, re.MULTILINE)
 
 

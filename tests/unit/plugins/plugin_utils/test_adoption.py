@@ -182,7 +182,7 @@ def test_another_machine_at_the_address_of_a_node_is_refused(facts):
 @pytest.mark.parametrize(
     ("change", "said"),
     [
-        (lambda facts: facts.cluster.update(version="1.33.4"), "Kubernetes 1.33.4: cannot be managed yet"),
+        (lambda facts: facts.cluster.update(version="1.30.4"), "Kubernetes 1.30.4: cannot be managed yet"),
         (lambda facts: facts.cluster.update(version="1.99.0"), "use a later release"),
         (lambda facts: facts.cluster["documents"].update(cluster=None), "no readable ConfigMap kubeadm-config"),
         (lambda facts: facts.cluster.update(reachable=False, reason="Unauthorized"), "cannot be read: Unauthorized"),

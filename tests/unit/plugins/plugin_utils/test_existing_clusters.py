@@ -340,7 +340,7 @@ def test_a_pod_network_without_a_subnet():
     assert plan(**world | {"inputs": DESCRIBED | {"cluster_pod_subnets": []}})["kubeadm"]["cluster_configuration"]["networking"]["podSubnet"] == ""
 
 
-@pytest.mark.parametrize(("version", "advice"), [("1.33.4", "first upgrade the cluster to 1.35 with `kubeadm upgrade`"), ("1.99.0", "that supports 1.99")])
+@pytest.mark.parametrize(("version", "advice"), [("1.30.4", "first upgrade the cluster to 1.31 with `kubeadm upgrade`"), ("1.99.0", "that supports 1.99")])
 @pytest.mark.parametrize("described", [True, False])
 def test_an_unsupported_version_is_refused_with_what_to_do(version, advice, described):
     assert advice in refusal(by_hand({"cluster_kubernetes_version": version} if described else {}, version=version))
