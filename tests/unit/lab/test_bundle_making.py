@@ -15,7 +15,7 @@ from pathlib import Path
 import pytest
 from ansible_collections.quorum.kubeadm.lab.bundle import assembly, cli, compiled, debian, progress, toolchain, upstream
 from ansible_collections.quorum.kubeadm.lab.bundle.progress import BundleError, Progress
-from ansible_collections.quorum.kubeadm.lab.bundle.versions import GO_PACKAGE, RELEASES, UPSTREAM, Release
+from ansible_collections.quorum.kubeadm.lab.bundle.versions import FROM_CONDA, GO_PACKAGE, RELEASES, UPSTREAM, Release
 
 RELEASE = RELEASES["1.37.2"]
 PRODUCTS = {product.name: product for product in compiled.products(RELEASE)}
