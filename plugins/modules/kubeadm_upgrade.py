@@ -97,6 +97,7 @@ stdout:
 """
 
 import json
+import re
 import shutil
 from pathlib import Path
 from typing import Any, Callable, Mapping, NoReturn, Sequence, TypedDict
@@ -105,7 +106,8 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet_server
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import old_manifests
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state import kept_files, old_manifests
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.installation import PAUSE_FLAG
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_config as config
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import wait_ready
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result, Runner
@@ -114,7 +116,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_ru
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.kubeconfig_copies import update_copies
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.machine import parse_version
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ADMIN_KUBECONFIG, KUBERNETES, image, read_api_server, read_images
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ADMIN_KUBECONFIG, KUBELET_FILES, KUBERNETES, image, read_api_server, read_images
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import last_words
 
 ROOT = Path("/")
@@ -210,6 +212,16 @@ def drop_etcd_tag(kubectl: Kubectl) -> None:
         kubectl("--namespace", "kube-system", "patch", "configmap", "kubeadm-config", "--type=merge", f"--patch={patch}")
 
 
+def drop_pause_flag(root: Path, version: str) -> None:
+    """Only kubeadm 1.35 removes the flag, and a worker that was left behind may skip that version."""
+    file = root / KUBELET_FILES["kubeadm-flags.env"]
+    if int(version.split(".")[1]) > 35 and file.exists():
+        there = file.read_text(encoding="utf-8")
+        wanted = re.sub(rf' ?--{PAUSE_FLAG}=[^\s"]*', "", there)
+        if wanted != there:
+            kept_files.write(file, wanted.encode(), file.stat().st_mode & 0o777)
+
+
 def upgrade(params: Mapping[str, Any], check_mode: bool, runner: Runner, kubectl: Kubectl, root: Path = ROOT) -> Outcome:
     """Upgrade the node, or raise Refused before anything is changed, or Stopped."""
     version, mode = params["version"], params["mode"]
@@ -232,6 +244,7 @@ def upgrade(params: Mapping[str, Any], check_mode: bool, runner: Runner, kubectl
     copies = set((root / KUBERNETES).glob(ETCD_COPIES))
     with kubelet_server.elsewhere(runner, root, when=bool(images)):
         result = run_kubeadm(arguments, document, params, runner, root, old)
+    drop_pause_flag(root, version)
     # kubeadm has renewed the administrator's certificate.
     update_copies(root)
     if not params["keep_etcd_copy"]:

@@ -410,11 +410,13 @@ node:
         - C(etcd_mb) that etcd's data takes, and C(deprecated_apis) that somebody has asked this node's API
           server for since it was started, each a list of group, version, resource and the release that removes it. C(metrics_problem) says why
           they are not known.
+        - C(kubelet_flags), the names of the running kubelet's flags that an upgrade leaves as they are.
       type: dict
       sample:
         etcd_mb: 133
         deprecated_apis: [[flowcontrol.apiserver.k8s.io, v1beta3, flowschemas, "1.32"]]
         metrics_problem: null
+        kubelet_flags: [config, kubeconfig]
 """
 
 import ipaddress

@@ -11,6 +11,7 @@ import pytest
 from harness import by_hand, checks, client
 from harness.inventory import VERSION
 from harness.machines import CP1
+from harness.runs import LIMIT
 
 OLD = "1.33.4"
 NODES = by_hand.NODES[by_hand.SINGLE]
@@ -29,7 +30,8 @@ def test_one_command_finds_the_path_and_follows_it(cluster):
     by_hand.adopt(cluster)
     client.kubectl("create", "secret", "generic", "kept", "--from-literal=text=old")
     cluster.inventory.describe({"cluster_kubernetes_version": VERSION})
-    run = cluster.run("upgrade")
+    # Four upgrades in one run.
+    run = cluster.start("upgrade").succeeds(seconds=2 * LIMIT)
     run.says(rf"from Kubernetes {OLD} to 1\.34\.\d+, and then to 1\.35\.\d+, 1\.36\.\d+, {VERSION}")
     assert [tag[:3] for tag in re.findall(r"etcd is first raised to (\S+),", run.output)] == ["3.5", "3.6"]
     assert set(client.kubelet_versions().values()) == {VERSION}

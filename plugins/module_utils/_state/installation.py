@@ -20,6 +20,8 @@ OF_PACKAGES = ("usr/lib/systemd/system", "lib/systemd/system")
 UNIT_DIRECTORIES = ("etc/systemd/system", "usr/local/lib/systemd/system", *OF_PACKAGES)
 # Those that kubeadm looks for (cmd/kubeadm/app/constants/constants_unix.go).
 CRI_SOCKETS = ("run/containerd/containerd.sock", "run/crio/crio.sock", "run/cri-dockerd.sock")
+# kubeadm gives it to kubelets before 1.35, where it has no effect. Later kubelets do not start with it.
+PAUSE_FLAG = "pod-infra-container-image"
 
 
 class KubeletSetup(TypedDict):
@@ -74,6 +76,14 @@ def read_kubelet_setup(root: Path) -> KubeletSetup:
         config=configs[-1] if configs else None,
         has_node_ip="--node-ip=" in _text(root / KUBELET_FILES["kubeadm-flags.env"]),
     )
+
+
+def lasting_kubelet_flags(root: Path) -> list[str]:
+    """Return the names of the running kubelet's flags that an upgrade leaves, wherever they are written."""
+    names = [word[2:].partition("=")[0] for word in _kubelet_command(root) if word.startswith("--")]
+    if PAUSE_FLAG in names and f"--{PAUSE_FLAG}=" in _text(root / KUBELET_FILES["kubeadm-flags.env"]):
+        names.remove(PAUSE_FLAG)
+    return sorted(set(names))
 
 
 def configured_cri_socket(root: Path) -> str | None:

@@ -10,6 +10,7 @@ import re
 from pathlib import Path
 from typing import Callable, NamedTuple, TypedDict
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.installation import lasting_kubelet_flags
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ETCD_DATA
 
 METRIC = "apiserver_requested_deprecated_apis"
@@ -31,6 +32,7 @@ class UpgradeFacts(TypedDict):
     etcd_mb: int
     deprecated_apis: list[DeprecatedApi]
     metrics_problem: str | None
+    kubelet_flags: list[str]
 
 
 def parse_deprecated_apis(metrics: str) -> list[DeprecatedApi]:
@@ -67,4 +69,4 @@ def read_upgrade_facts(root: Path, metrics: Callable[[], str] | None) -> Upgrade
             apis = parse_deprecated_apis(metrics())
         except OSError as error:
             problem = str(error)
-    return UpgradeFacts(etcd_mb=size_mb(root / ETCD_DATA), deprecated_apis=apis, metrics_problem=problem)
+    return UpgradeFacts(etcd_mb=size_mb(root / ETCD_DATA), deprecated_apis=apis, metrics_problem=problem, kubelet_flags=lasting_kubelet_flags(root))

@@ -21,6 +21,7 @@ import yaml
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import remembered_marks
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_config import HIDDEN, VARIABLES
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import taint_kind, taint_text
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.installation import PAUSE_FLAG
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import MEMBER_STATES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import aligned
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import as_address
@@ -321,8 +322,8 @@ def kubelet_words(environment: str) -> list[str]:
         words = str(json.loads(quoted)).split()
     except ValueError:
         words = quoted.strip("\"'").split()
-    # It has no effect in any supported minor. Upgrades leave it with the tag that the node joined with, until that to 1.35 removes it.
-    return [word for word in words if not word.startswith("--pod-infra-container-image=")]
+    # Upgrades leave it with the tag that the node joined with, until they remove it.
+    return [word for word in words if not word.startswith(f"--{PAUSE_FLAG}=")]
 
 
 def _kubelet_changes(there: str | None, wanted: str | None) -> Iterator[Change]:

@@ -111,7 +111,7 @@ def _node(host: Host, situation: Situation, patches: list[Patch]) -> PlannedNode
         packages=host_needs.packages_to_install(situation.inputs, host),
         marks=node_marks.marks(host.inputs.node_labels, host.inputs.node_taints),
         patches=patches,
-        files=api_server_files.files(situation.inputs) if host.control_plane else [],
+        files=api_server_files.files(situation.inputs, version) if host.control_plane else [],
         encryption=encryption.first_file(host, situation),
         init_configuration=kubeadm_documents.init_configuration(host, situation, bool(patches)),
         join_configuration=kubeadm_documents.join_configuration(host, situation, bool(patches)),

@@ -86,14 +86,15 @@ DOCUMENTS = (
 )
 
 
-def files(inputs: ClusterInputs) -> list[File]:
-    """The documents that are wanted."""
-    return [File(path=PATHS[row.flag], content=_text(row, inputs)) for row in DOCUMENTS if row.fields(inputs)]
+def files(inputs: ClusterInputs, kubernetes_version: str = "") -> list[File]:
+    """The documents that are wanted, for an API server of this version; by default, of the inventory's."""
+    wanted = minor(kubernetes_version or inputs.kubernetes_version)
+    return [File(path=PATHS[row.flag], content=_text(row, row.fields(inputs), wanted)) for row in DOCUMENTS if row.fields(inputs)]
 
 
-def _text(row: Row, inputs: ClusterInputs) -> str:
-    version = row.version if minor(inputs.kubernetes_version) >= row.stable_since else f"{row.version}beta1"
-    return str(yaml.safe_dump({"apiVersion": version, "kind": row.kind, **row.fields(inputs)}, sort_keys=False, width=120))
+def _text(row: Row, fields: Mapping[str, Any], kubernetes_minor: int) -> str:
+    version = row.version if kubernetes_minor >= row.stable_since else f"{row.version}beta1"
+    return str(yaml.safe_dump({"apiVersion": version, "kind": row.kind, **fields}, sort_keys=False, width=120))
 
 
 def kubeadms_fields(inputs: ClusterInputs) -> dict[str, Any]:

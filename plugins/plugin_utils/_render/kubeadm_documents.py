@@ -27,6 +27,8 @@ SHUTDOWN_DELAY = "5s"
 WATCH_TERMINATION = "10s"
 # kubeadm's own default, which it wants to be told where anything else of etcd.local is set.
 ETCD_DATA = "/var/lib/etcd"
+# The first minor in which `kubeadm upgrade` can skip an addon.
+ADDON_PHASES_SINCE = 32
 
 
 def _arguments(**flags: object) -> list[dict[str, str]]:
@@ -116,7 +118,8 @@ def upgrade_configuration(host: Host, situation: Situation, patched: bool) -> Do
     registration = joined["nodeRegistration"]
     shared = {name: registration[name] for name in ("ignorePreflightErrors", "imagePullPolicy", "imagePullSerial") if name in registration}
     # kubeadm goes by kube-proxy's ConfigMap, which is often left behind when the DaemonSet is deleted.
-    skipped = {"skipPhases": ["addon/kube-proxy"]} if situation.inputs.kubeadm_defaults and situation.lacks_kube_proxy else {}
+    skips = situation.inputs.kubeadm_defaults and situation.lacks_kube_proxy and situation.kubernetes_minor >= ADDON_PHASES_SINCE
+    skipped = {"skipPhases": ["addon/kube-proxy"]} if skips else {}
     return {**shared, **skipped, **{name: joined[name] for name in ("patches", "timeouts") if name in joined}}
 
 

@@ -21,7 +21,8 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure im
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade import available_versions, etcd_step
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade.steps import etcd_problems, path_problems
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas import feature_gates, tables
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.kubeadm_documents import ADDON_PHASES_SINCE
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas import component_flags, feature_gates, tables
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.minors import MINORS
 
 OLDEST_CALICO = {minor: row.oldest_calico for minor, row in MINORS.items()}
@@ -133,6 +134,31 @@ def check_upgrade_gates(situation: Situation) -> Iterator[Problem]:
             yield Problem(f"{name} in kube-system", wrong, f"take it out of {variable}, and run `ansible-playbook quorum.kubeadm.reconfigure` first")
 
 
+def check_upgrade_kubelet_flags(situation: Situation) -> Iterator[Problem]:
+    """Flags that the inventory does not know of; check_removed_flags names the others."""
+    found: dict[str, list[str]] = {}
+    for host in situation.members if situation.upgrade else ():
+        facts = host.found["upgrade"] if host.found else None
+        described = [flag["name"] for flag in host.inputs.kubeadm_node_config.get("nodeRegistration", {}).get("kubeletExtraArgs", [])]
+        flags = [{"name": name, "value": ""} for name in (facts.get("kubelet_flags", []) if facts else ()) if name not in described]
+        for wrong, _write in component_flags.removed("kubelet", flags, situation.kubernetes_minor):
+            found.setdefault(wrong, []).append(host.host)
+    for wrong, hosts in found.items():
+        yield Problem(f"the kubelet of {listed(hosts)}", wrong, "delete it from the file that `systemctl cat kubelet` names for it, and restart the kubelet")
+
+
+def check_upgrade_kube_proxy(situation: Situation) -> Iterator[Problem]:
+    living, following = situation.request.cluster, situation.upgrade
+    if living is None or following is None or situation.kubernetes_minor >= ADDON_PHASES_SINCE:
+        return
+    if situation.lacks_kube_proxy and living["documents"]["kube_proxy"] and any(host.host in following["nodes"] for host in situation.control_planes):
+        yield Problem(
+            "the ConfigMap kube-proxy in kube-system",
+            f"makes kubeadm {situation.version} install kube-proxy, which the cluster does not have",
+            "delete it by `kubectl --namespace kube-system delete configmap kube-proxy`",
+        )
+
+
 # From this minor on, a kubelet ends on a host with cgroup v1 unless it is told not to.
 FAILS_CGROUP_V1 = 35
 
@@ -140,12 +166,13 @@ FAILS_CGROUP_V1 = 35
 def check_upgrade_cgroups(situation: Situation) -> Iterator[Problem]:
     """An upgrade writes a kubelet's configuration from the cluster's ConfigMap and the node's own patch, not from what the inventory says of all nodes."""
     living, following = situation.request.cluster, situation.upgrade
-    if living is None or following is None or not upgrade.minor(following["there"]) < FAILS_CGROUP_V1 <= upgrade.minor(following["version"]):
+    if living is None or following is None or situation.kubernetes_minor < FAILS_CGROUP_V1:
         return
     stored = (yaml.safe_load(living["documents"]["kubelet"] or "") or {}).get("failCgroupV1") is False
     described = [host for host in situation.nodes if host.inputs.kubelet_config.get("failCgroupV1") is False]
     patched = described if len(described) < len(situation.nodes) else []
-    hosts = [host.host for host in situation.nodes if host.found and not host.found["condition"]["cgroup_v2"] and not stored and host not in patched]
+    earlier = [host for host in situation.members if host.found and upgrade.older(host.found["kubelet"]["version"], f"1.{FAILS_CGROUP_V1}.0")]
+    hosts = [host.host for host in earlier if host.found and not host.found["condition"]["cgroup_v2"] and not stored and host not in patched]
     if hosts:
         yield Problem(
             listed(hosts),
@@ -178,17 +205,26 @@ def check_upgrade_apis(situation: Situation) -> Iterator[Problem]:
         )
 
 
+def calico_problem(situation: Situation, version: str) -> Problem | None:
+    """Where the cluster has a Calico that is older than the first one tested with this version."""
+    living = situation.request.cluster
+    there = release(calico_manifest.node_release(living["addons"].get("calico-node", ""))) if living else None
+    oldest = OLDEST_CALICO.get(upgrade.minor(version))
+    if not (there and oldest and there[:2] < oldest):
+        return None
+    is_ours = situation.inputs.pod_network == "calico"
+    how = "by `ansible-playbook quorum.kubeadm.site` with the version of Kubernetes that the cluster has" if is_ours else "in the way that you installed it"
+    return Problem(
+        "cluster_calico_version" if is_ours else "the pod network",
+        f"the cluster has Calico {'.'.join(map(str, there))}, which is not tested with Kubernetes {version}",
+        f"raise it to {oldest[0]}.{oldest[1]} first, {how}",
+    )
+
+
 def check_upgrade_calico(situation: Situation) -> Iterator[Problem]:
-    living, following = situation.request.cluster, situation.upgrade
-    there = release(calico_manifest.node_release(living["addons"].get("calico-node", ""))) if living and _raises_minor(following) else None
-    oldest = OLDEST_CALICO.get(upgrade.minor(following["version"])) if following else None
-    if there and oldest and there[:2] < oldest and following:
-        is_ours = situation.inputs.pod_network == "calico"
-        yield Problem(
-            "cluster_calico_version" if is_ours else "the pod network",
-            f"the cluster has Calico {'.'.join(map(str, there))}, which is not tested with Kubernetes {following['version']}",
-            f"raise it to {oldest[0]}.{oldest[1]} first, {'by `ansible-playbook quorum.kubeadm.site`' if is_ours else 'in the way that you installed it'}",
-        )
+    problem = calico_problem(situation, situation.version) if _raises_minor(situation.upgrade) else None
+    if problem:
+        yield problem
 
 
 def check_upgrade_room(situation: Situation) -> Iterator[Problem]:

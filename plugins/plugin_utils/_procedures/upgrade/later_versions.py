@@ -32,6 +32,7 @@ CHECKS: tuple[Check, ...] = (
     check_removed_flags,
     checks.check_upgrade_settings,
     checks.check_upgrade_gates,
+    checks.check_upgrade_kubelet_flags,
     checks.check_upgrade_cgroups,
 )
 
@@ -51,3 +52,11 @@ def check(situation: Situation) -> Iterator[Problem]:
         # Of the next version, it has spoken by itself.
         if not any(one(situation)):
             yield from next((problems for step in later if (problems := list(one(step)))), [])
+
+
+def warnings(situation: Situation) -> list[str]:
+    for version in situation.upgrade["further"] if situation.upgrade else ():
+        problem = checks.calico_problem(situation, version)
+        if problem:
+            return [f"The upgrade will stop before Kubernetes {version}: {problem.wrong}. Raise Calico then, and run the same command again."]
+    return []

@@ -30,6 +30,8 @@ UPGRADE = Procedure(
         checks.check_upgrade_settings,
         checks.check_upgrade_gates,
         check_removed_flags,
+        checks.check_upgrade_kubelet_flags,
+        checks.check_upgrade_kube_proxy,
         checks.check_upgrade_cgroups,
         later_versions.check,
         checks.check_upgrade_apis,
@@ -49,4 +51,5 @@ UPGRADE = Procedure(
     planned=plan.planned,
     notes=plan.notes,
     summary=plan.summary,
+    warnings=later_versions.warnings,
 )

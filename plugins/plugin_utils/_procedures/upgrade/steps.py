@@ -132,9 +132,12 @@ def etcd_problems(members: Mapping[str, str], versions: Sequence[str], automatic
 def _too_old(hosts: Mapping[str, str], version: str, floor: str, by_tag: bool) -> Problem:
     """by_tag: whether only a tag in the inventory may keep the upgrade from raising them."""
     instead = "delete etcd.local.imageTag from cluster_kubeadm_config, and the upgrade raises etcd itself; or " if by_tag else ""
+    # Not every release of etcd is published as an image for kubeadm.
+    published = (row.etcd_before for row in MINORS.values() if row.etcd_before.split(".")[:2] == floor.split(".")[:2])
+    tag = next(published, f"{floor}-0")
     return Problem(
         ", ".join(hosts),
         f"etcd {', '.join(dict.fromkeys(hosts.values()))} is too old for Kubernetes {version}, whose etcd requires every member to be {floor} or later",
-        f"{instead}raise etcd first: write cluster_kubeadm_config: {{etcd: {{local: {{imageTag: {floor}-0}}}}}}, or a later tag, with the version that the "
+        f"{instead}raise etcd first: write cluster_kubeadm_config: {{etcd: {{local: {{imageTag: {tag}}}}}}}, or a later tag, with the version that the "
         "cluster has, run `ansible-playbook quorum.kubeadm.reconfigure`, and take the tag out again when you raise the version",
     )

@@ -7,6 +7,8 @@ from __future__ import annotations
 
 from pathlib import Path
 
+import pytest
+
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state import upgrade_facts
 
 FIXTURES = Path(__file__).parents[2] / "fixtures" / "upgrade"
@@ -35,3 +37,17 @@ def test_an_api_server_that_tells_nothing_is_a_problem(tmp_path: Path) -> None:
         raise OSError("connection refused")
 
     assert upgrade_facts.read_upgrade_facts(tmp_path, silent)["metrics_problem"] == "connection refused"
+
+
+@pytest.mark.parametrize(("times", "lasting"), [(1, []), (2, ["pod-infra-container-image"])])
+def test_kubeadms_own_pause_flag_goes_with_the_upgrade_and_the_owners_does_not(tmp_path, times, lasting):
+    flag = "--pod-infra-container-image=registry.k8s.io/pause:3.10"
+    files = {
+        "proc/9/comm": "kubelet\n",
+        "proc/9/cmdline": "\0".join(["kubelet", "--kubeconfig", "/etc/kubernetes/kubelet.conf", *[flag] * times]),
+        "var/lib/kubelet/kubeadm-flags.env": f'KUBELET_KUBEADM_ARGS="{flag}"\n',
+    }
+    for name, text in files.items():
+        (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
+        (tmp_path / name).write_text(text)
+    assert upgrade_facts.read_upgrade_facts(tmp_path, None)["kubelet_flags"] == ["kubeconfig", *lasting]

@@ -135,6 +135,15 @@ def test_a_worker_gets_its_kubelets_configuration(node: Node) -> None:
     assert not upgrade(machine, mode="node")["changed"]
 
 
+def test_a_worker_that_has_skipped_1_35_loses_the_flag_that_its_kubelet_would_refuse(node):
+    machine = Machine(node("worker"))
+    file = machine.root / "var/lib/kubelet/kubeadm-flags.env"
+    file.parent.mkdir(parents=True, exist_ok=True)
+    file.write_text('KUBELET_KUBEADM_ARGS="--node-ip=198.18.64.21 --pod-infra-container-image=registry.k8s.io/pause:3.10"\n')
+    upgrade(machine, mode="node")
+    assert file.read_text() == 'KUBELET_KUBEADM_ARGS="--node-ip=198.18.64.21"\n'
+
+
 def test_a_control_plane_that_does_not_come_up_gets_its_old_manifests_back(machine: Machine) -> None:
     before = (machine.root / MANIFEST).read_text()
     machine.answer = Result(1, "", WRONG_FLAG)

@@ -18,7 +18,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.minors import MINORS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import cluster_bundle, package_repository
 
-from .test_cluster_plan import CONTROL_PLANES, SIX, plan, request, with_etcd
+from .test_cluster_plan import CONTROL_PLANES, FACTS, SIX, node, plan, request, with_etcd
 
 PATH = ["1.34.3", "1.35.8", "1.36.5", "1.37.2"]
 LISTED = {"cluster_upgrade_path": PATH}
@@ -130,6 +130,41 @@ def test_cgroup_v1_needs_its_setting_where_the_upgrade_reads_it(described, store
         assert said.startswith("w1: uses cgroup v1, on which the kubelet of Kubernetes 1.35.8 does not start")
     else:
         assert versions(upgrade(cluster, **given)) == PATH
+
+
+def test_a_removed_flag_of_a_running_kubelet_is_refused():
+    cluster = old()
+    cluster["found"]["w1"]["upgrade"] = {**FACTS, "kubelet_flags": ["config", "pod-infra-container-image"]}
+    (said,) = refusals(cluster, inputs=LISTED)
+    assert said.startswith("the kubelet of w1: has the flag pod-infra-container-image, which kubelet 1.35 no longer has; delete it from")
+
+
+def test_kubeadm_1_31_cannot_be_told_to_leave_kube_proxy_out():
+    cluster, inputs = old("1.31.4", "3.5.15-0"), {"cluster_kubernetes_version": "1.31.14", "cluster_kubeadm_defaults": True}
+    (said,) = refusals(cluster, inputs=inputs)
+    assert said.startswith("the ConfigMap kube-proxy in kube-system: makes kubeadm 1.31.14 install kube-proxy")
+    cluster["cluster"]["documents"]["kube_proxy"] = None
+    assert "skipPhases" not in upgrade(cluster, inputs=inputs)["nodes"]["cp1"]["upgrade_configuration"]
+    assert "skipPhases" in upgrade(cluster, inputs={**inputs, "cluster_kubernetes_version": "1.32.3"})["nodes"]["cp1"]["upgrade_configuration"]
+
+
+def test_a_stop_for_calico_is_announced():
+    cluster = old()
+    cluster["cluster"]["addons"] = {"calico-node": "quay.io/calico/node:v3.30.2"}
+    assert [line for line in upgrade(cluster, inputs=LISTED)["warnings"] if line.startswith("The upgrade will stop before Kubernetes 1.36.5: ")]
+
+
+def test_the_advice_names_a_published_tag_of_etcd():
+    (said,) = refusals(old(), inputs={**LISTED, "cluster_kubeadm_config": {"etcd": {"local": {"imageTag": "3.5.21-0"}}}})
+    assert "to be 3.5.26 or later" in said and "{imageTag: 3.5.27-0}" in said
+
+
+def test_a_control_plane_that_joins_during_an_upgrade_gets_files_of_its_own_version():
+    cluster = old()
+    cluster["found"]["w1"]["kubelet"] = {**cluster["found"]["w1"]["kubelet"], "version": "1.33.3"}
+    cluster["found"]["cp3"] = node("cp3")
+    made = plan(**cluster, inputs={"cluster_pod_network": "none", "cluster_authentication_config": {"anonymous": {"enabled": True}}})["nodes"]["cp3"]
+    assert made["version"] == "1.33.4" and "/v1beta1\n" in made["files"][0]["content"]
 
 
 def test_an_older_minor_is_for_clusters_that_exist():
