@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 import json
-import re
 
 import pytest
 from harness import client, machines, wording
@@ -104,14 +103,15 @@ def test_a_cluster_of_release_0_1_0_is_taken_over_without_a_restart(cluster, tmp
     assert {node: process_ids(node) for node in NODES} == before
 
     cluster.inventory.reset()
-    cluster.refuses("upgrade").says(rf"etcd 3\.6\.8 .*Kubernetes {re.escape(VERSION)}")
+    cluster.run("upgrade", "--check").says(r"etcd is first raised to 3\.6\.")
     cluster.inventory.describe(PREVIOUS)
     cluster.run("reconfigure")
     # HAProxy's backends have other names, and keepalived's address has no network any more: both daemons read that while they run.
     # What kubeadm would write otherwise into static pods is drift, which reconfigure applies.
     assert wording.configure_task("haproxy") in changed
-    # 0.1.0 had no health reporter.
-    assert set(changed) - wording.health_reporter_tasks() - {wording.configure_task("haproxy"), wording.configure_task("keepalived")} == set()
+    # 0.1.0 had no health reporter and no crictl, and left its daemons to needrestart.
+    added = {*wording.health_reporter_tasks(), wording.crictl_task(), wording.package_manager_task()}
+    assert set(changed) - added - {wording.configure_task("haproxy"), wording.configure_task("keepalived")} == set()
 
 
 @pytest.mark.needs(PREVIOUS, reusable=True)

@@ -42,5 +42,13 @@ def health_reporter_tasks():
     return {f"quorum.kubeadm.haproxy : {task['name']}" for task in _named(yaml.safe_load((ROOT / "roles/haproxy/tasks/health.yml").read_text()))}
 
 
+def crictl_task():
+    return "quorum.kubeadm.kubernetes : " + name_of(lambda task: "quorum.kubeadm.bundle_files" in task, "roles/kubernetes/tasks/crictl.yml")
+
+
+def package_manager_task():
+    return name_of(lambda task: "quorum.kubeadm.package_manager" in task, "playbooks/tasks/nodes/package_manager.yml")
+
+
 def configure_task(role):
     return f"quorum.kubeadm.{role} : " + name_of(lambda task: "quorum.kubeadm.config_files" in task, f"roles/{role}/tasks/main.yml")
