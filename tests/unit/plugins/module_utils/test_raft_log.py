@@ -1,0 +1,59 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""With the log of a member that has run as etcd 3.5.21, 3.5.37, 3.6.5 and 3.6.14, and at which 3.7.0 panics after the snapshot at index 8."""
+
+from __future__ import annotations
+
+import itertools
+import shutil
+from pathlib import Path
+
+import pytest
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import Answer
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import raft_log
+
+URL = "https://198.18.64.11:2379"
+
+
+def snapshot(member, index):
+    (member / f"snap/{2:016x}-{index:016x}.snap").touch()
+
+
+@pytest.fixture
+def member(tmp_path):
+    for name in ("wal", "snap"):
+        (tmp_path / name).mkdir()
+    shutil.copy(Path(__file__).parents[2] / "fixtures/etcd/from-3.5.wal", tmp_path / "wal")
+    snapshot(tmp_path, 8)
+    return tmp_path
+
+
+def test_entries_are_added_until_there_is_a_new_snapshot(member, monkeypatch):
+    sent = itertools.count(1)
+
+    def send(_connection, _method, path, _body):
+        assert path == "/v3/kv/deleterange"
+        if next(sent) == 100:
+            snapshot(member, 10011)
+        return Answer(200, "{}")
+
+    monkeypatch.setattr(raft_log, "send", send)
+    assert (raft_log.last_v2_entry(member), raft_log.last_snapshot(member)) == (11, 8)
+    assert raft_log.move_past_v2_entries(member, URL, None)
+    assert next(sent) > 100
+
+
+def test_nothing_is_written_after_a_later_snapshot(member, monkeypatch):
+    monkeypatch.setattr(raft_log, "send", lambda *_arguments: pytest.fail("written"))
+    snapshot(member, 11)
+    assert not raft_log.move_past_v2_entries(member, URL, None)
+
+
+@pytest.mark.parametrize(("answer", "said"), [(Answer(200, "{}"), "none within 0.05 seconds"), (Answer(503, "no leader"), "it answers 503: no leader")])
+def test_a_member_that_takes_no_snapshot_stops_the_upgrade(member, monkeypatch, answer, said):
+    monkeypatch.setattr(raft_log, "send", lambda *_arguments: answer)
+    with pytest.raises(Refused, match=said):
+        raft_log.move_past_v2_entries(member, URL, None, timeout=0.05)
