@@ -13,6 +13,8 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.registry import PROCEDURES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.visits import lines, visits
 
+OUTAGE = "the API is unavailable whenever its etcd or API server restarts, for a minute or more each time."
+
 
 class ActionModule(ControllerAction):
     """Changes nothing, so check mode is no different."""
@@ -29,7 +31,11 @@ class ActionModule(ControllerAction):
         # Ansible works on no more hosts at a time: the others of a batch would be out of service, and pods that only they can run would be waited for in vain.
         made["at_once"] = min(made["at_once"], int(task_vars.get("ansible_forks", made["at_once"])))
         drained = [host for host, visit in plan["visits"].items() if plan["drains"] and visit["enters"]]
-        said = lines(made, arguments["procedure"], drained, plan["notes"], in_turn=PROCEDURES[arguments["procedure"]].walks)
+        procedure = PROCEDURES[arguments["procedure"]]
+        said = lines(made, procedure.name, drained, plan["notes"], in_turn=procedure.walks)
+        # A change of the endpoint has its downtime in its own plan.
+        if len(plan["order"]["control_planes"]) == 1 and procedure.walks and not procedure.changes_endpoint:
+            said += [f"Downtime: {host} is the only control plane, so {OUTAGE}" for host in made["control_planes"]]
         for line in said:
             Display().display(line)
         return {"changed": False, "visits": {**made, "nodes": [*made["control_planes"], *made["workers"]]}, "lines": said}

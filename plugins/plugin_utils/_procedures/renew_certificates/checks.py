@@ -29,9 +29,3 @@ BACKDATED = 300
 def signs_too_early(host: Host, ahead: float) -> bool:
     """A control plane signs certificates by its own clock."""
     return host.control_plane and ahead > BACKDATED
-
-
-def warnings(situation: Situation) -> Iterator[str]:
-    only, *others = situation.control_planes
-    if not others and only.host in situation.request.procedure.todo(situation):
-        yield f"{only.host} is the only control plane: the API is unavailable while its etcd and API server restart. Pods keep running."

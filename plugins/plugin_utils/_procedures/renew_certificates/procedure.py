@@ -23,5 +23,4 @@ RENEW_CERTIFICATES = Procedure(
     checks=(checks.check_authorities,),
     refuses_clock=checks.signs_too_early,
     todo=plan.todo,
-    warnings=checks.warnings,
 )

@@ -30,6 +30,16 @@ def test_the_visits_are_printed_and_returned(printed: list[str]) -> None:
     ]
 
 
+def test_the_outage_of_the_only_api_server_is_announced():
+    single = {**PLAN, "order": {**PLAN["order"], "control_planes": ["cp2"]}}
+
+    def announced(procedure, todo):
+        return run_action(cluster_visits, {"plan": single, "procedure": procedure, "todo": todo})["lines"][-1].startswith("Downtime: cp2 is the only")
+
+    assert announced("upgrade", ["cp2", "w1"]) and announced("renew_certificates", ["cp2"])
+    assert not announced("upgrade", ["w1"]) and not announced("change_endpoint", ["cp2"])
+
+
 def test_no_worker_waits_out_of_service_for_a_free_fork() -> None:
     arguments = {"plan": {**PLAN, "inputs": {"workers_at_once": "100%"}}, "procedure": "reboot", "todo": ["w1", "w2", "w3"]}
     assert run_action(cluster_visits, arguments, task_vars={"ansible_forks": 2})["visits"]["at_once"] == 2

@@ -105,12 +105,6 @@ def test_a_cluster_without_an_endpoint_is_restored_at_its_address():
     assert "know only 198.18.64.11; give the machine that address" in problem
 
 
-def test_the_outage_of_the_only_api_server_is_announced():
-    renew = {"procedure": "renew_certificates", "words": {"renew_all": True}}
-    assert any("cp1 is the only control plane" in line for line in plan(**by_hand(), **renew)["warnings"])
-    assert not any("only control plane" in line for line in plan(**guided(), **renew)["warnings"])
-
-
 def test_no_control_plane_joins_a_cluster_without_an_endpoint():
     assert "run `ansible-playbook quorum.kubeadm.change_endpoint`" in refusal(by_hand(), control_planes=("cp1", "cp2"))
 
