@@ -35,8 +35,12 @@
   ansible.builtin.import_playbook: tasks/upgrade/next_version.yml
   vars: {round: _7, next_round: _8}
 
+- name: Upgrade to the eighth version of the path
+  ansible.builtin.import_playbook: tasks/upgrade/next_version.yml
+  vars: {round: _8, next_round: _9}
+
 - name: Check the upgrade path
-  hosts: "{{ groups.upgraded_further_8 | default([]) }}"
+  hosts: "{{ groups.upgraded_further_9 | default([]) }}"
   gather_facts: false
   tasks:
     - name: Report that the upgrade path has more versions than one run takes

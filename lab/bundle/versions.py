@@ -95,6 +95,14 @@ RELEASES: Mapping[str, Release] = {
             sources={"kubernetes": "kubernetes-1.37", "etcd": "etcd-3.7"},
         ),
         Release(
+            kubernetes="1.38.0",
+            etcd="3.7.3",
+            etcd_image="3.7.3-0",
+            coredns="1.15.0",
+            pause="3.10.2",
+            sources={"kubernetes": "kubernetes-1.38", "etcd": "etcd-3.7.3", "coredns": "coredns-1.15.0"},
+        ),
+        Release(
             kubernetes="1.36.5",
             etcd="3.6.8",
             etcd_image="3.6.8-0",

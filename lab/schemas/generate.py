@@ -5,6 +5,7 @@ from __future__ import annotations
 import argparse
 import json
 import os
+import re
 import subprocess
 import sys
 import tarfile
@@ -67,6 +68,13 @@ def of_programs(bundle: Path, version: str, sources: Sources, known_gates: gates
     }
 
 
+def module_version(version: str) -> str:
+    """The version of the Go module that a bundle is compiled from, which may be a release candidate."""
+    directory = RELEASES[version].sources.get("kubernetes") if version in RELEASES else None
+    found = re.search(r"\sk8s\.io/kubernetes v(\S+)", (SOURCES / directory / "go.mod").read_text()) if directory else None
+    return found[1] if found else version
+
+
 def generate(version: str, with_programs: bool) -> Path:
     minor = int(version.split(".")[1])
     progress = Progress(1 + with_programs)
@@ -74,7 +82,7 @@ def generate(version: str, with_programs: bool) -> Path:
     cache = CACHE / "bundle/cache" if os.access(CACHE / "bundle/cache", os.W_OK) else CACHE / "schemas"
     go = find_go(needed_version(SOURCES.glob("*/go.mod")), cache, progress)
     with tempfile.TemporaryDirectory() as scratch:
-        sources = Sources(version, RELEASES[version].etcd if version in RELEASES else "", go, Path(scratch))
+        sources = Sources(module_version(version), RELEASES[version].etcd if version in RELEASES else "", go, Path(scratch))
         progress.begin("reading feature gates and configuration types from the Go modules")
         tables = {"version": version, **of_sources(sources, minor)}
         if with_programs:

@@ -55,7 +55,7 @@ def faults(gates: Mapping[str, bool], minor: int) -> Iterator[Fault]:
         meant = next((near for _name, near in slips([name], GATES)), None) or next((gate for gate in GATES if gate.lower() == name.lower()), None)
         if since and since > minor:
             yield f"has the feature gate {name}, which Kubernetes has since 1.{since}, and 1.{minor} is wanted", "leave it out"
-        # Another patch release of an older minor may have a gate that none of the tables has.
-        elif since or meant or minor >= NEWEST:
+        # Another patch release of a minor before the newest two may have a gate that none of the tables has.
+        elif since or meant or minor >= NEWEST - 1:
             advice = f"did you mean {meant}?" if meant and not since else "leave it out"
             yield f"has the feature gate {name}, which Kubernetes 1.{minor} does not have", advice

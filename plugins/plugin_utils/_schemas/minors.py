@@ -75,6 +75,14 @@ MINORS: Mapping[int, Minor] = {
             ),
         ),
     ),
+    38: Minor(
+        pause="3.10.2",
+        etcd="3.7.3-0",
+        # No release of Calico names 1.38 yet; this is the newest.
+        oldest_calico=(3, 33),
+        oldest_containerd=(2, 0, 0),
+        oldest_etcd={(3, 5): (3, 6, 11), (3, 6): (3, 6, 11)},
+    ),
 }
 OLDEST, NEWEST = min(MINORS), max(MINORS)
 # Older minors are for clusters that exist: upstream no longer maintains them.

@@ -15,7 +15,8 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.a
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import node_marks
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import grouped
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas import component_fields, component_flags, feature_gates
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas import component_fields, component_flags, feature_gates, tables
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.minors import MINORS
 
 
 def check_component_configs(situation: Situation) -> Iterator[Problem]:
@@ -61,8 +62,8 @@ def check_feature_gates(situation: Situation) -> Iterator[Problem]:
                 of_kubelets.setdefault(Problem(subject, *fault), []).append(host.host)
     for problem, hosts in of_kubelets.items():
         yield problem._replace(subject=f"{problem.subject} of {listed(hosts)}")
-    unknown = sorted(set(inputs.kubeadm_config.get("featureGates", {})) - set(feature_gates.OF_KUBEADM))
-    if unknown and minor >= feature_gates.NEWEST:
+    unknown = [name for name in sorted(inputs.kubeadm_config.get("featureGates", {})) if minor in MINORS and name not in tables.of(minor)["kubeadm_gates"]]
+    if unknown:
         wrong = f"has featureGates with {listed(unknown)}, which kubeadm {situation.version} does not have"
         yield Problem("cluster_kubeadm_config", wrong, "leave it out; those of components are flags, such as apiServer.extraArgs: [{name: feature-gates, ...}]")
 

@@ -1099,7 +1099,7 @@ REFUSED = [
     ("float for a version", {"inputs": {"cluster_kubernetes_version": 1.37}}, "cluster_kubernetes_version", "is ambiguous"),
     ("version without patch", {"inputs": {"cluster_kubernetes_version": "1.37"}}, "cluster_kubernetes_version", "major.minor.patch"),
     ("old Kubernetes", {"inputs": {"cluster_kubernetes_version": "1.34.9"}}, "cluster_kubernetes_version", "1.35, 1.36, 1.37"),
-    ("future Kubernetes", {"inputs": {"cluster_kubernetes_version": "1.38.0"}}, "cluster_kubernetes_version", "1.35, 1.36, 1.37"),
+    ("future Kubernetes", {"inputs": {"cluster_kubernetes_version": "1.99.0"}}, "cluster_kubernetes_version", "1.35, 1.36, 1.37, 1.38"),
     ("no network", {"inputs": {"cluster_pod_subnets": ["10.244.0.0"]}}, "cluster_pod_subnets", "has no prefix length"),
     ("host bits", {"inputs": {"cluster_pod_subnets": ["10.244.1.0/16"]}}, "cluster_pod_subnets", "one of this size begins at 10.244.0.0; write 10.244.0.0/16"),
     ("rubbish", {"inputs": {"cluster_service_subnets": ["ten"]}}, "cluster_service_subnets", "not a network"),
