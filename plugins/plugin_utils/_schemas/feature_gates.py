@@ -52,7 +52,7 @@ def faults(gates: Mapping[str, bool], minor: int) -> Iterator[Fault]:
                 yield f"has the feature gate {name}, which is always {'off' if value else 'on'} in Kubernetes 1.{minor}", "leave it out"
             continue
         since = tables.first_minors(lambda release: release["gates"]).get(name)
-        meant = next((near for _name, near in slips([name], GATES)), None) or next((gate for gate in GATES if gate.lower() == name.lower()), None)
+        meant = next((near for _name, near in slips([name], list(known))), None) or next((gate for gate in known if gate.lower() == name.lower()), None)
         if since and since > minor:
             yield f"has the feature gate {name}, which Kubernetes has since 1.{since}, and 1.{minor} is wanted", "leave it out"
         # Another patch release of a minor before the newest two may have a gate that none of the tables has.
