@@ -9,6 +9,8 @@ minor_changes:
   - upgrade - raises etcd to 3.5.27 before Kubernetes 1.34.
   - upgrade - what a later version of the path would refuse is refused before the first node is changed.
 bugfixes:
+  - A flag or admission plugin that only a later minor version has is refused.
+  - Feature gates in a ``kubeadm-config`` that was written by hand may have blanks, and values such as ``True``.
   - upgrade - etcd 3.7 could crash at start on a member that had run etcd 3.5 shortly before.
   - upgrade - refuses every feature gate of kubeadm in ``kubeadm-config`` that the new version no longer has, such as ``PublicKeysECDSA`` in 1.37.
   - snapshot, restore, upgrade - work with an image of etcd 3.5 that has no ``etcdutl``.

@@ -12,7 +12,7 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from ..bundle.assembly import exclusive, place
-from ..bundle.compiled import SOURCES, Product, compile_product
+from ..bundle.compiled import Product, compile_product
 from ..bundle.progress import BundleError, Progress, run
 from ..bundle.toolchain import find_go, needed_version
 
@@ -29,7 +29,7 @@ def make(output: Path, cache: Path) -> None:
     progress = Progress(len(products))
     with exclusive(cache, progress):
         # The compiler that makes a bundle: packages that another one compiled are compiled again.
-        go = find_go(needed_version(SOURCES.glob("*/go.mod")), cache, progress)
+        go = find_go(needed_version(product.source / "go.mod" for product in products), cache, progress)
         built = [compile_product(product, go, cache, progress) for product in products]
         module = run([go.command, "mod", "download", "-json", "github.com/aquasecurity/kube-bench"], cwd=KUBE_BENCH.source, env=go.environment())
         shutil.rmtree(output, ignore_errors=True)

@@ -20,7 +20,7 @@ from ..bundle.progress import BundleError, Progress, run
 from ..bundle.toolchain import find_go, needed_version
 from ..bundle.versions import FROM_CONDA, RELEASES
 from . import fields, flags, gates
-from .release import ETCD_MODULE, Sources, output, program
+from .release import ETCD_MODULE, GOTYPES, Sources, output, program
 
 CHECKOUT = Path(__file__).resolve().parents[2]
 TABLES = CHECKOUT / "plugins/plugin_utils/_schemas/releases"
@@ -80,7 +80,8 @@ def generate(version: str, with_programs: bool) -> Path:
     progress = Progress(1 + with_programs)
     # The bundles' cache has the modules already, but it belongs to root.
     cache = CACHE / "bundle/cache" if os.access(CACHE / "bundle/cache", os.W_OK) else CACHE / "schemas"
-    go = find_go(needed_version(SOURCES.glob("*/go.mod")), cache, progress)
+    own = RELEASES[version].sources.values() if version in RELEASES else ()
+    go = find_go(needed_version(directory / "go.mod" for directory in (GOTYPES, *(SOURCES / name for name in own))), cache, progress)
     with tempfile.TemporaryDirectory() as scratch:
         sources = Sources(module_version(version), RELEASES[version].etcd if version in RELEASES else "", go, Path(scratch))
         progress.begin("reading feature gates and configuration types from the Go modules")

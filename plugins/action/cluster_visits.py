@@ -13,7 +13,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.registry import PROCEDURES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.visits import lines, visits
 
-OUTAGE = "the API is unavailable whenever its etcd or API server restarts, for a minute or more each time."
+OUTAGE = "the API is unavailable whenever its etcd or API server is. A restart of etcd can take a minute or more."
 
 
 class ActionModule(ControllerAction):

@@ -117,6 +117,9 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_ru
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.reconfiguration import KUBELET, Change, Failed, Trial, component_of, kept_by
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import COMPONENTS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import TextFile
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import raft_log
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import image
 
 ROOT = Path("/")
 # For how many seconds each component may come up.
@@ -145,6 +148,8 @@ def reconfigure(params: Mapping[str, Any], change: Change, check_mode: bool, run
     outdated = static_pods.outdated(root)
     started = [component for component in (*COMPONENTS, KUBELET) if component in change.components or component in outdated]
     if not check_mode:
+        if any("/etcd:3.7." in (image(file["wanted"]) or "").replace(":v", ":") for file in change.files if component_of(file["path"]) == static_pods.ETCD):
+            raft_log.prepare_for_3_7(root)
         kept_files.keep(kept_by(change, params["files"], root), root)
         with kubelet_server.elsewhere(runner, root, when=static_pods.ETCD in started):
             started = Trial(runner, PATIENCE, root).run(change)
@@ -193,7 +198,7 @@ def main() -> None:
         module.fail_json(msg=str(error), restored=True, **error.returned)
     except Failed as error:
         module.fail_json(msg=str(error), restored=error.restored)
-    except (BusyError, OSError) as error:
+    except (BusyError, OSError, Refused) as error:
         module.fail_json(msg=str(error))
 
 

@@ -116,7 +116,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_ru
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.kubeconfig_copies import update_copies
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.machine import parse_version
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ADMIN_KUBECONFIG, ETCD_DATA, KUBELET_FILES, KUBERNETES, image, read_api_server, read_images
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ADMIN_KUBECONFIG, KUBELET_FILES, KUBERNETES, image, read_api_server, read_images
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import last_words
 
 ROOT = Path("/")
@@ -212,13 +212,6 @@ def drop_etcd_tag(kubectl: Kubectl) -> None:
         kubectl("--namespace", "kube-system", "patch", "configmap", "kubeadm-config", "--type=merge", f"--patch={patch}")
 
 
-def prepare_member(root: Path, images: Mapping[str, str], version: str) -> None:
-    """Kubernetes 1.37 brings etcd 3.7."""
-    member = root / ETCD_DATA / "member"
-    if int(version.split(".")[1]) >= 37 and tag(images.get("etcd", "")).startswith("3.6.") and member.is_dir():
-        raft_log.move_past_v2_entries(member, etcd.local_endpoints(root)[0], etcd.client(root))
-
-
 def drop_pause_flag(root: Path, version: str) -> None:
     """Only kubeadm 1.35 removes the flag, and a worker that was left behind may skip that version."""
     file = root / KUBELET_FILES["kubeadm-flags.env"]
@@ -245,7 +238,9 @@ def upgrade(params: Mapping[str, Any], check_mode: bool, runner: Runner, kubectl
     program = installed(runner, "kubeadm", "version", "--output", "short")
     if program != version:
         raise Refused(f"kubeadm {program or 'is not installed'} cannot upgrade to {version}: install kubeadm {version} first")
-    prepare_member(root, images, version)
+    # Kubernetes 1.37 brings etcd 3.7.
+    if int(version.split(".")[1]) >= 37:
+        raft_log.prepare_for_3_7(root)
     if mode == "apply" and params["own_etcd"]:
         drop_etcd_tag(kubectl)
     old = keep_old_manifests(root, version) if images else {}

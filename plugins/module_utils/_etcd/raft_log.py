@@ -22,6 +22,8 @@ from urllib.parse import urlsplit
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import FAILURES, connection_to, send
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ETCD_DATA, ETCD_MANIFEST, flag, image
 
 # In protobuf: the method PUT and the start of the path; and before them the entry's index, its length and the request's ID.
 V2_REQUEST = re.compile(rb"\x12\x03PUT\x1a./0/(?:members/|version)", re.DOTALL)
@@ -32,10 +34,10 @@ NO_CHANGE = json.dumps({"key": base64.b64encode(b"/quorum.kubeadm/no-such-key").
 WRITERS = 8
 
 
-def last_v2_entry(member: Path) -> int:
+def last_v2_entry(wal: Path) -> int:
     """Return the index of the last request of the v2 API in a member's log; 0 without one."""
     last = 0
-    for file in member.glob("wal/*.wal"):
+    for file in wal.glob("*.wal"):
         with contextlib.suppress(FileNotFoundError):  # purged meanwhile
             log = file.read_bytes()
             for request in V2_REQUEST.finditer(log):
@@ -49,10 +51,10 @@ def last_snapshot(member: Path) -> int:
     return max((int(file.stem.partition("-")[2], 16) for file in member.glob("snap/*-*.snap")), default=0)
 
 
-def move_past_v2_entries(member: Path, url: str, context: ssl.SSLContext | None, timeout: float = 300) -> bool:
+def move_past_v2_entries(member: Path, wal: Path, url: str, context: ssl.SSLContext | None, timeout: float = 300) -> bool:
     """Add entries until the member has taken a snapshot after the last request of the v2 API; return whether that was needed."""
     before, deadline, parts = last_snapshot(member), Deadline(timeout), urlsplit(url)
-    if before >= last_v2_entry(member):
+    if before >= last_v2_entry(wal):
         return False
 
     def write(_writer: int) -> None:
@@ -71,3 +73,12 @@ def move_past_v2_entries(member: Path, url: str, context: ssl.SSLContext | None,
     if last_snapshot(member) == before:
         raise Refused(f"etcd 3.7 cannot start here before the member has taken a Raft snapshot, and {problem}. Check that etcd is healthy, and run again")
     return True
+
+
+def prepare_for_3_7(root: Path) -> None:
+    """Prepare the member on this node, if there is one and it runs etcd 3.6."""
+    member, file = root / ETCD_DATA / "member", root / ETCD_MANIFEST
+    manifest = file.read_text(encoding="utf-8") if member.is_dir() and file.exists() else ""
+    if re.search(r":v?3\.6\.", image(manifest) or ""):
+        elsewhere = flag(manifest, "wal-dir")
+        move_past_v2_entries(member, root / elsewhere.lstrip("/") if elsewhere else member / "wal", etcd.local_endpoints(root)[0], etcd.client(root))

@@ -13,7 +13,7 @@ from collections.abc import Iterable, Iterator, Mapping
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_kinds import Fault
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas import tables
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.minors import MINORS
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.minors import MINORS, OLDEST_FOR_NEW_CLUSTERS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.tables import LazyList
 
 ADMISSION_FLAGS = ("enable-admission-plugins", "disable-admission-plugins")
@@ -56,6 +56,18 @@ def removed(program: str, flags: Iterable[Mapping[str, str]], minor: int) -> Ite
         for plugin in flag["value"].split(",") if now["admission_plugins"] and flag["name"] in ADMISSION_FLAGS else ():
             if plugin not in now["admission_plugins"] and any(plugin in release["admission_plugins"] for release in earlier):
                 yield f"has the admission plugin {plugin}, which Kubernetes 1.{minor} no longer has", "leave it out"
+
+
+def too_new(program: str, flags: Iterable[Mapping[str, str]], minor: int) -> Iterator[Fault]:
+    """Yield a fault for each flag and admission plugin that only later minors have. The tables of older minors may lack what a patch release has added."""
+    for flag in flags if minor in MINORS and minor >= OLDEST_FOR_NEW_CLUSTERS else ():
+        since = min((one for one in MINORS if _takes(tables.of(one), program, flag["name"])), default=0)
+        if since > minor:
+            yield f"has the flag {flag['name']}, which {program} has since 1.{since}, and 1.{minor} is wanted", "leave it out"
+        for plugin in flag["value"].split(",") if flag["name"] in ADMISSION_FLAGS else ():
+            since = min((one for one in MINORS if plugin in tables.of(one)["admission_plugins"]), default=0)
+            if since > minor:
+                yield f"has the admission plugin {plugin}, which Kubernetes has since 1.{since}, and 1.{minor} is wanted", "leave it out"
 
 
 def _takes(release: tables.Tables, program: str, name: str) -> bool:

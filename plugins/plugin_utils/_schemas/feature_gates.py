@@ -34,7 +34,8 @@ def of_flags(flags: Mapping[str, str] | Iterable[Mapping[str, str]] | None) -> d
     """The gates that the flags of a component set; until v1beta3 these were a mapping."""
     named = flags.items() if isinstance(flags, Mapping) else [(flag["name"], flag["value"]) for flag in flags or ()]
     said = [gate.partition("=") for name, value in named if name == "feature-gates" for gate in value.split(",")]
-    return {name: value == "true" for name, equals, value in said if equals}
+    # As the components read them: without blanks, and by strconv.ParseBool.
+    return {name.strip(): value.strip().lower() in ("1", "t", "true") for name, equals, value in said if equals}
 
 
 def of_control_planes(configuration: Mapping[str, Any]) -> dict[str, bool]:

@@ -13,6 +13,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases impor
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.address_checks import _contains
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import node_marks
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model import upgrade
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import grouped
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas import component_fields, component_flags, feature_gates, tables
@@ -69,13 +70,19 @@ def check_feature_gates(situation: Situation) -> Iterator[Problem]:
 
 
 def check_removed_flags(situation: Situation) -> Iterator[Problem]:
-    """The inputs accept the flags of every supported minor, but no component starts with one that its own has removed."""
-    minor, config = situation.kubernetes_minor, situation.inputs.kubeadm_config
+    """The inputs accept the flags of every supported minor, but no component starts with one that its own has removed, or does not have yet."""
+    config = situation.inputs.kubeadm_config
+
+    def faults(program: str, flags: list[dict[str, str]]) -> Iterator[tuple[str, str]]:
+        yield from component_flags.removed(program, flags, situation.kubernetes_minor)
+        # An upgrade does not give the inventory's new flags to the versions that it passes.
+        yield from component_flags.too_new(program, flags, upgrade.minor(situation.inputs.kubernetes_version))
+
     for field, program in (("apiServer", "kube-apiserver"), ("controllerManager", "kube-controller-manager"), ("scheduler", "kube-scheduler")):
-        yield from (Problem("cluster_kubeadm_config", *fault) for fault in component_flags.removed(program, config.get(field, {}).get("extraArgs", []), minor))
+        yield from (Problem("cluster_kubeadm_config", *fault) for fault in faults(program, config.get(field, {}).get("extraArgs", [])))
     of_kubelets: dict[tuple[str, str], list[str]] = {}
     for host in situation.nodes:
-        for fault in component_flags.removed("kubelet", host.inputs.kubeadm_node_config.get("nodeRegistration", {}).get("kubeletExtraArgs", []), minor):
+        for fault in faults("kubelet", host.inputs.kubeadm_node_config.get("nodeRegistration", {}).get("kubeletExtraArgs", [])):
             of_kubelets.setdefault(fault, []).append(host.host)
     yield from (Problem(f"cluster_kubeadm_node_config of {listed(hosts)}", *fault) for fault, hosts in of_kubelets.items())
 

@@ -138,7 +138,8 @@ def check_upgrade_kubelet_flags(situation: Situation) -> Iterator[Problem]:
     """Flags that the inventory does not know of; check_removed_flags names the others."""
     found: dict[str, list[str]] = {}
     for host in situation.members if situation.upgrade else ():
-        facts = host.found["upgrade"] if host.found else None
+        # Where a run has stopped, the old kubelet may still run with a flag that kubeadm has removed from its file.
+        facts = host.found["upgrade"] if host.found and host.host not in situation.left_in_maintenance else None
         described = [flag["name"] for flag in host.inputs.kubeadm_node_config.get("nodeRegistration", {}).get("kubeletExtraArgs", [])]
         flags = [{"name": name, "value": ""} for name in (facts.get("kubelet_flags", []) if facts else ()) if name not in described]
         for wrong, _write in component_flags.removed("kubelet", flags, situation.kubernetes_minor):

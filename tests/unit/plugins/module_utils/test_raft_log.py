@@ -41,19 +41,35 @@ def test_entries_are_added_until_there_is_a_new_snapshot(member, monkeypatch):
         return Answer(200, "{}")
 
     monkeypatch.setattr(raft_log, "send", send)
-    assert (raft_log.last_v2_entry(member), raft_log.last_snapshot(member)) == (11, 8)
-    assert raft_log.move_past_v2_entries(member, URL, None)
+    assert (raft_log.last_v2_entry(member / "wal"), raft_log.last_snapshot(member)) == (11, 8)
+    assert raft_log.move_past_v2_entries(member, member / "wal", URL, None)
     assert next(sent) > 100
 
 
 def test_nothing_is_written_after_a_later_snapshot(member, monkeypatch):
     monkeypatch.setattr(raft_log, "send", lambda *_arguments: pytest.fail("written"))
     snapshot(member, 11)
-    assert not raft_log.move_past_v2_entries(member, URL, None)
+    assert not raft_log.move_past_v2_entries(member, member / "wal", URL, None)
 
 
 @pytest.mark.parametrize(("answer", "said"), [(Answer(200, "{}"), "none within 0.05 seconds"), (Answer(503, "no leader"), "it answers 503: no leader")])
 def test_a_member_that_takes_no_snapshot_stops_the_upgrade(member, monkeypatch, answer, said):
     monkeypatch.setattr(raft_log, "send", lambda *_arguments: answer)
     with pytest.raises(Refused, match=said):
-        raft_log.move_past_v2_entries(member, URL, None, timeout=0.05)
+        raft_log.move_past_v2_entries(member, member / "wal", URL, None, timeout=0.05)
+
+
+@pytest.mark.parametrize(
+    ("tag", "flags", "wal"), [("3.6.14-0", "", "var/lib/etcd/member/wal"), ("v3.6.14", "    - --wal-dir=/fast/wal\n", "fast/wal"), ("3.7.0-0", "", None)]
+)
+def test_a_member_of_3_6_is_prepared_where_its_log_is(tmp_path, monkeypatch, tag, flags, wal):
+    for directory in ("var/lib/etcd/member", "etc/kubernetes/manifests"):
+        (tmp_path / directory).mkdir(parents=True)
+    (tmp_path / "etc/kubernetes/manifests/etcd.yaml").write_text(
+        f"spec:\n  containers:\n  - command:\n    - etcd\n{flags}    image: registry.k8s.io/etcd:{tag}\n"
+    )
+    asked = []
+    monkeypatch.setattr(raft_log.etcd, "client", lambda _root: None)
+    monkeypatch.setattr(raft_log, "move_past_v2_entries", lambda _member, log, _url, _context: asked.append(log))
+    raft_log.prepare_for_3_7(tmp_path)
+    assert asked == ([tmp_path / wal] if wal else [])

@@ -265,11 +265,8 @@ def test_main_says_what_the_node_is_after_a_failure(run_module: Callable[..., di
     assert answer["failed"] and wanted.items() <= answer.items()
 
 
-@pytest.mark.parametrize(("etcd", "version", "prepared"), [("3.6.14-0", "1.37.2", True), ("3.6.6-0", "1.36.5", False), ("3.7.0-0", "1.38.0", False)])
-def test_a_member_is_prepared_before_it_becomes_3_7(machine, monkeypatch, etcd, version, prepared):
-    (machine.root / "var/lib/etcd/member").mkdir(parents=True, exist_ok=True)
-    asked = []
-    monkeypatch.setattr(kubeadm_upgrade.etcd, "client", lambda _root: None)
-    monkeypatch.setattr(kubeadm_upgrade.raft_log, "move_past_v2_entries", lambda *arguments: asked.append(arguments))
-    kubeadm_upgrade.prepare_member(machine.root, {"etcd": f"registry.k8s.io/etcd:{etcd}"}, version)
-    assert bool(asked) is prepared
+def test_the_member_is_prepared_for_etcd_3_7_before_kubeadm_runs(machine, monkeypatch):
+    calls_before = []
+    monkeypatch.setattr(kubeadm_upgrade.raft_log, "prepare_for_3_7", lambda _root: calls_before.append(len(machine.calls)))
+    upgrade(machine)
+    assert calls_before == [0]

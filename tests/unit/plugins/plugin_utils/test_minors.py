@@ -182,3 +182,16 @@ for period in ("1s", "soon"):
 print(component_fields.SINCE["teleport"], *(len([*feature_gates.faults(dict(Teleport=True), minor)]) for minor in (99, {NEWEST})))
 """)
     assert printed.splitlines() == ["0 0", "1 1", "99 0 1"]
+
+
+def test_what_only_a_later_minor_has_is_refused():
+    flags = [{"name": "watch-cache-max-events", "value": "9"}, {"name": "enable-admission-plugins", "value": "NodeRestriction,AuthorizationConditionsEnforcer"}]
+    assert [wrong.partition(", which")[0] for wrong, _write in component_flags.too_new("kube-apiserver", flags, 37)] == [
+        "has the flag watch-cache-max-events",
+        "has the admission plugin AuthorizationConditionsEnforcer",
+    ]
+    assert list(component_flags.too_new("kube-apiserver", flags, 38)) == []
+
+
+def test_gates_are_read_as_the_components_read_them():
+    assert feature_gates.of_flags({"feature-gates": "NodeSwap=True, MemoryQoS = 0"}) == {"NodeSwap": True, "MemoryQoS": False}

@@ -18,7 +18,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.minors import MINORS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import cluster_bundle, package_repository
 
-from .test_cluster_plan import CONTROL_PLANES, FACTS, SIX, node, plan, request, with_etcd
+from .test_cluster_plan import CONTROL_PLANES, FACTS, RUN, SIX, node, plan, request, with_etcd
 
 PATH = ["1.34.3", "1.35.8", "1.36.5", "1.37.2"]
 LISTED = {"cluster_upgrade_path": PATH}
@@ -137,6 +137,8 @@ def test_a_removed_flag_of_a_running_kubelet_is_refused():
     cluster["found"]["w1"]["upgrade"] = {**FACTS, "kubelet_flags": ["config", "pod-infra-container-image"]}
     (said,) = refusals(cluster, inputs=LISTED)
     assert said.startswith("the kubelet of w1: has the flag pod-infra-container-image, which kubelet 1.35 no longer has; delete it from")
+    next(one for one in cluster["cluster"]["nodes"] if one["name"] == "w1")["annotations"] = {"quorum.kubeadm/maintenance": RUN}
+    assert upgrade(cluster, inputs=LISTED)["todo"]
 
 
 def test_kubeadm_1_31_cannot_be_told_to_leave_kube_proxy_out():
