@@ -705,3 +705,45 @@ releases:
         name: still_cordoned
         namespace: null
     release_date: '2026-12-26'
+  0.5.0:
+    changes:
+      bugfixes:
+      - A flag or admission plugin that only a later minor version has is refused.
+      - Feature gates in a ``kubeadm-config`` that was written by hand may have blanks,
+        and values such as ``True``.
+      - reconfigure - a change to etcd's settings could take two more minutes on each
+        control plane, because the manifest was replaced before the restarted kubelet
+        had mounted the old pod's volumes.
+      - reconfigure - no longer warns about kubeadm's unedited files on nodes that
+        this release has joined.
+      - reconfigure, site - refuse to write an EncryptionConfiguration from ``cluster_files``
+        that lacks the key with which the API servers encrypt. It made Secrets unreadable
+        after a key had been rotated on the nodes only.
+      - remove_node - no longer closes the port of an old endpoint that ``change_endpoint``
+        has kept.
+      - snapshot, restore, upgrade - work with an image of etcd 3.5 that has no ``etcdutl``.
+      - upgrade - etcd 3.7 could crash at start on a member that had run etcd 3.5
+        shortly before.
+      - upgrade - refuses every feature gate of kubeadm in ``kubeadm-config`` that
+        the new version no longer has, such as ``PublicKeysECDSA`` in 1.37.
+      minor_changes:
+      - Support Kubernetes 1.38, tested with its release candidate. The default stays
+        1.37.2.
+      - adopt, upgrade - support existing clusters from Kubernetes 1.31 on. New clusters
+        still need 1.35 or later.
+      - upgrade - raises etcd to 3.5.27 before Kubernetes 1.34.
+      - upgrade - what a later version of the path would refuse is refused before
+        the first node is changed.
+      - upgrade - without ``cluster_upgrade_path``, an upgrade by several minor versions
+        is no longer refused. It takes the newest patch release of each minor in between
+        from the repository or the bundles, and installs up to eight versions in one
+        run.
+      - upgrade, reboot, reconfigure - announce the downtime of a cluster that has
+        one control plane, as ``renew_certificates`` does.
+      release_summary: Clusters from Kubernetes 1.31 on can be adopted, and upgraded
+        by one command. Kubernetes 1.38 is supported.
+    fragments:
+    - reconfigure.yml
+    - remove_node.yml
+    - versions.yml
+    release_date: '2026-12-26'
