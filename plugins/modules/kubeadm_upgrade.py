@@ -116,7 +116,14 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_ru
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.kubeconfig_copies import update_copies
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.machine import parse_version
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ADMIN_KUBECONFIG, KUBELET_FILES, KUBERNETES, image, read_api_server, read_images
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import (
+    ADMIN_KUBECONFIG,
+    KUBELET_FILES,
+    KUBERNETES,
+    image,
+    read_api_server,
+    read_images,
+)
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import last_words
 
 ROOT = Path("/")

@@ -10,7 +10,12 @@ from dataclasses import replace
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.change_checks import check_changes, check_new_version, check_read_files, check_version
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.change_checks import (
+    check_changes,
+    check_new_version,
+    check_read_files,
+    check_version,
+)
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.membership_checks import (
     check_clusters,
     check_first_init,
