@@ -162,6 +162,11 @@ def test_one_that_hangs_is_killed(start: Start, files: Files, monkeypatch: pytes
     monkeypatch.setattr("ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.balancer_listener.PATIENCE", 0.2)
     _port, pid = start()
     os.kill(pid, signal.SIGSTOP)
+    # On a busy machine the signal may still be pending, and the process would get SIGTERM first.
+    for _attempt in range(500):
+        if "T (stopped)" in Path(f"/proc/{pid}/status").read_text():
+            break
+        time.sleep(0.01)
     assert stop(files) is None
     files.pid.write_text(f"{pid}\n")
     assert running(files) is None
