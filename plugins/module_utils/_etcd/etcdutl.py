@@ -111,8 +111,8 @@ def _of_running_etcd(root: Path) -> str | None:
     """Return etcdutl in the container of this node's member. It is run as root, and any pod may call itself etcd: only the member has the database open."""
     for process in (root / "proc").glob("[0-9]*"):
         with contextlib.suppress(OSError):
-            program = _program_in(process / "root")
-            if (process / "comm").read_bytes() == b"etcd\n" and _has_open(process, root / ETCD_DATA / "member/snap/db") and program:
+            is_member = (process / "comm").read_bytes() == b"etcd\n" and _has_open(process, root / ETCD_DATA / "member/snap/db")
+            if is_member and (program := _program_in(process / "root")):
                 return program
     return None
 

@@ -16,7 +16,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.calico_manifest import TESTED as CALICO_RELEASES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import Check
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.kubeadm_fields import PREFLIGHT_CHECKS, slips
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.minors import MINORS, OLDEST_FOR_NEW_CLUSTERS, advice_for_unsupported
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.minors import ADVICE_FOR_NEW_CLUSTERS, MINORS, advice_for_unsupported
 
 KUBERNETES_MINORS = tuple(MINORS)
 DEFAULT_KUBERNETES_VERSION = "1.37.2"
@@ -119,13 +119,12 @@ def _router_id(value: int) -> Iterator[Fault]:
 
 
 def _kubernetes_version(value: str) -> Iterator[Fault]:
-    known = ", ".join(f"1.{minor}" for minor in KUBERNETES_MINORS if minor >= OLDEST_FOR_NEW_CLUSTERS)
     parts = release(value)
     if parts is None:
         yield f"{value!r} is not an exact Kubernetes version", f"write major.minor.patch, such as {DEFAULT_KUBERNETES_VERSION}"
     elif parts[0] != 1 or parts[1] not in KUBERNETES_MINORS:
         existing = f"; for a cluster that has it, {advice_for_unsupported(parts[1])}" if parts[0] == 1 else ""
-        yield f"Kubernetes {value} is not supported", f"write a version of {known}{existing}"
+        yield f"Kubernetes {value} is not supported", ADVICE_FOR_NEW_CLUSTERS + existing
 
 
 def _kubernetes_versions(value: list[str]) -> Iterator[Fault]:

@@ -87,6 +87,7 @@ MINORS: Mapping[int, Minor] = {
 OLDEST, NEWEST = min(MINORS), max(MINORS)
 # Older minors are for clusters that exist: upstream no longer maintains them.
 OLDEST_FOR_NEW_CLUSTERS = 35
+ADVICE_FOR_NEW_CLUSTERS = "write a version of " + ", ".join(f"1.{minor}" for minor in MINORS if minor >= OLDEST_FOR_NEW_CLUSTERS)
 
 
 def advice_for_unsupported(minor: int) -> str:

@@ -20,13 +20,17 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation im
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render import api_server_files
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas import api_server_fields
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.kubeadm_fields import duration
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.minors import MINORS, OLDEST_FOR_NEW_CLUSTERS, advice_for_unsupported
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.minors import (
+    ADVICE_FOR_NEW_CLUSTERS,
+    MINORS,
+    OLDEST_FOR_NEW_CLUSTERS,
+    advice_for_unsupported,
+)
 
 
 def check_new_version(situation: Situation) -> Iterator[Problem]:
     if situation.course.initialise and situation.request.restoration is None and situation.kubernetes_minor < OLDEST_FOR_NEW_CLUSTERS:
-        known = ", ".join(f"1.{minor}" for minor in MINORS if minor >= OLDEST_FOR_NEW_CLUSTERS)
-        yield Problem("cluster_kubernetes_version", f"Kubernetes {situation.version} is not supported for a new cluster", f"write a version of {known}")
+        yield Problem("cluster_kubernetes_version", f"Kubernetes {situation.version} is not supported for a new cluster", ADVICE_FOR_NEW_CLUSTERS)
 
 
 def check_version(situation: Situation) -> Iterator[Problem]:

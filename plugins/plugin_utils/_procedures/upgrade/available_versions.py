@@ -17,10 +17,10 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import pac
 
 def _in_bundles(situation: Situation, number: int) -> set[str]:
     """The versions of a minor that take the place of {version} in the path of a bundle that exists."""
-    before, placeholder, after = situation.inputs.bundle_path.partition("{version}")
+    before, placeholder, _after = situation.inputs.bundle_path.partition("{version}")
     named = glob.glob(f"{glob.escape(before)}1.{number}.*") if placeholder else []
     versions = {found[0] for path in named if (found := re.match(rf"1\.{number}\.[0-9]+", path.removeprefix(before)))}
-    return {version for version in versions if os.path.isdir(before + version + after.replace(placeholder, version))}
+    return {version for version in versions if os.path.isdir(situation.bundle_path(version))}
 
 
 def _in_repository(situation: Situation, number: int) -> set[str]:
