@@ -41,7 +41,7 @@ def has_new_components_and_old_kubelet(node):
     return upgraded and not at_kubeadm(node) and f"v{PREVIOUS_VERSION}" in node.run("kubelet", "--version")
 
 
-# Each gives the node that is at it, or None.
+# In the order of an upgrade. Each gives the node that is at it, or None.
 MOMENTS = {
     "images are loaded": lambda: first(NODES, lambda node: node.has_process("ctr .*images import")),
     "a control plane is cordoned": lambda: cordoned(CONTROL_PLANES),
@@ -63,13 +63,6 @@ def kill(run):
     assert run.active
     kill_everything(run)
     assert client.serving()
-
-
-def kill_upgrades(cluster, *moments):
-    client.run_served_pods()
-    cluster.inventory.describe(UPGRADED)
-    for moment in moments:
-        kill(upgrade_until(cluster, moment)[0])
 
 
 def process_ids(node):
@@ -159,15 +152,8 @@ def test_killed_while_images_are_loaded_it_is_taken_back_and_a_setting_corrected
     assert_idle()
 
 
-@pytest.mark.needs(CORRECTED)
-def test_killed_three_times_on_control_planes_it_is_completed(cluster):
-    kill_upgrades(cluster, "a control plane is cordoned", "kubeadm upgrades a control plane", "a control plane has new components and its old kubelet")
-    cluster.run("upgrade")
-    assert_upgraded(cluster)
-
-
-@pytest.mark.needs(CORRECTED)
-def test_after_a_control_plane_has_lost_its_power_it_is_completed(cluster):
+@pytest.mark.needs(CORRECTED, reusable=True)
+def test_after_a_loss_of_power_it_is_completed_and_a_snapshot_from_before_takes_it_back(cluster):
     client.run_served_pods()
     cluster.inventory.describe(UPGRADED)
     run, node = upgrade_until(cluster, "kubeadm upgrades a control plane")
@@ -181,24 +167,20 @@ def test_after_a_control_plane_has_lost_its_power_it_is_completed(cluster):
     cluster.run("upgrade")
     assert_upgraded(cluster)
 
-
-@pytest.mark.needs(CORRECTED)
-def test_killed_twice_on_workers_it_is_completed(cluster):
-    kill_upgrades(cluster, "a worker is drained", "kubeadm upgrades a worker")
-    cluster.run("upgrade")
-    assert_upgraded(cluster)
-
-
-@pytest.mark.needs(CORRECTED)
-def test_killed_and_completed_a_snapshot_from_before_takes_it_back(cluster):
-    kill_upgrades(cluster, "a control plane has new components and its old kubelet")
-    cluster.run("upgrade")
-    assert_version(VERSION)
     snapshots = {node: node.run("find", "/var/lib/quorum.kubeadm", "-name", f"before-{VERSION}-*.db").split() for node in CONTROL_PLANES}
     holders = [node for node in CONTROL_PLANES if snapshots[node]]
     assert len(holders) >= 2, snapshots
-
     cluster.inventory.describe(CORRECTED)
     cluster.run("restore", restore=f"{holders[0]}:{snapshots[holders[0]][0]}", restore_over="kubernetes")
     assert_version(PREVIOUS_VERSION)
     assert_healthy(cluster)
+
+
+@pytest.mark.needs(CORRECTED)
+def test_killed_three_times_on_control_planes_and_twice_on_workers_it_is_completed(cluster):
+    client.run_served_pods()
+    cluster.inventory.describe(UPGRADED)
+    for moment in list(MOMENTS)[1:]:
+        kill(upgrade_until(cluster, moment)[0])
+    cluster.run("upgrade")
+    assert_upgraded(cluster)
