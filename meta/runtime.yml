@@ -476,7 +476,9 @@ import_redirection:
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.endpoint_checks:
     redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.endpoint_checks
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.etcd_topology:
-    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.etcd_topology
+    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.etcd.topology
+  ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.etcd_topology:
+    redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.etcd.topology
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.etcd_upkeep:
     redirect: ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.etcd_defragment.plan
   ansible_collections.quorum.kubeadm.plugins.plugin_utils.failover:

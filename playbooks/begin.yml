@@ -3,7 +3,7 @@
 # Follows look.yml in a procedure that works on one node at a time: lists the nodes, and acquires the Lease that keeps other procedures out.
 # `todo` are the hosts that need work, if the plan does not know them. A playbook that does this twice names its second `round`, the suffix of its groups.
 - name: Start the procedure
-  hosts: "{{ everybody | default('control_planes:workers:proxies') }}"
+  hosts: "{{ everybody if everybody is defined else hostvars | default({}) | quorum.kubeadm.with_etcd_hosts }}"
   gather_facts: false
   any_errors_fatal: true
   vars:
@@ -63,7 +63,8 @@
         - name: Queue the nodes
           ansible.builtin.add_host:
             name: "{{ item }}"
-            groups: "{{ plan.visits[item].control_plane | ternary('visited_control_planes', 'visited_workers') }}{{ round | default('') }}"
+            # Dedicated etcd hosts are visited one at a time too, before the control planes.
+            groups: "{{ (item in walk.visits.workers) | ternary('visited_workers', 'visited_control_planes') }}{{ round | default('') }}"
             # All that a node has which the cluster alone knows.
             planned: "{{ (item in hostvars) | ternary(omit, planned) }}"
             walk: "{{ (item in hostvars) | ternary(omit, walk) }}"

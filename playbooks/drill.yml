@@ -24,5 +24,6 @@
         drill_nodes: "{{ plan.nodes }}"
         drill_proxies: "{{ plan.proxies }}"
         drill_foreign_proxies: "{{ plan.endpoint.balanced }}"
+        drill_stacked_etcd: "{{ plan.etcd.stacked }}"
         drill_state_file: "{{ plan.vrrp.state_file }}"
       run_once: true

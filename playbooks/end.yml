@@ -3,7 +3,7 @@
 # Follows visits.yml, whatever has happened: reports the downtime, releases the Lease, and fails if the work on a node failed.
 # `uncordon_advice` is a further way to return a node to service, if the procedure has one; {hosts} is replaced by the hosts.
 - name: Finish the procedure
-  hosts: "{{ everybody | default('control_planes:workers:proxies') }}"
+  hosts: "{{ everybody if everybody is defined else hostvars | default({}) | quorum.kubeadm.with_etcd_hosts }}"
   gather_facts: false
   # No rescue and no always would be reached otherwise.
   ignore_unreachable: true

@@ -5,15 +5,19 @@
   # Fails where the inventory has nobody to look at: Ansible would skip every play and end well.
   hosts: "{{ everybody if everybody is defined else lookup('quorum.kubeadm.cluster_hosts') }}"
   gather_facts: false
+  vars:
+    __look_groups: "{{ ['control_planes', 'proxies'] + (cluster_etcd_topology | default('') | string | trim | lower == 'dedicated') | ternary(['etcd'], []) }}"
   tasks:
     - name: Gather facts about the hosts
       quorum.kubeadm.cluster_host_info:
+      # An inventory may have a group etcd that is not ours to connect to.
+      when: "'etcd' not in group_names or group_names | intersect(__look_groups + ['workers']) | length > 0"
       register: found
 
     - name: Gather facts about control planes and proxies outside --limit
       quorum.kubeadm.cluster_host_info:
-      # The control planes, to find one that lets others join, and the proxies, to know how they reach each other.
-      loop: "{{ (groups['control_planes'] | default([]) + groups['proxies'] | default([])) | unique | difference(ansible_play_hosts_all) }}"
+      # The control planes, to find one that lets others join; the proxies and etcd hosts, to know how they reach each other.
+      loop: "{{ __look_groups | select('in', groups) | map('extract', groups) | flatten | unique | difference(ansible_play_hosts_all) }}"
       delegate_to: "{{ item }}"
       run_once: true
       register: elsewhere

@@ -45,7 +45,7 @@
     work: ../remove_node/work.yml
 
 - name: Update the remaining hosts
-  hosts: control_planes:workers:proxies
+  hosts: "{{ hostvars | default({}) | quorum.kubeadm.with_etcd_hosts }}"
   gather_facts: false
   vars:
     plan: "{{ planned.plan }}"

@@ -6,24 +6,25 @@
     procedure: renew_certificates
 
 - name: Recover nodes whose certificates have expired
-  hosts: control_planes:workers
+  hosts: "{{ hostvars | default({}) | quorum.kubeadm.with_etcd_hosts('control_planes:workers') }}"
   gather_facts: false
   any_errors_fatal: true
   vars:
     plan: "{{ planned.plan }}"
     gone: "{{ plan.expired.control_planes + plan.expired.workers }}"
+    silent: "{{ plan.expired.control_planes + plan.expired.etcd | default([]) }}"
   tasks:
-    # Nobody is served by these control planes: they need not take turns.
+    # Nobody is served by these control planes and etcd hosts: they need not take turns.
     - name: Renew the control plane certificates
       quorum.kubeadm.kubeadm_certificates:
         cluster_configuration: "{{ plan.kubeadm.cluster_configuration }}"
-      when: inventory_hostname in plan.expired.control_planes
+      when: inventory_hostname in silent
 
     - name: Restart the control plane components
       quorum.kubeadm.static_pods:
         # They also wait for each other.
         timeout: 300
-      when: inventory_hostname in plan.expired.control_planes
+      when: inventory_hostname in silent
 
     - name: Request new client certificates for the workers
       ansible.builtin.include_tasks: tasks/renew_certificates/request.yml

@@ -6,7 +6,7 @@
     procedure: reset
 
 - name: Reset all hosts of the cluster
-  hosts: control_planes:workers:proxies
+  hosts: "{{ hostvars | default({}) | quorum.kubeadm.with_etcd_hosts }}"
   gather_facts: false
   any_errors_fatal: true
   vars:

@@ -60,12 +60,12 @@
       when: "'balancer' in ways"
 
 - name: Prepare the nodes
-  hosts: control_planes:workers
+  hosts: "{{ hostvars | default({}) | quorum.kubeadm.with_etcd_hosts('control_planes:workers') }}"
   gather_facts: false
   any_errors_fatal: true
   vars:
     plan: "{{ planned.plan }}"
-    node: "{{ plan.nodes[inventory_hostname] }}"
+    node: "{{ plan.nodes[inventory_hostname] | default(plan.etcd_hosts[inventory_hostname]) }}"
   tasks:
     # The plan has checked what the roles are given; their own check of it would be one more task on every host.
     - name: Prepare the operating system
@@ -102,7 +102,7 @@
   any_errors_fatal: true
   vars:
     plan: "{{ planned.plan }}"
-    node: "{{ plan.nodes[inventory_hostname] }}"
+    node: "{{ plan.nodes[inventory_hostname] | default(plan.etcd_hosts[inventory_hostname]) }}"
   tasks:
     - name: Configure and restart containerd
       ansible.builtin.include_tasks: tasks/nodes/containerd.yml
@@ -113,12 +113,12 @@
       ansible.builtin.import_tasks: tasks/nodes/containerd_serves.yml
 
 - name: Install Kubernetes on the nodes
-  hosts: control_planes:workers
+  hosts: "{{ hostvars | default({}) | quorum.kubeadm.with_etcd_hosts('control_planes:workers') }}"
   gather_facts: false
   any_errors_fatal: true
   vars:
     plan: "{{ planned.plan }}"
-    node: "{{ plan.nodes[inventory_hostname] }}"
+    node: "{{ plan.nodes[inventory_hostname] | default(plan.etcd_hosts[inventory_hostname]) }}"
   tasks:
     - name: Install Kubernetes
       ansible.builtin.import_tasks: tasks/nodes/kubernetes.yml
@@ -133,7 +133,7 @@
       vars:
         kubeadm_patches_files: "{{ node.patches }}"
       # Also where those of an earlier run are to go.
-      when: (node.patches + found.node.patches) | length > 0
+      when: (node.patches + found.node.patches) | length > 0 and inventory_hostname in plan.nodes
 
     - name: Write the control plane files
       ansible.builtin.import_tasks: tasks/nodes/control_plane_files.yml
@@ -147,7 +147,7 @@
         etcd_snapshots_schedule: "{{ plan.inputs.snapshot_schedule }}"
         etcd_snapshots_keep: "{{ plan.inputs.snapshot_keep }}"
       # Also where the schedule of an earlier run is to go.
-      when: node.control_plane and (plan.inputs.snapshot_schedule | length > 0 or found.node.snapshots.scheduled)
+      when: node.runs_etcd and (plan.inputs.snapshot_schedule | length > 0 or found.node.snapshots.scheduled)
 
 - name: Set up the control plane endpoint
   hosts: "{{ hostvars | default({}) | quorum.kubeadm.planned_hosts('unnamed', 'proxies', 'reporters', 'primary') }}"
@@ -162,23 +162,27 @@
 
 # Above all for a restore, which would stop the other control planes although the primary has not read the snapshot.
 - name: Check that every host is prepared
-  hosts: control_planes:workers:proxies
+  hosts: "{{ hostvars | default({}) | quorum.kubeadm.with_etcd_hosts }}"
   gather_facts: false
   tasks:
     - name: Check that no host has failed
       ansible.builtin.import_tasks: tasks/nodes/none_failed.yml
 
 - name: Initialise the cluster
-  hosts: control_planes
+  hosts: "{{ hostvars | default({}) | quorum.kubeadm.with_etcd_hosts('control_planes') }}"
   gather_facts: false
   any_errors_fatal: true
   vars:
     plan: "{{ planned.plan }}"
-    node: "{{ plan.nodes[inventory_hostname] }}"
+    node: "{{ plan.nodes[inventory_hostname] | default(plan.etcd_hosts[inventory_hostname]) }}"
   tasks:
     - name: Restore the control planes from the snapshot
       ansible.builtin.include_tasks: tasks/restore/control_planes.yml
       when: plan.restore is not none
+
+    - name: Start the members of the dedicated etcd
+      ansible.builtin.include_tasks: tasks/etcd/members.yml
+      when: plan.restore is none and plan.etcd.joining | length > 0
 
     - name: Initialise the first control plane
       ansible.builtin.include_role:
@@ -280,7 +284,7 @@
             trouble: "{{ ansible_failed_result.msg }}"
 
 - name: Finish
-  hosts: control_planes:workers
+  hosts: "{{ hostvars | default({}) | quorum.kubeadm.with_etcd_hosts('control_planes:workers') }}"
   gather_facts: false
   any_errors_fatal: true
   vars:
@@ -302,6 +306,10 @@
     - name: Check that no host has failed
       ansible.builtin.import_tasks: tasks/nodes/none_failed.yml
 
+    - name: Copy etcd's CA to the control planes
+      ansible.builtin.include_tasks: tasks/etcd/control_planes.yml
+      when: plan.etcd.needing_authority | length > 0 and not ansible_check_mode
+
     - name: Configure approval of kubelet serving certificates on every control plane
       ansible.builtin.include_role:
         name: quorum.kubeadm.kubelet_certificates
@@ -309,7 +317,7 @@
       vars:
         kubelet_certificates_state: "{{ plan.kubelet_certificates.requested | ternary('present', 'absent') }}"
       when: >-
-        plan.nodes[inventory_hostname].control_plane
+        inventory_hostname in plan.nodes and plan.nodes[inventory_hostname].control_plane
         and (plan.kubelet_certificates.requested or plan.kubelet_certificates.approver_goes)
 
     - name: Wait for the serving certificates of new kubelets
@@ -319,7 +327,7 @@
         msg: >-
           The kubelet has no serving certificate: `kubectl get csr` shows its request, and `journalctl -u quorum-kubelet-certificates` on a control
           plane why it was not approved.
-      when: plan.kubelet_certificates.required and (plan.initialise or inventory_hostname in plan.joining)
+      when: plan.kubelet_certificates.required and inventory_hostname in plan.nodes and (plan.initialise or inventory_hostname in plan.joining)
 
     - name: Wait until every node is Ready
       quorum.kubeadm.wait_for_cluster:

@@ -7,7 +7,7 @@
     procedure: verify
 
 - name: Verify the cluster
-  hosts: control_planes:workers:proxies
+  hosts: "{{ hostvars | default({}) | quorum.kubeadm.with_etcd_hosts }}"
   gather_facts: false
   vars:
     plan: "{{ planned.plan }}"

@@ -9,7 +9,7 @@
   ignore_unreachable: true
   vars: &visit
     plan: "{{ planned.plan }}"
-    node: "{{ plan.nodes[inventory_hostname] }}"
+    node: "{{ plan.nodes[inventory_hostname] | default(plan.etcd_hosts[inventory_hostname]) }}"
   tasks: &visits
     - name: Work on the node
       ansible.builtin.include_tasks: tasks/maintenance/visit.yml

@@ -21,8 +21,10 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.secret_modules import hidden
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_conversion import to_bool, to_int
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import Groups
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import read_inputs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import PREFIX
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.other_variables import unread
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.etcd.topology import ETCD_TOPOLOGIES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import ControllerFiles, Procedure
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure_run import judge, this_run
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Request
@@ -66,6 +68,8 @@ class ActionModule(ControllerAction):
         members = {name: task_vars["groups"].get(name, []) if arguments[name] is None else arguments[name] for name in Groups._fields}
         groups = Groups(**{name: [str(host) for host in hosts] for name, hosts in members.items()})
         hosts = [host for group in groups for host in group]
+        etcd_hosts = self._etcd_hosts(hosts, task_vars)
+        hosts += etcd_hosts
         looked = {host: plain(task_vars["hostvars"][host].get(arguments["facts_variable"])) or {} for host in hosts}
         looked |= {str(item["item"]): plain(item) for item in arguments["found_elsewhere"]}
         own, living, on_command_line = this_run(), plain(arguments["cluster"]), frozenset(load_extra_vars(self._loader))
@@ -73,6 +77,7 @@ class ActionModule(ControllerAction):
         run = task_vars.get("ansible_play_hosts_all", hosts) if procedure.needs_hosts else ()
         request = Request(
             groups=groups,
+            etcd_hosts=etcd_hosts,
             run=frozenset(run if arguments["run_hosts"] is None else arguments["run_hosts"]),
             variables=self._variables(hosts, task_vars, others),
             unread=others,
@@ -105,6 +110,14 @@ class ActionModule(ControllerAction):
         for line in plan["summary"]:
             Display().display(line)
         return hidden({"changed": False, "plan": plan_keys.planned(self._task.args, plan, request.found), "warnings": plan["warnings"]})
+
+    def _etcd_hosts(self, hosts: list[str], task_vars: dict[str, Any]) -> list[str]:
+        """The group etcd, if the topology uses it; the plan says what is wrong with that input."""
+        group = [str(host) for host in task_vars["groups"].get("etcd", [])]
+        if not group or not hosts:
+            return []
+        topology = read_inputs(self._variables([hosts[0], group[0]], task_vars, ())).cluster.etcd_topology
+        return group if ETCD_TOPOLOGIES[topology].dedicated else []
 
     def _text(self, path: str) -> str:
         try:

@@ -43,7 +43,7 @@ class ActionModule(ControllerAction):
 
     def work(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         plan = arguments["plan"]
-        hosts = dict.fromkeys([*plan["nodes"], *plan["proxies"]])
+        hosts = dict.fromkeys([*plan["nodes"], *plan["proxies"], *plan.get("etcd_hosts", ())])
 
         def told(variable: str, proof: str) -> dict[str, Any]:
             return registered(task_vars, hosts, variable, proof)

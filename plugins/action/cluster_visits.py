@@ -11,7 +11,7 @@ from ansible.utils.display import Display
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.registry import PROCEDURES
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.visits import lines, visits
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.visits import all_hosts, lines, visits
 
 OUTAGE = "the API is unavailable whenever its etcd or API server is. A restart of etcd can take a minute or more."
 
@@ -36,6 +36,8 @@ class ActionModule(ControllerAction):
         # A change of the endpoint has its downtime in its own plan.
         if len(plan["order"]["control_planes"]) == 1 and procedure.walks and not procedure.changes_endpoint:
             said += [f"Downtime: {host} is the only control plane, so {OUTAGE}" for host in made["control_planes"]]
+        if 0 < len(plan.get("etcd_hosts", ())) < 3 and made.get("etcd") and procedure.walks and not plan["leaving"]:
+            said.append("Downtime: etcd has fewer than three members, so the API is unavailable whenever one of them is.")
         for line in said:
             Display().display(line)
-        return {"changed": False, "visits": {**made, "nodes": [*made["control_planes"], *made["workers"]]}, "lines": said}
+        return {"changed": False, "visits": {**made, "nodes": all_hosts(made)}, "lines": said}

@@ -31,13 +31,19 @@ class ActionModule(SecretAction):
             try:
                 archive = Archive(Path(arguments["archive"]), lambda text: vault.decrypt(self._loader, text))
                 documents = archive.contents["cluster"]["documents"]
+                etcd = arguments.get("cluster_configuration", {}).get("etcd") or {}
                 for name, document in (("cluster_configuration", documents["cluster"]), ("kubelet_configuration", documents["kubelet"])):
                     arguments[name] = yaml.safe_load(document)
+                # A dedicated etcd may have other addresses now. Its first host gets the data, and the control plane the keys.
+                dedicated = "external" in (arguments["cluster_configuration"].get("etcd") or {})
+                if dedicated:
+                    arguments["cluster_configuration"]["etcd"] = etcd
                 if arguments["phase"] == "prepared" and not self._task.check_mode:
-                    # Before anything is brought that could fill the disk of an etcd.
-                    self.secretly("kubeadm_restore", {**arguments, "_size": archive.description["size"]}, task_vars)
-                    self._bring(archive, task_vars)
-                    arguments["_files"] = archive.contents["files"]
+                    if "external" not in etcd:
+                        # Before anything is brought that could fill the disk of an etcd.
+                        self.secretly("kubeadm_restore", {**arguments, "_size": archive.description["size"]}, task_vars)
+                        self._bring(archive, task_vars)
+                    arguments["_files"] = {} if dedicated and "external" not in etcd else archive.contents["files"]
             except RefusedValue as error:
                 raise AnsibleActionFail(str(error)) from error
         return {**result, **self.secretly("kubeadm_restore", arguments, task_vars)}

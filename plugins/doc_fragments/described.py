@@ -50,4 +50,9 @@ options:
     description: Whether the node is a control plane.
     type: bool
     default: false
+  etcd_only:
+    description: Whether the host is a dedicated etcd host, which has the kubelet's files and etcd's manifest.
+    type: bool
+    default: false
+    version_added: 0.6.0
 """

@@ -39,7 +39,8 @@ from typing import Any
 def containerd_restarts(hostvars: Mapping[str, Mapping[str, Any]]) -> dict[str, list[str]]:
     """Workers come first: a configuration that does not work costs least there."""
     results = {str(host): result for host in hostvars for result in [hostvars[host].get("containerd_configured")] if result}
-    nodes = hostvars[next(iter(results))]["planned"]["plan"]["nodes"] if results else {}
+    plan = hostvars[next(iter(results))]["planned"]["plan"] if results else {}
+    nodes = {**plan.get("nodes", {}), **plan.get("etcd_hosts", {})}
     members = sorted((host for host in results if nodes[host]["keeps_containerd"]), key=lambda host: bool(nodes[host]["control_plane"]))
     pending = [host for host in members if results[host].get("changed")]
     return {"pending": pending, "others": [host for host in members if pending and host not in pending]}

@@ -32,6 +32,11 @@ options:
     description: How many rounds of each.
     type: int
     default: 1
+  stacked_etcd:
+    description: Whether etcd runs on the control planes. If not, its faults are left out.
+    type: bool
+    default: true
+    version_added: 0.6.0
 """
 
 EXAMPLES = r"""
@@ -49,11 +54,11 @@ _value:
 """
 
 
-def drill_rounds(faults: Sequence[str], repeats: int = 1) -> list[tuple[int, str]]:
+def drill_rounds(faults: Sequence[str], repeats: int = 1, stacked_etcd: bool = True) -> list[tuple[int, str]]:
     """The rounds, each with its number and its fault."""
     asked = {current_fault(fault): fault for fault in faults}
     try:
-        return [(repeat, asked.get(fault, fault)) for repeat, fault in rounds_of([current_fault(fault) for fault in faults], int(repeats))]
+        return [(repeat, asked.get(fault, fault)) for repeat, fault in rounds_of([current_fault(fault) for fault in faults], int(repeats), stacked_etcd)]
     except RefusedValue as error:
         raise AnsibleFilterError(str(error)) from error
 

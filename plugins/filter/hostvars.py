@@ -20,12 +20,22 @@ def serving(
     return [host for host, result in results.items() if result.get("node", {}).get("api_ready", False)]
 
 
-def planned_hosts(hostvars: Mapping[str, Mapping[str, Any]], *fields: str) -> list[str]:
-    """The hosts that fields of the plan name, each once: lists, or dictionaries by host, or one host."""
+def _plan(hostvars: Mapping[str, Mapping[str, Any]]) -> Mapping[str, Any]:
     plans = (hostvars[host].get("planned") for host in hostvars)
     plan: Mapping[str, Any] = next((planned["plan"] for planned in plans if planned), {})
+    return plan
+
+
+def planned_hosts(hostvars: Mapping[str, Mapping[str, Any]], *fields: str) -> list[str]:
+    """The hosts that fields of the plan name, each once: lists, or dictionaries by host, or one host."""
+    plan = _plan(hostvars)
     named = [[plan[field]] if isinstance(plan[field], str) else plan[field] for field in fields if plan]
     return list(dict.fromkeys(str(host) for hosts in named for host in hosts))
+
+
+def with_etcd_hosts(hostvars: Mapping[str, Mapping[str, Any]], pattern: str = "control_planes:workers:proxies") -> list[str]:
+    """A host pattern, and the dedicated etcd hosts of the plan, also those that leave."""
+    return [pattern, *(str(host) for host in _plan(hostvars).get("order", {}).get("etcd", []) if host in hostvars)]
 
 
 def visited_at_once(hostvars: Mapping[str, Mapping[str, Any]]) -> int:
@@ -70,4 +80,5 @@ class FilterModule:
             "still_cordoned": still_cordoned,
             "visited_at_once": visited_at_once,
             "why_failed": why_failed,
+            "with_etcd_hosts": with_etcd_hosts,
         }

@@ -11,7 +11,7 @@ version_added: 0.2.0
 author: Quorum contributors (@quorum)
 description:
   - Internal to this collection's playbooks and roles.
-  - Returns the groups that this collection's playbooks work on, for C(hosts) of a play.
+  - Returns the groups that this collection's playbooks work on, for C(hosts) of a play; C(etcd) only if it has hosts.
   - Fails where the run would end well because it does nothing - without an inventory, with hosts in other groups only, or with options that pass over the plan.
     Ansible itself skips a play without hosts.
   - What is wrong is printed, since Ansible adds the place in the playbook to the message of an error.
@@ -102,7 +102,9 @@ class LookupModule(LookupBase):  # type: ignore[misc]  # the base class is untyp
                 raise AnsibleLookupError(f"{len(problems)} problem{'s' if len(problems) > 1 else ''}; the lines above say what to write or do")
             for warning in [*inventory_groups.warnings(groups), *self._unread(groups, started.sources)]:
                 Display().warning(warning)
-        return [":".join(Groups._fields)]
+        # Variables of the inventory are not known yet, so the first play skips these hosts if the topology does not use them.
+        etcd = ["etcd"] if (variables or {}).get("groups", {}).get("etcd") else []
+        return [":".join([*Groups._fields, *etcd])]
 
     def _unreadable(self, groups: Mapping[str, Sequence[str]], sources: Sequence[str]) -> Iterator[Problem]:
         """Files of variables that Ansible is going to read for hosts of the cluster, and cannot: its own error does not say where they are."""

@@ -135,6 +135,10 @@ cluster:
           quota: 2147483648
           leader: true
           alarms: []
+    external_etcd:
+      description: The C(members) of an external etcd, as in RV(cluster.etcd_members), and the C(problem) if they are not known. Only for such a cluster.
+      type: dict
+      version_added: 0.6.0
     etcd_problem:
       description: Why etcd could not be asked, or None.
       type: str
@@ -181,7 +185,7 @@ from typing import Any, Callable
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd, external
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import (
     NAMED,
     Cluster,
@@ -195,6 +199,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.drain_facts import DrainFacts, read_drain_facts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError, KubernetesObject, may_pass
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.bootstrap_tokens import SECRET_TYPE
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import read_external
 
 ROOT = Path("/")
 NODES = "/api/v1/nodes"
@@ -237,10 +242,13 @@ def cluster(kubectl: Kubectl, root: Path = ROOT, asker: Callable[[Path], etcd.As
         tokens = side_by_side.submit(lambda: list(kubectl.pages("/api/v1/namespaces/kube-system/secrets", f"type={SECRET_TYPE}")))
         pools = side_by_side.submit(calico_pools, kubectl)
         members = side_by_side.submit(etcd_members, root, asker)
+        elsewhere = side_by_side.submit(external.read, named, root) if (named := read_external(root)) else None
         budgets = side_by_side.submit(lambda: strict_budgets(kubectl.pages(BUDGETS)))
     found = parse_cluster(nodes.result(), [*objects.result(), *tokens.result()])
     found["strict_budgets"] = budgets.result()
     found["calico_pools"] = pools.result()
+    if elsewhere:
+        found["external_etcd"] = elsewhere.result()
     try:
         found["etcd_members"] = members.result()
     except (etcd.EtcdError, OSError) as error:

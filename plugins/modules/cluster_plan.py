@@ -173,7 +173,7 @@ plan:
     order:
       description: >-
         All nodes in the order in which they are visited by a procedure that works on one after the other, C(control_planes) with etcd's leader second to
-        last and the active router last, and C(workers).
+        last and the active router last, and C(workers). Dedicated C(etcd) hosts, if there are any, come before them.
       type: dict
       sample: {control_planes: [cp1, cp3, cp2], workers: [w1, w2, w3]}
     visits:
@@ -250,11 +250,22 @@ plan:
           that it knows by C(/etc/hosts)), C(sysctls), C(keeps_containerd), whether its containerd stays as it is, C(left_to_upgrade), whether
           Kubernetes' programs do because an upgrade is under way, their C(version), the C(bundle_path) of it, C(sandbox_image),
           C(existing_programs), whether someone else has installed those, C(existing_runtime), the CRI socket of a runtime that is left alone,
-          C(upgrade_configuration), what C(kubeadm upgrade) is told,
+          C(runs_etcd), whether it has an etcd member, C(upgrade_configuration), what C(kubeadm upgrade) is told,
           C(marks), the labels and taints of the inventory that the node has or gets, C(patches) for kubeadm and C(files) for API servers (C(path) and
           C(content)), C(encryption), the providers that its API server begins with, C(init_configuration) and C(join_configuration), what C(kubeadm init), or
           its phases, and C(kubeadm join) are told of it.
       type: dict
+    etcd_hosts:
+      description: The dedicated etcd hosts, each as in RV(plan.nodes) and with a C(cluster_configuration) of its own.
+      type: dict
+      version_added: 0.6.0
+    etcd:
+      description:
+        - Whether etcd is C(stacked), and whether it is C(ours) to run.
+        - For a dedicated etcd, the hosts that are C(joining), in that order; by etcd host, another one that is C(serving); the host that has the
+          C(authority), which is etcd's CA with its key; and the control planes C(needing_authority).
+      type: dict
+      version_added: 0.6.0
     proxies:
       description:
         - By host that serves the endpoint, its C(address) for VRRP, the C(listen_address) of HAProxy, the C(interface) of the virtual IP,

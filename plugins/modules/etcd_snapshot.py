@@ -14,6 +14,7 @@ author: Quorum contributors (@quorum)
 description:
   - Fetches a snapshot of the local member through etcd's JSON gateway, and verifies the hash that etcd appends. The file exists only when it is complete, and
     C(etcdutl snapshot restore) accepts it.
+  - On a control plane with an external etcd, it asks a healthy member with the API server's client certificate, and ignores O(trial).
   - Like etcd's own files, the snapshot contains all of the cluster's data, including Secrets. It is written with mode 0600 to a directory that only root can
     read.
 extends_documentation_fragment: quorum.kubeadm.attributes.changes
@@ -103,12 +104,13 @@ from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcdutl
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcdutl, external
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner, run
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import client, local_endpoints
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd_snapshot import SnapshotError, fetch, surplus
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import EtcdError, client, local_endpoints
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd_snapshot import SnapshotError, fetch, revision, surplus
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import BusyError, exclusively
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import read_images
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import read_external
 
 ROOT = Path("/")
 # The module of a killed run goes on, and would remove the files of the next run as surplus.
@@ -147,21 +149,27 @@ def main() -> None:
     now = datetime.now(timezone.utc)
     path = directory / f"{params['name']}-{now:%Y%m%dT%H%M%SZ}.db"
     told = {"path": str(path), "where": f"{socket.gethostname()}:{path}", "taken": f"{now:%Y-%m-%dT%H:%M:%SZ}"}
-    endpoints = local_endpoints(ROOT)
-    if not endpoints:
-        module.fail_json(msg="no member of etcd runs on this node: run this on a control plane that has one")
+    elsewhere = read_external(ROOT)
+    if not elsewhere and not local_endpoints(ROOT):
+        module.fail_json(msg="this host has neither an etcd member nor an API server: run this on a control plane")
+    # etcdutl comes from the image of this host's member.
+    trial = params["trial"] and not elsewhere
     if module.check_mode:
         module.exit_json(changed=True, **told, size=None, sha256=None, revision=None, keys=None, removed=[])
     try:
         with exclusively(ROOT, lock=LOCK):
-            written = fetch(endpoints[0], path, client(ROOT), params["timeout"], copies=2 if params["trial"] else 1)
-            status = tried(path, run) if params["trial"] else None
+            if elsewhere:
+                written = external.fetch_snapshot(elsewhere, path, params["timeout"], ROOT)
+            else:
+                written = fetch(local_endpoints(ROOT)[0], path, client(ROOT), params["timeout"], copies=2 if trial else 1)
+            status = tried(path, run) if trial else None
+            last = status.revision if status else revision(path) if elsewhere else None
             old = surplus(directory, f"{params['name']}-", max(params["keep"], 1))
             for snapshot in old:
                 snapshot.unlink()
     except BusyError as error:
         module.fail_json(msg=f"an earlier run is still taking a snapshot here: {', '.join(error.processes)}. Wait for that or stop it, and run again")
-    except (SnapshotError, etcdutl.EtcdutlError, OSError) as error:
+    except (EtcdError, SnapshotError, etcdutl.EtcdutlError, OSError) as error:
         module.fail_json(msg=f"no snapshot of etcd could be taken: {error}")
     module.exit_json(
         changed=True,
@@ -169,7 +177,7 @@ def main() -> None:
         # As Ansible itself says it of a result that has a path.
         size=path.stat().st_size,
         sha256=written.sha256,
-        revision=status.revision if status else None,
+        revision=last,
         keys=status.keys if status else None,
         removed=[str(snapshot) for snapshot in old],
     )

@@ -132,6 +132,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_ou
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import KubeadmError, kubeadm, own_version
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import LONGEST_PAUSE, Kubectl, KubectlError, may_pass
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import PKI, ApiServer, certificates_dir
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import read_external
 
 ROOT = Path("/")
 IN_KUBE_SYSTEM = ("--namespace", "kube-system")
@@ -157,7 +158,10 @@ def certificate_documents(params: Mapping[str, Any], server: ApiServer, version:
     """Build the documents for `kubeadm init phase upload-certs`, which on hosts with several networks needs the local address."""
     directory = certificates_dir(root)
     elsewhere = {} if directory == PKI else {"certificatesDir": f"/{directory}"}
-    return [config.init_configuration(_local(params, server), key), _cluster_document(version) | elsewhere]
+    # kubeadm uploads other files for an external etcd, and a node that joins requires them.
+    external = read_external(root)
+    etcd = {"etcd": {"external": external}} if external else {}
+    return [config.init_configuration(_local(params, server), key), _cluster_document(version) | elsewhere | etcd]
 
 
 def _local(params: Mapping[str, Any], server: ApiServer) -> config.Document:

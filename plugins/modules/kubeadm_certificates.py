@@ -92,6 +92,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_ru
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.kubeconfig_copies import update_copies
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.kubelet_serving import SELF_SIGNED
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certificates import (
+    ETCD_CLIENT,
     KUBELET_CLIENT,
     KUBELET_SERVER,
     RENEWED_BY_KUBEADM,
@@ -103,6 +104,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certific
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import (
     CA_KEY,
     CERTIFICATE_DATA,
+    ETCD_CA_KEY,
     KEY_DATA,
     KUBELET_CERTIFICATE,
     KUBELET_KUBECONFIG,
@@ -111,6 +113,8 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state i
 )
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import NotUp
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import replace
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.authority import as_stacked
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import is_dedicated, read_external
 
 ROOT = Path("/")
 # Beside what a kubelet signed for itself, until it has made its next one: a run that is killed in between is seen by it.
@@ -179,11 +183,13 @@ def certificates(params: Mapping[str, Any], check_mode: bool, runner: Runner, ro
     """Renew what is to be renewed."""
     now, every = datetime.now(timezone.utc), params["renew"] == "all"
     found = read_certificates(root)
-    if not (root / KUBELET_KUBECONFIG).exists():
+    if not (root / KUBELET_KUBECONFIG).exists() and not is_dedicated(root):
         raise Refused("this host belongs to no cluster: there is nothing to renew")
     signs = located(root, CA_KEY).exists()
-    names = wanted(found, every, now)
-    if names and not signs:
+    signs_for_etcd = located(root, ETCD_CA_KEY).exists()
+    # The client certificate for someone else's etcd is theirs to renew.
+    names = [name for name in wanted(found, every, now) if signs_for_etcd or name != ETCD_CLIENT or not read_external(root)]
+    if names and not signs and not is_dedicated(root):
         raise Refused(f"{', '.join(names)} cannot be renewed here, since {located(root, CA_KEY)} is not on this host: renew them by the CA that signed them")
     by_path = {one["path"]: one for one in found}
     client, own = by_path.get(f"/{KUBELET_CERTIFICATE}"), by_path.get(f"/{SELF_SIGNED}")
@@ -193,7 +199,8 @@ def certificates(params: Mapping[str, Any], check_mode: bool, runner: Runner, ro
     stdout = stderr = ""
     if not check_mode:
         given = documents(params, runner) if names or renew_client else []
-        for name in ["all"] if names and every else names:
+        given = as_stacked(given) if signs_for_etcd else given
+        for name in ["all"] if names and every and signs else names:
             result = kubeadm(runner, ["certs", "renew", name], given)
             stdout, stderr = stdout + result.stdout, stderr + result.stderr
         if renew_client:

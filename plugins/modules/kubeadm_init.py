@@ -178,6 +178,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state i
     read_authority,
     read_traces,
 )
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import authority as etcd_authority, external
 
 ROOT = Path("/")
 AUTHORITY = ["init", "phase", "certs", "ca"]
@@ -308,10 +309,13 @@ def initialise(params: Mapping[str, Any], check_mode: bool, runner: Runner, root
     stdout = stderr = ""
     join: JoinFacts | None = None
     if needed and not check_mode:
+        external.refuse_another_cluster(wanted[1], root)
         with unfinished("init", root):
             if must_reset:
-                reset(runner, wanted[0]["nodeRegistration"]["criSocket"], keep_authority=traces.ca_key, root=root)
+                dedicated = etcd_authority.signs_for(wanted[1], root)
+                reset(runner, wanted[0]["nodeRegistration"]["criSocket"], keep_authority=traces.ca_key, root=root, keep_etcd_authority=dedicated)
             set_orphaned_key_aside(root)
+            etcd_authority.issue_client(wanted[:2], runner, root)
             result = kubeadm(runner, arguments, wanted)
         stdout, stderr = result.stdout, result.stderr
         join = join_facts(stdout)

@@ -15,6 +15,8 @@ description:
   - Restores an etcd snapshot on a node, with the cluster's CAs and keys, and runs C(kubeadm init) on that data. The node gets new certificates, so its name
     and address may differ from before.
   - Runs in two steps, so that errors appear before the old control planes are stopped.
+  - With C(etcd.external) in O(cluster_configuration), the node gets only the keys. O(phase=prepared) on a dedicated etcd host restores the data there, for
+    M(quorum.kubeadm.kubeadm_etcd).
   - Afterwards the cluster has one control plane. The snapshot's records of the others are deleted, so that they can join again.
 extends_documentation_fragment:
   - quorum.kubeadm.attributes.changes
@@ -104,7 +106,7 @@ from typing import Any, Mapping
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster import procedure_lease
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd_snapshot, etcdutl
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import authority, etcd_snapshot, etcdutl
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import restored_node
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_config as config
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import wait_ready
@@ -165,6 +167,11 @@ def has_hash(snapshot: Path) -> bool:
     return snapshot.stat().st_size % etcd_snapshot.PAGE == etcd_snapshot.HASH
 
 
+def has_external_etcd(params: Mapping[str, Any]) -> bool:
+    """Tell whether the data go to another host, so that this one needs only the keys."""
+    return "external" in (params["cluster_configuration"].get("etcd") or {})
+
+
 def prepare(params: Mapping[str, Any], check_mode: bool, runner: Runner, root: Path = ROOT) -> dict[str, Any]:
     """Restore the snapshot into a directory of its own."""
     if check_mode:
@@ -172,10 +179,14 @@ def prepare(params: Mapping[str, Any], check_mode: bool, runner: Runner, root: P
     if params["_size"]:
         restored_node.require_room(root, params["_size"])
         return {"changed": False, "revision": None}
-    if params["path"]:
-        restored_node.stage_own(root, params["path"])
-    else:
+    if not params["path"]:
         restored_node.stage_files(root, params["_files"])
+    elif has_external_etcd(params):
+        restored_node.stage_own_keys(root)
+    else:
+        restored_node.stage_own(root, params["path"])
+    if has_external_etcd(params):
+        return {"changed": True, "revision": None}
     staged = root / restored_node.STAGED.lstrip("/")
     snapshot = staged / restored_node.SNAPSHOT
     with etcdutl.etcdutl(etcd_image(runner, documents(params)), runner, root) as program:
@@ -194,7 +205,8 @@ def start(params: Mapping[str, Any], check_mode: bool, runner: Runner, root: Pat
         return {"changed": True, "diff": config.difference(" ".join(["kubeadm", *arguments]), wanted)}
     with unfinished("init", root):
         if has_snapshot:
-            restored_node.begin(root)
+            restored_node.begin(root, with_data=not has_external_etcd(params))
+            authority.issue_client(wanted[:2], runner, root)
         result = kubeadm(runner, arguments, wanted)
         server = read_api_server(root)
         reason = wait_ready(root, server, READY_SECONDS) if server else "it has no manifest"

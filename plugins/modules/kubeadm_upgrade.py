@@ -56,6 +56,11 @@ options:
     description: Where a snapshot of etcd from before this run is, for the message of a failure.
     type: str
     default: ""
+  certificate_validity:
+    description: The cluster's C(certificateValidityPeriod), for the client certificate of a dedicated etcd, which the module renews because kubeadm does not.
+    type: str
+    default: ""
+    version_added: 0.6.0
   keep_etcd_copy:
     description:
       - Whether the copy of etcd's data that kubeadm makes below C(/etc/kubernetes/tmp) stays when it has succeeded.
@@ -104,7 +109,7 @@ from typing import Any, Callable, Mapping, NoReturn, Sequence, TypedDict
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd, raft_log
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import authority, etcd, raft_log
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet_server
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state import kept_files, old_manifests
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.installation import PAUSE_FLAG
@@ -125,6 +130,8 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state i
     read_images,
 )
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import last_words
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certificates import ETCD_CLIENT
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import read_external
 
 ROOT = Path("/")
 # The components whose images have Kubernetes' own version.
@@ -187,8 +194,8 @@ def keep_old_manifests(root: Path, version: str) -> dict[str, str]:
 def member_answers(root: Path, make_asker: Callable[[Path], etcd.Ask] = etcd.asker) -> bool:
     """Tell whether the etcd member on this node serves."""
     try:
-        return any(str(make_asker(root)(f"{url.rstrip('/')}/health", None).get("health")).lower() == "true" for url in etcd.local_endpoints(root))
-    except (etcd.EtcdError, OSError, AttributeError):
+        return any(etcd.is_healthy(make_asker(root), [url]) for url in etcd.local_endpoints(root))
+    except OSError:
         return False
 
 
@@ -204,7 +211,7 @@ def stop(problem: str, result: Result, root: Path, old: Mapping[str, str], param
     said = [f"{manifests}, and {'its API server serves again' if reason is None else f'its API server is still not ready: {reason}'}."]
     if stays and old_manifests.read_manifests(root).get("etcd") != old.get("etcd"):
         said.append("etcd stays as it is, upgraded, since it serves, and has no way back once all of its members have another minor version.")
-    if params["snapshot"] and (reason or not stays):
+    if params["snapshot"] and (reason or ("etcd" in old and not stays)):
         said.append(f"A snapshot of etcd from before this run is {params['snapshot']}.")
     raise Stopped(f"{problem}\n{' '.join(said)}{words}", result, back, serves=reason is None)
 
@@ -217,6 +224,14 @@ def drop_etcd_tag(kubectl: Kubectl) -> None:
     if changed != document:
         patch = json.dumps({"data": {"ClusterConfiguration": changed}})
         kubectl("--namespace", "kube-system", "patch", "configmap", "kubeadm-config", "--type=merge", f"--patch={patch}")
+
+
+def renew_etcd_client(params: Mapping[str, Any], runner: Runner, root: Path) -> None:
+    """kubeadm renews all other certificates of a control plane during an upgrade, but not the one for a dedicated etcd."""
+    if authority.signs_for({"etcd": {"external": read_external(root)}}, root) and params["configuration"].get("certificateRenewal", True):
+        lifetime = {"certificateValidityPeriod": params["certificate_validity"]} if params["certificate_validity"] else {}
+        given = [config.init_configuration({}), config.cluster_configuration({**lifetime, "kubernetesVersion": f"v{params['version']}"})]
+        kubeadm(runner, ["certs", "renew", ETCD_CLIENT], given)
 
 
 def drop_pause_flag(root: Path, version: str) -> None:
@@ -250,6 +265,7 @@ def upgrade(params: Mapping[str, Any], check_mode: bool, runner: Runner, kubectl
         raft_log.prepare_for_3_7(root)
     if mode == "apply" and params["own_etcd"]:
         drop_etcd_tag(kubectl)
+    renew_etcd_client(params, runner, root)
     old = keep_old_manifests(root, version) if images else {}
     copies = set((root / KUBERNETES).glob(ETCD_COPIES))
     with kubelet_server.elsewhere(runner, root, when=bool(images)):
@@ -290,6 +306,7 @@ def main() -> None:
             "own_etcd": {"type": "bool", "default": False},
             "ready_timeout": {"type": "int", "default": 180},
             "snapshot": {"type": "str", "default": ""},
+            "certificate_validity": {"type": "str", "default": ""},
             "keep_etcd_copy": {"type": "bool", "default": False},
         },
         supports_check_mode=True,

@@ -16,6 +16,7 @@ description:
     without alarms. Returns whether etcd keeps its quorum without this node.
   - Waits until a controller manager and a scheduler hold their leases, because evicted pods are not replaced without them.
   - Runs on a working control plane. Retries for a short time, because API servers are not ready during an etcd election, and then fails with all problems.
+  - On a dedicated etcd host, it checks only etcd.
   - A cluster with one or two etcd members is unavailable during maintenance of a control plane. That is reported in the result and does not fail the task.
 extends_documentation_fragment:
   - quorum.kubeadm.attributes.reads
@@ -72,6 +73,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.maintenanc
 )
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import MANIFESTS, ApiServer, flag
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import CONTROLLER_MANAGER, SCHEDULER
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import is_dedicated
 
 ROOT = Path("/")
 PAUSE = 1.0
@@ -102,9 +104,14 @@ def look(
     problems += [f"{one['name']} is not Ready" for one in others if not one["ready"]]
     if ask is None:
         return Verdict(problems, "")
-    endpoints = local_endpoints(root)
-    etcd = etcd_verdict(with_status(ask, endpoints, list_members(ask, endpoints)), node, absent)
+    etcd = look_at_etcd(node, ask, root, absent)
     return Verdict(problems + etcd.problems, etcd.quorum)
+
+
+def look_at_etcd(node: str, ask: Ask, root: Path = ROOT, absent: Collection[str] = ()) -> Verdict:
+    """Ask the member on this host."""
+    endpoints = local_endpoints(root)
+    return etcd_verdict(with_status(ask, endpoints, list_members(ask, endpoints)), node, absent)
 
 
 def main() -> None:
@@ -119,16 +126,19 @@ def main() -> None:
     )
     node, deadline = module.params["node"], Deadline(module.params["timeout"])
     try:
-        kubectl, port = local_kubectl(deadline), read_control_plane().api_server.port
-        ask = asker() if local_endpoints() else None
+        kubectl, port = (None, 0) if is_dedicated(ROOT) else (local_kubectl(deadline), read_control_plane().api_server.port)
+        ask = asker() if local_endpoints() or kubectl is None else None
     except (NoControlPlane, OSError) as error:
         module.fail_json(msg=str(error))
     before: Mapping[str, str] | None = None
     for _attempt in attempts(deadline, PAUSE):
         try:
-            before = renewals(kubectl) if before is None else before
-            verdict = look(node, kubectl, ask, port, absent=module.params["absent"])
-            verdict.problems.extend(leaderless(before, renewals(kubectl)))
+            if kubectl:
+                before = renewals(kubectl) if before is None else before
+                verdict = look(node, kubectl, ask, port, absent=module.params["absent"])
+                verdict.problems.extend(leaderless(before, renewals(kubectl)))
+            elif ask:
+                verdict = look_at_etcd(node, ask, absent=module.params["absent"])
         except (EtcdError, KubectlError) as error:
             verdict = Verdict([str(error)], "")
         if not verdict.problems:

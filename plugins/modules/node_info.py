@@ -383,6 +383,18 @@ node:
       type: dict
       sample:
         {path: /var/lib/etcd/member/snap/db, problem: null, taken: "2026-11-28T17:00:04Z", revision: null, ca_hash: "sha256:7c2e…", ca_certificate: "…"}
+    etcd:
+      description: >-
+        The C(ca_hash) of etcd's CA and whether the host C(has_ca_key); whether it is a C(dedicated) etcd host, and then the C(name) and C(address) of its
+        member, which are None until it has a manifest.
+      type: dict
+      version_added: 0.6.0
+    restorable:
+      description: >-
+        The C(ca_hash), C(ca_certificate) and C(etcd_ca_hash) of the cluster whose keys the host has, also in the staging directory of a restore; None if it
+        lacks a key. Only with O(etcd_revision).
+      type: dict
+      version_added: 0.6.0
     etcd_revision:
       description: >-
         The revision of the last change in the data of etcd on this host, whether it runs or not; None where there are none, or without O(etcd_revision).
@@ -463,10 +475,11 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state i
     read_images,
 )
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.pod_interfaces import is_pod_interface
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node.restored_node import BEGUN, data_revision, find
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.restored_node import BEGUN, data_revision, find, keys_to_restore
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.scheduled_snapshots import read_scheduled
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import STARTING, is_starting, outdated, why_unhealthy
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.upgrade_facts import read_upgrade_facts
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import read_etcd_facts
 
 ROOT = Path("/")
 # A process that is just being started again has another socket by the time that processes are read.
@@ -745,7 +758,9 @@ def node(
         "resolved": meant.result() if meant else None,
         "snapshots": read_scheduled(runner, root),
         "snapshot": find(root, snapshot) if snapshot else None,
+        "etcd": read_etcd_facts(root),
         "etcd_revision": data_revision(root) if etcd_revision else None,
+        **({"restorable": keys_to_restore(root)} if etcd_revision else {}),
         "restoring": restoring,
         "upgrade": facts,
         **({"has_old_endpoint": True} if (root / ENDPOINT_RECORD).exists() else {}),

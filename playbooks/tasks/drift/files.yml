@@ -2,14 +2,21 @@
 # What kubeadm wrote on the nodes of a living cluster, beside what it would write now; plugin_utils/_drift/drift.py makes differences of it.
 - name: Compare kubeadm's files with the inventory
   quorum.kubeadm.kubeadm_files:
-    cluster_configuration: "{{ plan.kubeadm.cluster_configuration }}"
-    init_configuration: "{{ plan.nodes[inventory_hostname].init_configuration }}"
+    cluster_configuration: "{{ node.cluster_configuration | default(plan.kubeadm.cluster_configuration) }}"
+    init_configuration: "{{ node.init_configuration }}"
     kubelet_configuration: "{{ plan.kubeadm.kubelet_configuration }}"
     kube_proxy_configuration: "{{ plan.kubeadm.kube_proxy_configuration }}"
-    patches: "{{ plan.nodes[inventory_hostname].patches }}"
-    files: "{{ plan.nodes[inventory_hostname].files }}"
-    control_plane: "{{ plan.nodes[inventory_hostname].control_plane }}"
+    patches: "{{ node.patches }}"
+    files: "{{ node.files }}"
+    control_plane: "{{ node.control_plane }}"
+    etcd_only: "{{ inventory_hostname in plan.etcd_hosts }}"
     shared: "{{ inventory_hostname == plan.primary }}"
+  vars:
+    node: "{{ plan.nodes[inventory_hostname] | default(plan.etcd_hosts[inventory_hostname]) }}"
   # What joins in this run has been written by it.
-  when: inventory_hostname in plan.nodes and found.node is defined and found.node.state in ['control_plane', 'worker']
+  when:
+    - found.node is defined
+    - >-
+      (inventory_hostname in plan.nodes and found.node.state in ['control_plane', 'worker'])
+      or (inventory_hostname in plan.etcd_hosts and found.node.etcd.address is not none)
   register: kubeadm_files

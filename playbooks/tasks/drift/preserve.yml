@@ -6,19 +6,21 @@
   # The next play names a host that has no result.
   ignore_unreachable: true
   vars:
-    node: "{{ planned.plan.nodes[inventory_hostname] }}"
+    node: "{{ planned.plan.nodes[inventory_hostname] | default(planned.plan.etcd_hosts[inventory_hostname]) }}"
   tasks:
     - name: Compare the files with what kubeadm would write from its ConfigMaps
       quorum.kubeadm.kubeadm_files: &from_config_maps
-        cluster_configuration: "{{ living.cluster.documents.cluster | default('{}', true) | from_yaml }}"
+        # No ConfigMap has the settings of a dedicated etcd.
+        cluster_configuration: "{{ node.cluster_configuration | default(living.cluster.documents.cluster | default('{}', true) | from_yaml) }}"
         kubelet_configuration: "{{ living.cluster.documents.kubelet | default('{}', true) | from_yaml }}"
         init_configuration: "{{ node.init_configuration }}"
         patches: "{{ node.patches }}"
         control_plane: "{{ node.control_plane }}"
+        etcd_only: "{{ node.runs_etcd and not node.control_plane }}"
       register: stored_files
 
 - name: Check that no setting is lost
-  hosts: "{{ everybody | default('control_planes:workers:proxies') }}"
+  hosts: "{{ everybody if everybody is defined else hostvars | default({}) | quorum.kubeadm.with_etcd_hosts }}"
   gather_facts: false
   any_errors_fatal: true
   tasks:

@@ -2,5 +2,5 @@
 - name: Defragment the etcd member
   quorum.kubeadm.etcd_defragment:
     above: "{{ plan.words.etcd_defragment_above | default(omit) }}"
-  when: plan.nodes[inventory_hostname].control_plane
+  when: node.runs_etcd
   register: __visit_defragmented

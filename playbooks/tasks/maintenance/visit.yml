@@ -49,7 +49,7 @@
             visit_stage: work
 
         - name: Run the procedure's tasks
-          ansible.builtin.include_tasks: "{{ work }}"
+          ansible.builtin.include_tasks: "{{ (inventory_hostname in plan.etcd_hosts) | ternary('etcd_host.yml', work) }}"
 
     - name: Fail after a lost connection
       ansible.builtin.import_tasks: none_lost.yml
@@ -77,7 +77,7 @@
         visit_failed: "{{ ansible_failed_task.name }}: {{ ansible_failed_result | quorum.kubeadm.why_failed }}"
 
     - name: Recover a node that is unchanged or was rolled back
-      when: visit_stage == 'enter' or ansible_failed_result.restored | default(false)
+      when: inventory_hostname not in plan.etcd_hosts and (visit_stage == 'enter' or ansible_failed_result.restored | default(false))
       block:
         - name: Return the node to service after the failure
           ansible.builtin.include_role:

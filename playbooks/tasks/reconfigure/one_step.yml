@@ -1,7 +1,7 @@
 ---
 # One step of a reconfiguration, after a look. `everybody` are the hosts of a second step, and `round` is what sets its groups apart: see begin.yml.
 - name: Compare the cluster with the inventory
-  hosts: "{{ everybody | default('control_planes:workers') }}"
+  hosts: "{{ everybody if everybody is defined else hostvars | default({}) | quorum.kubeadm.with_etcd_hosts('control_planes:workers') }}"
   gather_facts: false
   any_errors_fatal: true
   vars:
@@ -38,7 +38,9 @@
   vars:
     procedure: reconfigure
     work: ../reconfigure/work.yml
+    etcd_work: ../reconfigure/etcd_host.yml
     change: "{{ changes.hosts[inventory_hostname] }}"
+    components: "{{ change.components }}"
     files: "{{ node.files + encryption_files + own_files }}"
     # Past the plan, as above.
     encryption_files: "{{ node.encryption | quorum.kubeadm.encryption_files(cluster_encryption_keys | default([], true)) }}"
@@ -50,7 +52,7 @@
     procedure: reconfigure
 
 - name: Check for deferred changes
-  hosts: "{{ everybody | default('control_planes:workers:proxies') }}"
+  hosts: "{{ everybody if everybody is defined else hostvars | default({}) | quorum.kubeadm.with_etcd_hosts }}"
   gather_facts: false
   tasks:
     - name: Queue the hosts for the deferred changes

@@ -21,14 +21,21 @@
       when: visit.control_plane and not leaving.dead
       register: __visit_stopped
 
+    - name: Move the leadership away from a dedicated etcd host
+      quorum.kubeadm.etcd_leader:
+        away_from: "{{ visit.name }}"
+      delegate_to: "{{ plan.etcd.serving[inventory_hostname] | default(visit.serving) }}"
+      when: inventory_hostname in plan.etcd.serving
+      register: __visit_leader
+
     # kubeadm itself would only warn when that fails, and then delete the member's data.
     - name: Remove the etcd member
       quorum.kubeadm.etcd_member:
         name: "{{ visit.name }}"
         address: "{{ leaving.address }}"
         living: "{{ not leaving.dead }}"
-      delegate_to: "{{ visit.serving }}"
-      when: visit.control_plane
+      delegate_to: "{{ plan.etcd.serving[inventory_hostname] | default(visit.serving) }}"
+      when: (visit.control_plane and plan.etcd.stacked) or inventory_hostname in plan.etcd.serving
       register: __visit_taken_out
 
     - name: Reset the host

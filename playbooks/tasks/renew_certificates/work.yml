@@ -3,10 +3,10 @@
 - name: Renew the node's certificates
   quorum.kubeadm.kubeadm_certificates:
     renew: "{{ plan.words.renew_all | default(false) | bool | ternary('all', 'due') }}"
-    cluster_configuration: "{{ plan.kubeadm.cluster_configuration }}"
+    cluster_configuration: "{{ node.cluster_configuration | default(plan.kubeadm.cluster_configuration) }}"
   register: __visit_renewed
 
 - name: Restart the control plane components
   quorum.kubeadm.static_pods:
-  when: plan.nodes[inventory_hostname].control_plane
+  when: node.control_plane
   register: __visit_restarted

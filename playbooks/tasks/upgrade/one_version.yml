@@ -17,7 +17,7 @@
   ignore_unreachable: true
   vars: &prepared
     plan: "{{ planned.plan }}"
-    node: "{{ plan.nodes[inventory_hostname] }}"
+    node: "{{ plan.nodes[inventory_hostname] | default(plan.etcd_hosts[inventory_hostname]) }}"
   tasks: &preparation
     - name: Install the new kubeadm and its images
       ansible.builtin.include_tasks: ../maintenance/preparation.yml
@@ -55,6 +55,7 @@
   vars:
     procedure: upgrade
     work: ../upgrade/work.yml
+    etcd_work: ../upgrade/etcd_host.yml
     # A node on which nothing was done, or that is again what it was, goes back into service with the kubelet that it has.
     node_maintenance_version: "{{ (visit_stage == 'work' and visit_failed is not defined) | ternary(node.version, '') }}"
 
@@ -67,7 +68,7 @@
     procedure: upgrade
 
 - name: Check for another version in the upgrade path
-  hosts: "{{ everybody | default('control_planes:workers:proxies') }}"
+  hosts: "{{ everybody if everybody is defined else hostvars | default({}) | quorum.kubeadm.with_etcd_hosts }}"
   gather_facts: false
   tasks:
     - name: Queue the hosts for the next version

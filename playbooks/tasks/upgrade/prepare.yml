@@ -33,14 +33,14 @@
     name: quorum.kubeadm.kubeadm_patches
   vars:
     kubeadm_patches_files: "{{ node.patches }}"
-  when: (node.patches + found.node.patches) | length > 0
+  when: (node.patches + found.node.patches) | length > 0 and inventory_hostname in plan.nodes
 
-# There is no way back from a new etcd but this, so another control plane has one too. Once every control plane is done, none is needed.
+# There is no way back from a new etcd but this, so another host has one too. Once every control plane is done, none is needed.
 - name: Take an etcd snapshot
   quorum.kubeadm.etcd_snapshot:
     name: "{{ plan.upgrade.snapshot }}"
-  delegate_to: "{{ plan.visits[inventory_hostname].serving }}"
-  when: node.control_plane and inventory_hostname in walk.visits.nodes[:2] and plan.upgrade.nodes | length > 0
+  delegate_to: "{{ node.control_plane | ternary(plan.visits[inventory_hostname].serving, inventory_hostname) }}"
+  when: node.runs_etcd and inventory_hostname in walk.visits.nodes[:2] and plan.upgrade.nodes | length > 0
   register: __visit_snapshot
 
 # kubeadm writes the files of every node from these ConfigMaps. Once, before the first upgrade of a node changes the version in them.

@@ -4,6 +4,7 @@
     mode: "{{ plan.upgrade.nodes[inventory_hostname].mode }}"
     version: "{{ node.version }}"
     configuration: "{{ node.upgrade_configuration }}"
+    certificate_validity: "{{ plan.kubeadm.cluster_configuration.certificateValidityPeriod | default('') }}"
     own_etcd: "{{ plan.upgrade.own_etcd }}"
     snapshot: "{{ hostvars[walk.visits.nodes | first]['__visit_snapshot'].where | default('') }}"
   # A node that is as it should be was only left out of service.

@@ -10,6 +10,7 @@ from typing import Any, Iterable, Mapping, TypedDict
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import yaml_reader
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.bootstrap_tokens import CERTIFICATES_SECRET, BootstrapToken, bootstrap_tokens
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import Member
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.external import ExternalEtcd
 
 CONTROL_PLANE_LABEL = "node-role.kubernetes.io/control-plane"
 # How the annotations begin that this collection gives to nodes.
@@ -84,7 +85,13 @@ class Pool(TypedDict):
     vxlan: str
 
 
-class Cluster(TypedDict):
+class _OfSomeClusters(TypedDict, total=False):
+    """What only a cluster with an external etcd has."""
+
+    external_etcd: ExternalEtcd
+
+
+class Cluster(_OfSomeClusters):
     """A living cluster."""
 
     reachable: bool

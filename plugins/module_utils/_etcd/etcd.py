@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import base64
 import json
 import ssl
 from concurrent.futures import ThreadPoolExecutor
@@ -75,7 +76,11 @@ def client(root: Path = Path("/")) -> ssl.SSLContext:
 
 def asker(root: Path = Path("/"), timeout: float = 3.0) -> Ask:
     """Return what asks etcd."""
-    context = client(root)
+    return asker_with(client(root), timeout)
+
+
+def asker_with(context: ssl.SSLContext, timeout: float = 3.0) -> Ask:
+    """Return what asks etcd with these certificates."""
 
     def ask(url: str, body: Mapping[str, Any] | None) -> Any:
         try:
@@ -148,16 +153,21 @@ def list_members(ask: Ask, endpoints: Sequence[str]) -> list[Member]:
     return parse_members(_first_answer(ask, endpoints, "/v3/cluster/member/list", {}))
 
 
+def is_healthy(ask: Ask, urls: Sequence[str]) -> bool:
+    """Tell whether the member with these client URLs serves."""
+    for url in urls:
+        try:
+            return str(ask(url.rstrip("/") + "/health", None).get("health")).lower() == "true"
+        except (EtcdError, AttributeError):
+            continue
+    return False
+
+
 def with_health(ask: Ask, members: Iterable[Member]) -> list[Member]:
     """Ask every member for its health, all at once."""
 
     def healthy(member: Member) -> bool:
-        for url in member["client_urls"]:
-            try:
-                return str(ask(url.rstrip("/") + "/health", None).get("health")).lower() == "true"
-            except (EtcdError, AttributeError):
-                continue
-        return False
+        return is_healthy(ask, member["client_urls"])
 
     found = list(members)
     with ThreadPoolExecutor(max_workers=8) as side_by_side:
@@ -202,6 +212,22 @@ def disarm(ask: Ask, endpoints: Sequence[str], alarm: str) -> bool:
 def remove(ask: Ask, endpoints: Sequence[str], member: Member) -> None:
     """Remove a member."""
     _first_answer(ask, endpoints, "/v3/cluster/member/remove", {"ID": str(int(member["id"], 16))})
+
+
+def add_learner(ask: Ask, endpoints: Sequence[str], peer_url: str) -> None:
+    """Add a member without a vote, so that the quorum does not depend on its start."""
+    _first_answer(ask, endpoints, "/v3/cluster/member/add", {"peerURLs": [peer_url], "isLearner": True})
+
+
+def promote(ask: Ask, endpoints: Sequence[str], member: Member) -> None:
+    """Give a learner its vote; etcd refuses until it has caught up."""
+    _first_answer(ask, endpoints, "/v3/cluster/member/promote", {"ID": str(int(member["id"], 16))})
+
+
+def read_key(ask: Ask, endpoints: Sequence[str], key: str) -> bytes | None:
+    """Return the value of a key; None if there is none."""
+    found = _first_answer(ask, endpoints, "/v3/kv/range", {"key": base64.b64encode(key.encode()).decode()}).get("kvs")
+    return base64.b64decode(found[0].get("value", "")) if found else None
 
 
 def transfer_leadership(ask: Ask, leader: Member, target: Member) -> None:

@@ -21,7 +21,7 @@ REPORTER = "api-health"
 
 On = Literal["node", "control_plane", "etcd_member", "proxy", "proxied"]
 """The hosts that have a port; `proxied` is a control plane behind HAProxy of this collection."""
-Peer = Literal["control planes", "every node", "proxies", "client", "monitoring", "metrics-server"]
+Peer = Literal["control planes", "etcd hosts", "every node", "proxies", "client", "monitoring", "metrics-server"]
 """Who connects to a port from another host; `client` stands for every client of the API."""
 
 

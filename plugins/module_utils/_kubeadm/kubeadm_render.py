@@ -50,6 +50,8 @@ class Described(NamedTuple):
     kube_proxy: Mapping[str, Any]
     patches: Sequence[Patch]
     control_plane: bool
+    etcd_only: bool = False
+    """Whether it is a dedicated etcd host: it has a kubelet and etcd's manifest, and is no node."""
 
 
 _DOCUMENT = {"type": "dict", "default": {}}
@@ -59,6 +61,7 @@ ARGUMENTS = {name: _DOCUMENT for name in ("cluster_configuration", "init_configu
 NODE_ARGUMENTS = {
     "patches": {"type": "list", "elements": "dict", "default": [], "options": _PATCH},
     "control_plane": {"type": "bool", "default": False},
+    "etcd_only": {"type": "bool", "default": False},
 }
 
 
@@ -71,6 +74,7 @@ def described(params: Mapping[str, Any]) -> Described:
         kube_proxy=params["kube_proxy_configuration"],
         patches=params.get("patches") or [],
         control_plane=params.get("control_plane", True),
+        etcd_only=params.get("etcd_only", False),
     )
 
 
@@ -163,10 +167,11 @@ def render(described: Described, version: str, work: Path, run_in: RunIn = run_i
     nowhere = str(work / "pki")
     if not described.control_plane:
         given = [{**document, "certificatesDir": nowhere} if document["kind"] == "ClusterConfiguration" else document for document in given]
-    phases = [["kubelet-start"], *([["control-plane", "all"], ["etcd", "local"]] if described.control_plane else [])]
+    has_pods = described.control_plane or described.etcd_only
+    phases = [["kubelet-start"], *([["control-plane", "all"]] if described.control_plane else []), *([["etcd", "local"]] if has_pods else [])]
     with ThreadPoolExecutor() as side_by_side:
         list(side_by_side.map(lambda phase: kubeadm(run_in(str(target)), ["init", "phase", *phase, "--dry-run"], given), phases))
-    places = {**KUBELET_FILES, **(MANIFESTS if described.control_plane else {})}
+    places = {**KUBELET_FILES, **(MANIFESTS if has_pods else {})}
     written = {place: text(_written(target, name)) for name, place in places.items()}
     certificates = str(described.cluster.get("certificatesDir") or f"/{PKI}").rstrip("/")
     return {place: content.replace(nowhere, certificates) for place, content in written.items() if content is not None}

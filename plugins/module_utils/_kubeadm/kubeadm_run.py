@@ -23,6 +23,8 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state i
     ADMIN_KUBECONFIG,
     CA_CERTIFICATE,
     CA_KEY,
+    ETCD_CA,
+    ETCD_CA_KEY,
     ETCD_DATA,
     KUBELET_FILES,
     KUBERNETES,
@@ -178,13 +180,15 @@ def empty(directory: Path, keep: Sequence[Path] = ()) -> None:
             entry.unlink()
 
 
-def reset(runner: Runner, cri_socket: str, keep_authority: bool, root: Path = Path("/"), keep_data: Path | None = None) -> Result:
+def reset(
+    runner: Runner, cri_socket: str, keep_authority: bool, root: Path = Path("/"), keep_data: Path | None = None, keep_etcd_authority: bool = False
+) -> Result:
     """Take a node back to where kubeadm had not yet been, the cluster's CA aside when it is to be kept.
 
     The CA that was made beforehand is trusted by proxies on other machines already. kubeadm is pointed at a
     directory that does not exist instead of the certificates, so that a kill in between never loses the CA.
     Its etcd phase is skipped: it wants an API server that answers, and leaves the data when there is none.
-    keep_data: where etcd's data go instead of being removed.
+    keep_data: where etcd's data go instead of being removed. keep_etcd_authority: for the CA that a dedicated etcd runs with already.
     """
     # Another certificatesDir is that of a cluster which others have built. kubeadm empties it, so that no key stays behind.
     own = certificates_dir(root)
@@ -195,7 +199,11 @@ def reset(runner: Runner, cri_socket: str, keep_authority: bool, root: Path = Pa
         # Not the directory itself, which may be a disk of its own; then this copies.
         shutil.move(str(root / ETCD_DATA / "member"), str(keep_data / "member"))
     empty(root / ETCD_DATA)
-    empty(root / PKI, keep=(root / UNFINISHED_MARK, *([root / CA_CERTIFICATE, root / CA_KEY] if keep_authority else [])))
+    of_etcd = [root / ETCD_CA, root / ETCD_CA_KEY] if keep_etcd_authority else []
+    if of_etcd:
+        empty(root / PKI / "etcd", keep=of_etcd)
+    kept = [*([root / CA_CERTIFICATE, root / CA_KEY] if keep_authority else []), *(path.parent for path in of_etcd)]
+    empty(root / PKI, keep=(root / UNFINISHED_MARK, *kept))
     return result
 
 

@@ -39,13 +39,14 @@ class Place(NamedTuple):
     """Whether the kubelet makes it, by itself or by a request to the cluster."""
 
 
+ETCD_CLIENT = "apiserver-etcd-client"
 KUBELET_CLIENT = "kubelet-client"
 KUBELET_SERVER = "kubelet-server"
 
 PLACES = (
     Place("admin.conf", ADMIN_KUBECONFIG),
     Place("apiserver", f"{PKI}/apiserver.crt"),
-    Place("apiserver-etcd-client", f"{PKI}/apiserver-etcd-client.crt"),
+    Place(ETCD_CLIENT, f"{PKI}/apiserver-etcd-client.crt"),
     Place("apiserver-kubelet-client", f"{PKI}/apiserver-kubelet-client.crt"),
     Place("controller-manager.conf", f"{KUBERNETES}/controller-manager.conf"),
     Place("etcd-healthcheck-client", f"{PKI}/etcd/healthcheck-client.crt"),

@@ -16,6 +16,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state i
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.restored_node import BEGUN, STAGED
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.unit_files import PROPERTIES, unit_properties
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.daemons import NEEDRESTART, UNATTENDED_UPGRADES
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import STANDALONE_KUBELET
 
 SYSTEMD = "etc/systemd/system"
 KUBELET = "kubelet.service"
@@ -46,6 +47,7 @@ FILES = (
     *(place.lstrip("/") for place in (STAGED, BEGUN)),
     "usr/local/libexec/quorum-kubeadm",
     f"{SYSTEMD}/{KUBELET}.d/20-quorum-kubeadm.conf",
+    STANDALONE_KUBELET,
     "etc/modules-load.d/quorum-kubeadm.conf",
     "etc/sysctl.d/00-00-quorum-kubeadm.conf",
     "etc/sysctl.d/99-zz-quorum-kubeadm.conf",

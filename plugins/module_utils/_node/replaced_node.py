@@ -13,6 +13,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command impor
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import empty, reset, unfinished
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_cleaning import Cleaning
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ETCD_DATA, KUBERNETES, PKI, classify, read_traces
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import is_dedicated
 
 # Each time what was there goes into a directory of its own, so that nothing that was kept is ever overwritten.
 KEPT = "/var/lib/quorum.kubeadm/replaced"
@@ -20,7 +21,7 @@ KEPT = "/var/lib/quorum.kubeadm/replaced"
 
 def has_anything(root: Path) -> bool:
     """Tell whether the machine has something of a cluster, or data of etcd."""
-    return classify(read_traces(root)) != "clean" or (root / ETCD_DATA / "member").exists()
+    return classify(read_traces(root)) != "clean" or (root / ETCD_DATA / "member").exists() or (is_dedicated(root) and read_traces(root).etcd)
 
 
 def set_aside(root: Path, runner: Runner, cri_socket: str, time: str, pod_subnets: Sequence[str] = ()) -> Path | None:

@@ -21,6 +21,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import c
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.node_drain import CORDONED_BY, EVICTED
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ETCD_DATA, UNFINISHED_MARK, read_authority
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import is_dedicated, read_ca_hash
 
 # All that the control plane begins with is made ready here, before anything is stopped ...
 STAGED = "/var/lib/quorum.kubeadm/restore"
@@ -47,9 +48,41 @@ class FoundSnapshot(TypedDict):
     ca_certificate: str | None
 
 
+class RestorableKeys(TypedDict):
+    """The cluster whose keys a control plane can give to a restore from a file on a dedicated etcd host."""
+
+    ca_hash: str
+    ca_certificate: str
+    etcd_ca_hash: str | None
+
+
+def _has_keys(root: Path) -> bool:
+    return not shared_keys.missing(shared_keys.read(root)) and not (root / UNFINISHED_MARK).exists()
+
+
+def _place_of_keys(root: Path) -> Path | None:
+    """Return the root directory of the cluster's keys: the node's own, or where a killed run has staged them."""
+    return next(filter(_has_keys, (root, *(root / place.lstrip("/") / FILES for place in (STAGED, BEGUN)))), None)
+
+
+def keys_to_restore(root: Path) -> RestorableKeys | None:
+    """Tell of the keys that this node has; None if it lacks one."""
+    place = _place_of_keys(root)
+    authority = read_authority(place) if place else None
+    return RestorableKeys(ca_hash=authority[1], ca_certificate=authority[0], etcd_ca_hash=read_ca_hash(place)) if place and authority else None
+
+
+def stage_own_keys(root: Path) -> None:
+    """Stage those keys, without data."""
+    place = _place_of_keys(root)
+    if place is None:
+        raise etcd_snapshot.SnapshotError("this control plane lacks the cluster's keys; an archive has them")
+    stage_files(root, shared_keys.read(place))
+
+
 def _staged_before(root: Path, path: str) -> Path | None:
     """Return where a killed run has staged this file, when it has, and has gone so far that the node does not have it with its keys any more."""
-    if (root / path.lstrip("/")).exists() and not shared_keys.missing(shared_keys.read(root)) and not (root / UNFINISHED_MARK).exists():
+    if (root / path.lstrip("/")).exists() and (is_dedicated(root) or _has_keys(root)):
         return None
     for place in (root / STAGED.lstrip("/"), root / BEGUN.lstrip("/")):
         origin = place / ORIGIN
@@ -89,7 +122,8 @@ def find(root: Path, path: str) -> FoundSnapshot:
             found["ca_certificate"], found["ca_hash"] = authority
     except (OSError, CertificateError, etcd_snapshot.SnapshotError) as error:
         found["problem"] = str(error)
-    lacking = shared_keys.missing(shared_keys.read(keys))
+    # The control planes have the keys for a dedicated etcd's data.
+    lacking = [] if is_dedicated(root) else shared_keys.missing(shared_keys.read(keys))
     if lacking and not found["problem"]:
         found["problem"] = f"this node lacks {', '.join(lacking)}, without which etcd's data are of no use; an archive has them"
     return found
@@ -144,16 +178,27 @@ def stage_files(root: Path, files: Mapping[str, str]) -> None:
     shared_keys.write({path: text for path, text in files.items() if path.lstrip("/") in shared_keys.SHARED}, staged / FILES)
 
 
-def begin(root: Path) -> None:
+def _move_data(place: Path, root: Path) -> None:
+    data = root / ETCD_DATA
+    data.mkdir(mode=0o700, parents=True, exist_ok=True)
+    shutil.move(str(place / DATA / "member"), str(data / "member"))
+
+
+def begin_member(root: Path) -> None:
+    """Bring the staged data to where a dedicated host's etcd looks for them."""
+    _move_data(root / STAGED.lstrip("/"), root)
+    shutil.rmtree(root / STAGED.lstrip("/"))
+
+
+def begin(root: Path, with_data: bool = True) -> None:
     """Bring keys and data to where kubeadm and etcd look for them."""
     staged, begun = root / STAGED.lstrip("/"), root / BEGUN.lstrip("/")
     shutil.rmtree(begun, ignore_errors=True)
     os.rename(staged, begun)
     staged_files = (path for path in (begun / FILES).rglob("*") if path.is_file())
     shared_keys.write({str(path.relative_to(begun / FILES)): path.read_text(encoding="utf-8") for path in staged_files}, root)
-    data = root / ETCD_DATA
-    data.mkdir(mode=0o700, parents=True, exist_ok=True)
-    shutil.move(str(begun / DATA / "member"), str(data / "member"))
+    if with_data:
+        _move_data(begun, root)
 
 
 def end(root: Path) -> None:

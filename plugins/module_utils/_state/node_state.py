@@ -20,6 +20,7 @@ KUBERNETES = "etc/kubernetes"
 PKI = f"{KUBERNETES}/pki"
 CA_CERTIFICATE = f"{PKI}/ca.crt"
 CA_KEY = f"{PKI}/ca.key"
+ETCD_CA, ETCD_CA_KEY = f"{PKI}/etcd/ca.crt", f"{PKI}/etcd/ca.key"
 ADMIN_KUBECONFIG = f"{KUBERNETES}/admin.conf"
 SUPER_ADMIN_KUBECONFIG = f"{KUBERNETES}/super-admin.conf"
 KUBELET_KUBECONFIG = f"{KUBERNETES}/kubelet.conf"
@@ -165,6 +166,9 @@ def read_traces(root: Path) -> Traces:
     manifest = _text(root / API_SERVER_MANIFEST)
     pki = root / PKI
     apart = {Path(one).name for one in (CA_CERTIFICATE, CA_KEY, UNFINISHED_MARK)}
+    # The CA of a dedicated etcd is there before `init`, like the cluster's.
+    if {entry.name for entry in pki.glob("etcd/*")} in ({"ca.key"}, {"ca.crt", "ca.key"}):
+        apart.add("etcd")
     return Traces(
         unfinished="init" if work == "init" else "join" if work else None,
         kubelet_kubeconfig=(root / KUBELET_KUBECONFIG).exists(),

@@ -22,7 +22,8 @@ OPTIONS: dict[str, Any] = {
 
 def gathered(arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> Seen:
     """The plan, with all that was read of the cluster and of the plan's hosts."""
-    plan = arguments["plan"]
+    # Dedicated etcd hosts have kubeadm's files too.
+    plan = {**arguments["plan"], "nodes": {**arguments["plan"]["nodes"], **arguments["plan"].get("etcd_hosts", {})}}
     found = registered(task_vars, plan["nodes"], arguments["found_variable"], "node")
     return Seen(
         plan=plan,

@@ -81,7 +81,8 @@ def problems(groups: Mapping[str, Sequence[str]], started: Started) -> Iterator[
     ours = [host for group in Groups._fields for host in groups.get(group, [])]
     if not ours and not missing:
         yield _no_hosts(groups, started)
-    if ours and started.selected is not None and not set(ours) & set(started.selected):
+    # Whether the group etcd belongs to the cluster, the plan knows.
+    if ours and started.selected is not None and not {*ours, *groups.get("etcd", [])} & set(started.selected):
         found = f"selects {_shown(started.selected)}, which is in none of the groups {', '.join(Groups._fields)}"
         yield Problem(f"--limit {started.limit}", found, "write hosts of these groups, or leave it out")
     # No task here has a tag, and each needs what the first ones have found.
@@ -102,7 +103,8 @@ def outside(groups: Mapping[str, Sequence[str]], planned: Collection[str]) -> li
     others = {name: [host for host in hosts if host not in planned and host != "localhost"] for name, hosts in groups.items() if name != "all"}
     # Groups that look like ours come first, so that a long list does not hide them.
     named = [f"{name} ({_shown(others[name])})" for name in sorted(others, key=lambda name: meant(name) is None) if others[name]]
-    return [f"Plan: hosts of other groups are not part of the cluster: {_shown(named)}."] if named else []
+    hint = " The group etcd is used only with cluster_etcd_topology: dedicated." if others.get("etcd") else ""
+    return [f"Plan: hosts of other groups are not part of the cluster: {_shown(named)}.{hint}"] if named else []
 
 
 def warnings(groups: Mapping[str, Sequence[str]]) -> Iterator[str]:

@@ -11,10 +11,10 @@ from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.containerd_facts import CONFIG
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.node_settings import HEADER
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import MEMBER_STATES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import containerd_config as config
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.containerd_config import CRI, IMAGES, RUNC, RUNTIME, FieldPath
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.inventory_lines import Findings
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import runs_pods
 
 INPUT = "cluster_containerd_config"
 SANDBOX = ((*CRI, "sandbox_image"), (*IMAGES, "pinned_images", "sandbox"))
@@ -77,7 +77,7 @@ def _lost(plan: Mapping[str, Any], found: Mapping[str, Any], given: Mapping[Fiel
             return path != ("version",) and given[path] != value and not _is_default(path, value, defaults, same_version)
         if OF_THE_ROLE.get(path) == value or _is_from_an_input(path, value, plan, presumed) or _is_default(path, value, defaults, same_version):
             return False
-        return found["state"] in MEMBER_STATES or (path, value) not in OF_PACKAGES
+        return runs_pods(found) or (path, value) not in OF_PACKAGES
 
     return {path: value for path, value in there.items() if is_lost(path, value)}
 

@@ -22,7 +22,6 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_st
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_config import HIDDEN, VARIABLES
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import taint_kind, taint_text
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.installation import PAUSE_FLAG
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import MEMBER_STATES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import aligned
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import as_address
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift import wording
@@ -31,6 +30,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import kub
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.node_marks import CONTROL_PLANE_TAINT, is_passing
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import split_endpoint
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.installation import KUBELET_CONFIG
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import runs_pods
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render import api_server_files, encryption
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas import api_server_fields
 
@@ -84,8 +84,8 @@ class Seen(NamedTuple):
 
     @property
     def members(self) -> dict[str, Mapping[str, Any]]:
-        """The planned nodes that belong to the cluster, by host."""
-        return {host: node for host, node in self.plan["nodes"].items() if host in self.found and self.found[host]["state"] in MEMBER_STATES}
+        """The planned nodes and dedicated etcd hosts that belong to the cluster, by host."""
+        return {host: node for host, node in self.plan["nodes"].items() if host in self.found and runs_pods(self.found[host])}
 
     @property
     def nodes(self) -> dict[str, Mapping[str, Any]]:
@@ -189,7 +189,7 @@ def _files(host: str, seen: Seen) -> Iterator[Difference]:
         if file["path"] in api_server_fields.PATHS.values():
             yield from _documents(host, file)
             continue
-        if is_mixed[is_manifest] or not (is_manifest or reads_kubeadms_files):
+        if is_mixed[is_manifest and host not in seen.plan.get("etcd_hosts", ())] or not (is_manifest or reads_kubeadms_files):
             continue
         if file["there"] is None:
             yield Difference(file["path"], host, "", wording.KUBEADMS_FILE, "reconfigure")
@@ -364,8 +364,9 @@ def _shared(seen: Seen) -> Iterator[Difference]:
 
 def _patched_everywhere(seen: Seen) -> set[str]:
     """The fields of the KubeletConfiguration that are set apart on every node of the plan."""
-    patches = [json.loads(patch["content"]) for node in seen.plan["nodes"].values() for patch in node["patches"] if patch["path"] == PATCH_OF_THIS_NODE]
-    return set.intersection(*map(set, patches)) if len(patches) == len(seen.plan["nodes"]) else set()
+    nodes = [node for host, node in seen.plan["nodes"].items() if host not in seen.plan.get("etcd_hosts", ())]
+    patches = [json.loads(patch["content"]) for node in nodes for patch in node["patches"] if patch["path"] == PATCH_OF_THIS_NODE]
+    return set.intersection(*map(set, patches)) if len(patches) == len(nodes) else set()
 
 
 def _configuration(text: str | None) -> Any:

@@ -56,7 +56,8 @@ def _described(plan: Mapping[str, Any], host: str, edit: Edit) -> Any:
         return leaves(plan["kubeadm"]["kubelet_configuration"]).get(edit.path, leaves(plan["nodes"][host]["inputs"]["kubelet_config"]).get(edit.path))
     if edit.kind not in LISTS:
         return None
-    document = plan["nodes"][host]["init_configuration"] if edit.component == KUBELET else plan["kubeadm"]["cluster_configuration"]
+    node = plan["nodes"][host]
+    document = node["init_configuration"] if edit.component == KUBELET else node.get("cluster_configuration", plan["kubeadm"]["cluster_configuration"])
     return _entries(document, edit) or None
 
 
@@ -147,7 +148,7 @@ def _edits_of(host: str, seen: drift.Seen) -> Iterator[tuple[Edit, bool]]:
     answer = seen.files[host]
     for file in answer["files"]:
         # Of a primary outside --limit, only the files are known.
-        of_kubelet = host in seen.found and not file["path"].startswith(drift.MANIFESTS)
+        of_kubelet = host in seen.found and (not file["path"].startswith(drift.MANIFESTS) or host in seen.plan.get("etcd_hosts", ()))
         version = seen.found[host]["kubelet"]["version"] if of_kubelet else drift.control_plane_version(answer)
         yield from ((edit, version != answer["kubeadm"]) for edit in edits(file))
 

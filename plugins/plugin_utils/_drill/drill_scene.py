@@ -15,7 +15,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems impo
 UnknownFault = RefusedValue
 
 
-def rounds_of(faults: Sequence[str], repeats: int) -> list[tuple[int, str]]:
+def rounds_of(faults: Sequence[str], repeats: int, stacked_etcd: bool = True) -> list[tuple[int, str]]:
     """Each fault once, and then all of them again, each round with its number; without faults, all that need no load.
 
     Raises RefusedValue for a name that none of them has.
@@ -23,7 +23,11 @@ def rounds_of(faults: Sequence[str], repeats: int) -> list[tuple[int, str]]:
     unknown = [fault for fault in faults if fault not in FAULTS]
     if unknown:
         raise RefusedValue(f"drill_faults: there is no fault {', '.join(unknown)}; there are {', '.join(FAULTS)}")
-    chosen = faults or [fault.name for fault in FAULTS.values() if fault.load is None]
+    # These faults are injected on control planes.
+    impossible = [] if stacked_etcd else [fault.name for fault in FAULTS.values() if fault.target.startswith("etcd_")]
+    if set(faults) & set(impossible):
+        raise RefusedValue(f"drill_faults: {', '.join(impossible)} need a stacked etcd; leave them out")
+    chosen = faults or [fault.name for fault in FAULTS.values() if fault.load is None and fault.name not in impossible]
     return [(repeat, fault) for repeat in range(1, repeats + 1) for fault in chosen]
 
 

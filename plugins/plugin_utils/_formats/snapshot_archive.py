@@ -89,7 +89,8 @@ class Contents(TypedDict):
 
 def describe(snapshot: Mapping[str, Any], cluster: Mapping[str, Any], host: str, ca_hash: str, part_size: int, encrypted: bool) -> Description:
     """What is written about a snapshot that module etcd_snapshot has taken on a host, of a cluster as cluster_info told it."""
-    members = [EtcdMember(name=member["name"], address=urlsplit(url).hostname or "") for member in cluster["etcd_members"] for url in member["peer_urls"][:1]]
+    known = cluster["external_etcd"]["members"] if "external_etcd" in cluster else cluster["etcd_members"]
+    members = [EtcdMember(name=member["name"], address=urlsplit(url).hostname or "") for member in known for url in member["peer_urls"][:1]]
     return Description(
         format=FORMAT,
         cluster=cluster["name"],
@@ -302,9 +303,11 @@ def written(path: Path, description: Description, size: int, removed: Iterable[P
     """What a person reads of an archive that was written: size is its own, in bytes."""
     old = [archive.name for archive in removed]
     how = "encrypted by Ansible's vault" if description["encrypted"] else "NOT encrypted: whoever reads it has the keys of the cluster and all its Secrets"
+    # Only the trial counts the keys, and it needs a member on the same host.
+    proof = "restored on trial, revision {revision}, {keys} keys" if description["keys"] else "verified by its hash, revision {revision}"
     rows = [
         f"Snapshot of the cluster {description['cluster']}: {path}",
-        f"  taken      {description['taken']}, on {description['host']}; restored on trial, revision {description['revision']}, {description['keys']} keys",
+        f"  taken      {description['taken']}, on {description['host']}; {proof.format_map(description)}",
         f"  size       {size / 2**20:.1f} MiB, of a database of {description['size'] / 2**20:.1f} MiB",
         f"  protected  {how}",
     ]

@@ -118,6 +118,13 @@ class IdentityInputs:
 class ClusterInputs(ProxyInputs, NetworkInputs, SoftwareInputs, IdentityInputs, EndpointInputs):
     """The inputs that are one for the whole cluster; `cluster_` stands before every name."""
 
+    etcd_topology: str = option(
+        "stacked",
+        "Where etcd runs: `stacked` on the control planes, `dedicated` on the hosts of the group `etcd`, or `external` if someone else operates it; see "
+        "`docs/configuration/external-etcd.md`.",
+        choices=("stacked", "dedicated", "external"),
+        effective=ONCE,
+    )
     etcd_election_timeout: int | None = option(
         None,
         "etcd's election timeout, in milliseconds. After the leader fails, writes wait for up to twice as long. Not set: etcd's default, 1000.",

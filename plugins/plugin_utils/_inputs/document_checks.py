@@ -41,6 +41,20 @@ def _kubeadm_config(value: Mapping[str, Any]) -> Iterator[Fault]:
     given = {"apiServer.certSANs": value.get("apiServer", {}).get("certSANs"), **{f"etcd.local.{name}": local.get(name) for name in ETCD_SANS}}
     for where, names in given.items():
         yield from ((f"has {where} with {wrong.replace(' is ', ', which is ', 1)}", write) for wrong, write in _names_or_addresses(names or []))
+    if "external" in value.get("etcd", {}):
+        yield from _external_etcd(value["etcd"]["external"])
+
+
+def _external_etcd(external: Mapping[str, Any]) -> Iterator[Fault]:
+    """What ValidateEtcd refuses (cmd/kubeadm/app/apis/kubeadm/validation)."""
+    files = [name for name in ("caFile", "certFile", "keyFile") if external.get(name)]
+    if not external.get("endpoints"):
+        yield "has etcd.external without endpoints", "write the members' client URLs, such as [https://192.0.2.31:2379]"
+    for url in external.get("endpoints") or []:
+        if not re.fullmatch(rf"{'https' if files else 'https?'}://[^\s/@,]+/?", url):
+            yield f"has {url!r} in etcd.external.endpoints", "write a URL with its scheme and port, such as https://192.0.2.31:2379"
+    if files not in ([], ["caFile"], ["caFile", "certFile", "keyFile"]):
+        yield f"has only {' and '.join(files)} in etcd.external", "write caFile, certFile and keyFile"
 
 
 def _fields_of(name: str, check: Check) -> Check:

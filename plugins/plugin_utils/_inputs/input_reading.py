@@ -196,6 +196,7 @@ OTHER_WORDS = {
     "pod_subnets": "cidr pod_cidr pods_cidr pod_cidrs pod_network_cidr pod_network_subnet cluster_cidr",
     "service_subnets": "service_cidr services_cidr service_cidrs svc_cidr service_network service_ip_range",
     "pod_network": "cni cni_plugin network network_plugin",
+    "etcd_topology": "etcd etcd_type etcd_mode etcd_external external_etcd etcd_deployment_type",
     "dns_domain": "domain domain_name",
     "extra_sans": "sans cert_sans certificate_sans apiserver_sans apiserver_cert_sans",
     "http_proxy": "proxy proxy_url",

@@ -84,7 +84,7 @@ def set_course(hosts: Sequence[Host], procedure: Procedure, cluster: Cluster | N
     """
     control_planes = [host for host in hosts if host.control_plane]
     if snapshot:
-        control_planes.sort(key=lambda host: (host.host != snapshot["host"], not host.in_run))
+        control_planes.sort(key=lambda host: (host.host != snapshot.get("keys_host", snapshot["host"]), not host.in_run))
     members = [host for host in control_planes if host.state == "control_plane"]
     serving = [host for host in members if host.found and host.found["api_ready"]]
     primary = (serving or members or control_planes)[0]

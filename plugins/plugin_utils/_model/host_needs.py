@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import re
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import MEMBER_STATES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import ClusterInputs, HostInputs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
 
@@ -48,7 +47,7 @@ def wanted_modules(inputs: ClusterInputs, own: HostInputs) -> list[str]:
 
 
 def _is_new(host: Host) -> bool:
-    return host.node and host.state not in MEMBER_STATES
+    return (host.node or host.etcd_only) and not host.in_service
 
 
 def _missing_modules(host: Host) -> list[str]:

@@ -17,6 +17,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_st
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import Member
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.pod_interfaces import is_pod_interface
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certificates import has_expired
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import EtcdFacts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import MEMBER_STATES, State
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import Address, Network, as_address
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import HostInputs
@@ -34,6 +35,25 @@ OTHER_KUBERNETES = {
     "kubelite": ("MicroK8s", "snap remove --purge microk8s"),
     "k0s": ("k0s", "k0s stop && k0s reset"),
 }
+
+
+NO_ETCD = EtcdFacts(ca_hash=None, has_ca_key=False, dedicated=False, name=None, address=None)
+
+
+def _etcd_facts(found: Node | None) -> EtcdFacts:
+    return found.get("etcd", NO_ETCD) if found else NO_ETCD
+
+
+def runs_pods(found: Mapping[str, Any]) -> bool:
+    """Tell whether a host's kubelet runs pods of the cluster, or a dedicated etcd's member."""
+    return found["state"] in MEMBER_STATES or found.get("etcd", NO_ETCD)["address"] is not None
+
+
+def members_of(request: Request) -> list[Member]:
+    """The members of the etcd that the collection runs, as far as the cluster tells of them."""
+    if request.cluster is None:
+        return []
+    return request.cluster["external_etcd"]["members"] if request.etcd_hosts and "external_etcd" in request.cluster else request.cluster["etcd_members"]
 
 
 def _networks(found: Node | None) -> Iterator[tuple[str, Address, Network]]:
@@ -63,10 +83,20 @@ class Host:
     address_is_ambiguous: bool = False
     also_worker: bool = False
     """Whether it is a control plane that has no taint because it is in the group workers too."""
+    etcd_only: bool = False
+    """Whether it is a dedicated etcd host, which has a kubelet and is no node."""
 
     @property
     def state(self) -> State | None:
         return self.found["state"] if self.found else None
+
+    @property
+    def etcd(self) -> EtcdFacts:
+        return _etcd_facts(self.found)
+
+    @property
+    def in_service(self) -> bool:
+        return self.found is not None and runs_pods(self.found)
 
     @property
     def ca_hash(self) -> str | None:
@@ -118,8 +148,9 @@ class Host:
 
 def _node_name(host: str, found: Node | None, cluster: Cluster | None) -> str:
     """A member keeps its name; an inventory that names hosts by their addresses leaves the host's own name, which the cluster knows of one that is silent."""
-    if found and found["node_name"]:
-        return found["node_name"]
+    own = (found["node_name"] or _etcd_facts(found)["name"]) if found else None
+    if own:
+        return own
     if as_address(host) is None:
         return host
     known = [node["name"] for node in cluster["nodes"] if host in node["addresses"]] if cluster and not found else []
@@ -159,6 +190,10 @@ def _kept_address(host: str, request: Request, machine: Machine) -> Choice | Non
     """The address that a host has in the cluster already, whatever the inventory points to; None for a new one."""
     found = request.found.get(host)
     recorded = _recorded(_node_name(host, found, request.cluster), request.cluster)
+    if host in request.etcd_hosts:
+        listed = [address for member in members_of(request) if member["name"] == host for address in peer_addresses(member)]
+        own = _candidates((_etcd_facts(found)["address"], address_choice.JOINED)) if found else _candidates(*((one, address_choice.RECORD) for one in listed))
+        return Choice(*own[0]) if own else None
     if found is None:
         return Choice(*recorded[0]) if recorded else None
     # A restore plans the control planes that it replaces as clean machines.
@@ -177,7 +212,7 @@ def _kept_address(host: str, request: Request, machine: Machine) -> Choice | Non
 def _addresses(request: Request, inputs: Mapping[str, HostInputs], vip: Address | None) -> dict[str, Choice]:
     """The address of every host: the one that is set, else the one that it has in the cluster, else the one that is chosen for it."""
     machines = {host: _machine(host, request, vip) for host in request.hosts}
-    nodes = dict.fromkeys([*request.groups.control_planes, *request.groups.workers])
+    nodes = dict.fromkeys([*request.groups.control_planes, *request.groups.workers, *request.etcd_hosts])
     given = {host: Choice(as_address(inputs[host].node_address), address_choice.INPUT) for host in machines if inputs[host].node_address}
     kept = {host: given.get(host, choice) for host in nodes for choice in [_kept_address(host, request, machines[host])] if choice}
     members = [choice.address for choice in kept.values() if choice.address]
@@ -221,6 +256,7 @@ def resolve_hosts(request: Request, inputs: Mapping[str, HostInputs], vip: Addre
                 other_addresses=choice.others,
                 address_is_ambiguous=choice.ambiguous,
                 also_worker=also_worker,
+                etcd_only=host in request.etcd_hosts and not (control_plane or worker),
             )
         )
     return hosts
@@ -249,16 +285,18 @@ def grouped(hosts: Iterable[Host], key: Callable[[Host], Key]) -> dict[Key, list
     return groups
 
 
-def _stranger(name: str, cluster: Cluster) -> Host | None:
+def _stranger(name: str, cluster: Cluster, members: Sequence[Member]) -> Host | None:
     """A node that the cluster alone knows, by its name; a member of etcd that never started has none but its address."""
     node = next((node for node in cluster["nodes"] if node["name"] == name), None)
-    peers = {member["name"] or address: address for member in cluster["etcd_members"] for address in peer_addresses(member)[:1]}
+    peers = {member["name"] or address: address for member in members for address in peer_addresses(member)[:1]}
     if node is None and name not in peers:
         return None
+    etcd_only = node is None and not cluster["etcd_members"]
     return Host(
         host=name,
-        control_plane=name in peers or bool(node and node["control_plane"]),
-        node=True,
+        control_plane=not etcd_only and (name in peers or bool(node and node["control_plane"])),
+        node=not etcd_only,
+        etcd_only=etcd_only,
         in_run=False,
         inputs=HostInputs(),
         found=None,
@@ -280,7 +318,7 @@ def leaving_hosts(request: Request, hosts: Sequence[Host]) -> list[Host]:
     serving = {node["name"] for node in cluster["nodes"] if node["control_plane"]} | {one["name"] for one in cluster["etcd_members"]} if cluster else set()
     known = [host for host in (_as_last_known(host, cluster) for host in hosts) if host.host in request.removed or host.name in request.removed]
     named = {name for host in known for name in (host.host, host.name)}
-    strangers = [_stranger(name, cluster) for name in request.removed if cluster and name not in named]
+    strangers = [_stranger(name, cluster, members_of(request)) for name in request.removed if cluster and name not in named]
     return [
         *(replace(host, control_plane=host.control_plane or host.state == "control_plane" or host.name in serving) for host in known),
         *(stranger for stranger in strangers if stranger),

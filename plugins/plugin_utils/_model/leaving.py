@@ -10,7 +10,7 @@ from typing import TypedDict
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import Member
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import MEMBER_STATES
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host, is_place_of, peer_addresses
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host, is_place_of, members_of, peer_addresses
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 
 
@@ -25,7 +25,7 @@ class PlannedLeaving(TypedDict):
 
 def known_members(situation: Situation) -> Sequence[Member]:
     """The members of etcd, where the cluster tells of them."""
-    return situation.request.cluster["etcd_members"] if situation.request.cluster else []
+    return members_of(situation.request)
 
 
 def is_in_service(host: Host, situation: Situation) -> bool:
@@ -37,6 +37,7 @@ def is_in_service(host: Host, situation: Situation) -> bool:
 def dead_members(situation: Situation) -> list[str]:
     """The members of etcd that do not answer, and of which no host of the inventory has the machine or takes the place: by the names to remove them by."""
     answering = [host for host in situation.nodes if host.host in situation.course.joining or host.state not in (None, "clean")]
+    answering += [host for host in situation.etcd_members if host.etcd_only and (host.in_service or (host.in_run and host.found))]
     return [
         member["name"] or peer_addresses(member)[0]
         for member in known_members(situation)

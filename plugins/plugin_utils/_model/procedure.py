@@ -122,9 +122,11 @@ class Procedure:
     refuses_clock: Callable[[Host, float], bool] = lambda _host, _ahead: False
     """Whether it cannot visit a node whose clock is so many seconds ahead."""
     needs_stacked_etcd: Callable[[Situation, Sequence[Host]], str] = lambda _situation, _visited: ""
-    """Why the run needs the etcd that kubeadm runs on control planes; empty if it does not."""
+    """Why the run would fail if the inventory says that etcd is stacked, and it is not; empty if it would not."""
     without_stacked_etcd: str = ""
-    """What to do in its place then."""
+    """Kept for importers: every procedure works with the topology that the inventory describes, or has a check of its own."""
+    resets: Callable[[Situation], Sequence[Host]] = lambda situation: [situation.hosts[host] for host in situation.course.reset]
+    """The hosts from which it deletes everything that kubeadm may have left."""
     needs_containerd: Callable[[Situation, Sequence[Host]], Sequence[Host]] = lambda _situation, _visited: ()
     """The nodes on which it installs or configures containerd, or gives kubeadm its socket."""
     without_containerd: str = "migrate to containerd first, or exclude such nodes with --limit and maintain them with kubeadm"

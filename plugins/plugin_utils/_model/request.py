@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import datetime, timezone
 from typing import Any, NotRequired, TypedDict
@@ -17,9 +17,10 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.scheduled_sna
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.machine import Interface, Route, System
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.kubelet_serving import KubeletServing
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certificates import Certificate
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node.restored_node import FoundSnapshot
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.restored_node import FoundSnapshot, RestorableKeys
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.repository_keys import ExpiringKey
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import EncryptionAtRest
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import EtcdFacts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.machine_condition import Condition
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import Membership
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.upgrade_facts import UpgradeFacts
@@ -118,7 +119,9 @@ class Node(Membership):
     resolved: Resolved | None
     snapshots: ScheduledSnapshots
     snapshot: FoundSnapshot | None
+    etcd: NotRequired[EtcdFacts]
     etcd_revision: int | None
+    restorable: NotRequired[RestorableKeys | None]
     restoring: bool
     upgrade: UpgradeFacts | None
     has_old_endpoint: NotRequired[bool]
@@ -157,11 +160,13 @@ class Request:
     """Whether the run was given a vault password."""
     restoration: Restoration | None = None
     """With procedure `restore`, until the first control plane runs with the snapshot; `cluster` is then the one that the snapshot was taken of."""
+    etcd_hosts: Sequence[str] = ()
+    """The group etcd, if the topology is `dedicated`."""
 
     @property
     def hosts(self) -> list[str]:
         """All hosts of the cluster, each once."""
-        return list(dict.fromkeys([*self.groups.control_planes, *self.groups.workers, *self.groups.proxies]))
+        return list(dict.fromkeys([*self.groups.control_planes, *self.groups.workers, *self.groups.proxies, *self.etcd_hosts]))
 
     @property
     def removed(self) -> list[str]:

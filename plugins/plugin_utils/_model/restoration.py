@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import dataclass
-from typing import TypedDict
+from typing import NotRequired, TypedDict
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import Cluster
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import Membership
@@ -19,7 +19,10 @@ class Snapshot(TypedDict):
 
     path: str
     host: str
-    """The control plane that has the file; empty for an archive on the controller."""
+    """The control plane or dedicated etcd host that has the file; empty for an archive on the controller."""
+    keys_host: NotRequired[str]
+    """The control plane that has the cluster's keys, for a file on a dedicated etcd host."""
+    etcd_ca_hash: NotRequired[str | None]
     taken: str
     """ISO 8601, with the zone."""
     revision: int | None
@@ -40,7 +43,7 @@ class Restoration:
     problem: Problem | None
     """What is wrong with the snapshot, or why there is none."""
     replaced: Mapping[str, Membership]
-    """The control planes that belong to a cluster, or have something of one, by host."""
+    """The control planes and dedicated etcd hosts that belong to a cluster, or have something of one, by host."""
     serving: tuple[str, ...]
     """Those of them whose API server is ready, but one that a run has just begun to restore."""
     restored: Mapping[str, str | None]

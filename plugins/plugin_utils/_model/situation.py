@@ -25,8 +25,8 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_readi
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.other_variables import GIVEN_TO_ROLES, MEANT
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model import upgrade
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.course import Course, set_course
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.etcd_topology import ETCD_TOPOLOGIES, EtcdTopology
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host, is_place_of, leaving_hosts, may_serve, resolve_hosts
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.etcd.topology import ETCD_TOPOLOGIES, EtcdTopology
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host, is_place_of, leaving_hosts, may_serve, members_of, resolve_hosts
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import YES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Request
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.visits import Order, walking_order
@@ -86,7 +86,7 @@ class Situation:
 
     @property
     def etcd(self) -> EtcdTopology:
-        return ETCD_TOPOLOGIES["stacked"]
+        return ETCD_TOPOLOGIES[self.inputs.etcd_topology]
 
     @property
     def active_router(self) -> str | None:
@@ -97,8 +97,7 @@ class Situation:
     @property
     def etcd_leader(self) -> str | None:
         """The host whose member leads etcd, where that is known."""
-        members = self.request.cluster["etcd_members"] if self.request.cluster else []
-        leaders = [member["name"] for member in members if member["leader"]]
+        leaders = [member["name"] for member in members_of(self.request) if member["leader"]]
         return next((host.host for host in [*self.etcd_members, *self.leaving] if host.name in leaders), None)
 
     @property
@@ -127,7 +126,7 @@ class Situation:
     @property
     def etcd_members(self) -> list[Host]:
         """The hosts on which a member of etcd runs, or will."""
-        return [self.hosts[name] for name in self.etcd.members(self.request.groups)]
+        return [self.hosts[name] for name in (*self.etcd.members(self.request.groups), *self.request.etcd_hosts)]
 
     @property
     def endpoint_port(self) -> int:
@@ -225,6 +224,11 @@ class Situation:
         return [host for host in self.hosts.values() if host.node]
 
     @property
+    def with_kubelet(self) -> list[Host]:
+        """The nodes and the dedicated etcd hosts."""
+        return [host for host in self.hosts.values() if host.node or host.etcd_only]
+
+    @property
     def members(self) -> list[Host]:
         """The nodes of this run that belong to the cluster."""
         return [host for host in self.nodes if host.in_run and host.state in MEMBER_STATES]
@@ -273,8 +277,8 @@ class Situation:
                 running=running.get(host.name),
                 components={name: image.rpartition(":")[2].removeprefix("v") for name, image in host.found["images"].items()} if host.found else {},
             )
-            for host in self.nodes
-            if host.state in MEMBER_STATES or (host.found is None and host.name in running)
+            for host in self.with_kubelet
+            if host.in_service or (host.found is None and host.name in running)
         ]
 
     @cached_property
@@ -292,14 +296,14 @@ class Situation:
     def order(self) -> Order:
         """The nodes in the order in which a procedure visits them; the dead ones first, since etcd counts them until they are out of it."""
         groups, dead = self.request.groups, [host.host for host in self.leaving if host.found is None]
-        control_planes, workers = ([host.host for host in self.leaving if host.control_plane is kind] for kind in (True, False))
-        return walking_order(
-            [*control_planes, *groups.control_planes],
-            [*workers, *groups.workers],
-            self.etcd_leader,
-            self.active_router,
-            dead or self.left_in_maintenance,
-        )
+        control_planes, workers = ([host.host for host in self.leaving if host.control_plane is kind and not host.etcd_only] for kind in (True, False))
+        first = dead or self.left_in_maintenance
+        order = walking_order([*control_planes, *groups.control_planes], [*workers, *groups.workers], self.etcd_leader, self.active_router, first)
+        # A member that is down comes first, since no other may stop meanwhile.
+        healthy = [member["name"] for member in members_of(self.request) if member["healthy"]]
+        etcd = [host for host in (*self.leaving, *self.hosts.values()) if host.etcd_only]
+        etcd.sort(key=lambda host: (host.name in healthy, host.host == self.etcd_leader))
+        return {**order, "etcd": [host.host for host in etcd]} if etcd else order
 
     @property
     def upgrade_under_way(self) -> bool:
@@ -319,7 +323,7 @@ class Situation:
         """
         if self.request.restoration and host.found:
             return host.state in MEMBER_STATES and upgrade.older(host.found["kubelet"]["version"], self.version)
-        return host.state in MEMBER_STATES and self.upgrade is None and self.upgrade_under_way
+        return host.in_service and self.upgrade is None and self.upgrade_under_way
 
     def version_of(self, host: Host) -> str:
         """The version of Kubernetes that a node is to have after this run."""
@@ -347,13 +351,13 @@ class Situation:
 
     def keeps_containerd(self, host: Host) -> bool:
         """Whether a node's containerd stays as it is: replacing it wants the node out of service, which only an upgrade does."""
-        return host.has_own_runtime or (host.state in MEMBER_STATES and not self.request.procedure.replaces_packages)
+        return host.has_own_runtime or (host.in_service and not self.request.procedure.replaces_packages)
 
     @property
     def containerd_todo(self) -> list[str]:
         """The nodes of this run that an upgrade gives another containerd."""
         wanted = self.containerd_version if self.request.procedure.replaces_packages else None
-        ours = [host for host in self.nodes if host.in_run and not host.has_own_runtime]
+        ours = [host for host in self.with_kubelet if host.in_run and not host.has_own_runtime]
         return [host.host for host in ours if wanted and host.found and host.found["containerd"]["version"] not in (None, wanted)]
 
     @property
@@ -467,12 +471,13 @@ def look(request: Request, inputs: Inputs) -> Situation:
     gone = {host.host for host in leaving}
     if request.procedure.walks and request.cluster:
         # Who has left the cluster, or has not joined it yet, is neither worked on nor asked for anything.
-        gone |= {host.host for host in hosts if host.node and host.state == "clean"}
+        gone |= {host.host for host in hosts if (host.node or host.etcd_only) and host.state == "clean" and not host.in_service}
     staying = [host for host in hosts if host.host not in gone]
     # Without a control plane that belongs to it, there is no cluster to be planned. The checks say so.
     if any(map(may_serve, staying)):
         hosts = staying
         request = replace(request, groups=Groups(*([host for host in group if host not in gone] for group in inventory)))
+        request = replace(request, etcd_hosts=[host for host in request.etcd_hosts if host not in gone])
     return Situation(
         request=request,
         inputs=inputs.cluster,

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Collection, Iterator, Mapping, Sequence
-from typing import Any, TypedDict
+from typing import Any, NotRequired, TypedDict
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import aligned
 
@@ -15,6 +15,8 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases impor
 class Order(TypedDict):
     """Nodes in the order in which they are visited."""
 
+    etcd: NotRequired[list[str]]
+    """Dedicated etcd hosts, which come first."""
     control_planes: list[str]
     workers: list[str]
 
@@ -38,6 +40,11 @@ def walking_order(
     )
 
 
+def all_hosts(order: Order) -> list[str]:
+    """The hosts of an order, one after the other."""
+    return [*order.get("etcd", []), *order["control_planes"], *order["workers"]]
+
+
 def at_once(limit: int | str, workers: int) -> int:
     """How many of so many workers are visited at the same time: a number, or a percentage of them, rounded down; never none.
 
@@ -51,11 +58,12 @@ def at_once(limit: int | str, workers: int) -> int:
 
 def visits(order: Order, todo: Collection[str], limit: int | str) -> Visits:
     """The nodes that have something to be done, in walking order. A percentage counts all workers of the cluster, also those that are done."""
-    return Visits(
+    made = Visits(
         control_planes=[host for host in order["control_planes"] if host in todo],
         workers=[host for host in order["workers"] if host in todo],
         at_once=at_once(limit, len(order["workers"])),
     )
+    return {**made, "etcd": [host for host in order["etcd"] if host in todo]} if "etcd" in order else made
 
 
 def _batches(hosts: Sequence[str], size: int) -> Iterator[Sequence[str]]:
@@ -68,7 +76,7 @@ def lines(made: Visits, procedure: str, drained: Collection[str], notes: Mapping
 
     `drained` are the nodes whose pods are moved away, `notes` say of a node what sets it apart. `in_turn`: whether nodes are visited one after the other.
     """
-    nodes = [*made["control_planes"], *made["workers"]]
+    nodes = all_hosts(made)
     if not nodes:
         return [f"Plan: no node of this run needs {procedure}."]
     if not in_turn:
@@ -77,13 +85,13 @@ def lines(made: Visits, procedure: str, drained: Collection[str], notes: Mapping
     def cost(hosts: Sequence[str]) -> str:
         return "drained" if any(host in drained for host in hosts) else "not drained"
 
-    rows: list[tuple[Sequence[str], str]] = [
-        ([host], "; ".join(["control plane, " + cost([host]), *([notes[host]] if host in notes else [])])) for host in made["control_planes"]
-    ]
+    kinds = {**dict.fromkeys(made.get("etcd", []), "etcd host"), **{host: f"control plane, {cost([host])}" for host in made["control_planes"]}}
+    rows: list[tuple[Sequence[str], str]] = [([host], "; ".join([kind, *([notes[host]] if host in notes else [])])) for host, kind in kinds.items()]
     for batch in _batches(made["workers"], made["at_once"]):
         kind = "workers, at the same time" if len(batch) > 1 else "worker"
         rows.append((batch, "; ".join([f"{kind}, {cost(batch)}", *(f"{host} {notes[host]}" for host in batch if host in notes)])))
-    return [f"Plan: {procedure} visits {len(nodes)} {'node' if len(nodes) == 1 else 'nodes'}, in this order.", *aligned(rows)]
+    noun = "host" if made.get("etcd") else "node"
+    return [f"Plan: {procedure} visits {len(nodes)} {noun}{'' if len(nodes) == 1 else 's'}, in this order.", *aligned(rows)]
 
 
 def failures(hosts: Sequence[str], hostvars: Mapping[str, Mapping[str, Any]], at_end: bool = False) -> dict[str, str]:

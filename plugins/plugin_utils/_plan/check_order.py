@@ -10,6 +10,7 @@ from dataclasses import replace
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster import etcd_checks
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.change_checks import (
     check_changes,
     check_new_version,
@@ -62,7 +63,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines.so
     check_repository,
 )
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.visits import procedure_checks
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.etcd_topology import is_wasteful
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.etcd.topology import is_wasteful
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import Aspect, Check, Procedure
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.earlier_runs import check_lease, check_old_endpoint, warn_of_nodes_left
@@ -77,6 +78,7 @@ CHECKS: tuple[tuple[Aspect, Check], ...] = (
     ("machines", machine_checks.check_machines),
     ("machines", machine_checks.check_clocks),
     ("description", check_names),
+    ("description", etcd_checks.check_topology),
     ("description", endpoint_checks.check_endpoint),
     ("building", endpoint_checks.check_statistics_password),
     ("machines", machine_checks.check_own_names),
@@ -122,7 +124,9 @@ CHECKS: tuple[tuple[Aspect, Check], ...] = (
     ("building", check_kubeadm_patches),
     ("building", check_files),
     ("building", machine_checks.check_named_files),
+    ("building", etcd_checks.check_client_files),
     ("one cluster", check_clusters),
+    ("one cluster", etcd_checks.check_hosts),
     ("registered", check_registered),
     ("registered", check_outside_etcd),
     ("building", check_first_init),
@@ -130,9 +134,11 @@ CHECKS: tuple[tuple[Aspect, Check], ...] = (
     ("existing", check_there),
     ("serving", check_serving),
     ("building", check_members),
+    ("building", etcd_checks.check_members),
     ("building", check_new_version),
     ("building", check_version),
     ("unchanged", check_changes),
+    ("unchanged", etcd_checks.check_unchanged),
     ("building", check_read_files),
     ("unchanged", check_calico),
     ("alone", check_lease),
@@ -201,6 +207,7 @@ def warnings_of(situation: Situation) -> list[str]:
     if situation.inputs.allow_old_containerd and situation.kubernetes_minor in OLDEST_CONTAINERD:
         warnings.append("cluster_allow_old_containerd is set: upstream supports this Kubernetes with containerd 2.0 and later only.")
     warnings += situation.request.procedure.warnings(situation)
+    warnings += etcd_checks.warnings(situation)
     warnings += warn_of_nodes_left(situation)
     warnings += new_nodes.warn_of_addresses(situation)
     warnings += endpoint_checks.warn_of_clouds(situation)

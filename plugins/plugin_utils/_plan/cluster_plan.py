@@ -27,12 +27,14 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_readi
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import PREFIX
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.security_profile import PROFILES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model import host_needs, installation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.etcd import dedicated
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.failover import router_id
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import Procedure
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Request
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation, look
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.upgrade import minor
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan import etcd_plan
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.check_order import problems_of, warnings_of
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.endpoint_plan import _balancer, _clients, _proxies
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.package_plan import package_managers
@@ -49,7 +51,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.plan_types im
     Vrrp,
 )
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.visit_plan import _drains, _lease, _notes, _todo, _visit
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render import api_server_files, encryption, http_proxy, kubeadm_documents
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render import api_server_files, encryption, etcd_documents, http_proxy, kubeadm_documents
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.firewall_rules import Place, plan_firewall, plan_places
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.kubeadm_documents import Document
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.kubelet_certificates import kubelet_certificates
@@ -86,7 +88,7 @@ def _node(host: Host, situation: Situation, patches: list[Patch]) -> PlannedNode
     resolves_to = situation.endpoint_type.resolves_to if _has_name(situation) else lambda _view: ""
     version = situation.version_of(host)
     # kubeadm needs no names in /etc/hosts, and the owner's lines may have other addresses for them.
-    named = [] if situation.inputs.kubeadm_defaults else situation.nodes
+    named = [] if situation.inputs.kubeadm_defaults or host.etcd_only else situation.nodes
     return PlannedNode(
         inputs=without_secrets(host.inputs),
         name=host.name,
@@ -100,7 +102,7 @@ def _node(host: Host, situation: Situation, patches: list[Patch]) -> PlannedNode
         existing_programs=installation.has_existing_programs(host, situation),
         existing_runtime=installation.cri_socket(host) if host.has_own_runtime else "",
         left_to_upgrade=situation.left_to_upgrade(host),
-        step=situation.course.steps[host.host],
+        step=situation.course.steps.get(host.host, "none"),
         reset=host.host in situation.course.reset,
         endpoint_address=resolves_to(view),
         endpoint_address_joined=resolves_to(view._replace(serves=host.control_plane)),
@@ -116,7 +118,17 @@ def _node(host: Host, situation: Situation, patches: list[Patch]) -> PlannedNode
         init_configuration=kubeadm_documents.init_configuration(host, situation, bool(patches)),
         join_configuration=kubeadm_documents.join_configuration(host, situation, bool(patches)),
         upgrade_configuration=kubeadm_documents.upgrade_configuration(host, situation, bool(patches)),
+        runs_etcd=host in situation.etcd_members if host.control_plane else host.etcd_only,
     )
+
+
+def _etcd_hosts(situation: Situation, shared_kubelet: Document) -> dict[str, PlannedNode]:
+    """Dedicated etcd hosts are prepared like nodes."""
+    hosts, directory = dedicated.hosts(situation), situation.inputs.kubeadm_patches
+    given = kubeadm_patches.read(directory) if hosts and directory else []
+    configuration = etcd_documents.for_members(kubeadm_documents.with_local_etcd(situation))
+    patches = {host.host: [*given, kubeadm_patches.of_kubelet(etcd_documents.kubelet_patch(host.inputs.kubelet_config, shared_kubelet))] for host in hosts}
+    return {host.host: {**_node(host, situation, patches[host.host]), "cluster_configuration": configuration} for host in hosts}
 
 
 def _has_to_revoke(situation: Situation) -> bool:
@@ -256,7 +268,7 @@ def make_plan(request: Request) -> Plan:
         present=[host.name for host in situation.nodes if host.in_run and host.state in MEMBER_STATES],
         awaited=[host.name for host in situation.nodes if host.in_run],
         order=situation.order,
-        visits={host.host: _visit(host, situation) for host in [*situation.leaving, *situation.nodes]},
+        visits={host.host: _visit(host, situation) for host in [*situation.leaving, *situation.with_kubelet]},
         leaving={},
         left_behind=left_behind.planned(situation),
         endpoint_changes=False,
@@ -270,6 +282,8 @@ def make_plan(request: Request) -> Plan:
         words=dict(request.words),
         revoke=_has_to_revoke(situation),
         nodes=nodes,
+        etcd_hosts=_etcd_hosts(situation, kubeadm["kubelet_configuration"]),
+        etcd=etcd_plan.planned(situation),
         proxies=proxies,
         proxy_ports=ProxyPorts(monitor=ports.MONITOR, etcd=ports.ETCD_HEALTH, statistics=ports.STATISTICS),
         proxy_timings=situation.proxy_timings,

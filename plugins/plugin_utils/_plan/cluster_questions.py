@@ -9,7 +9,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import as_address
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.node_files import named_files
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.node_files import external_etcd_files, named_files
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import ENDPOINT_TYPES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import read_inputs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import PREFIX
@@ -38,7 +38,8 @@ def questions(variables: Mapping[str, Any], procedure: str, host: str = "", word
     inputs, sysctls = read.cluster, read.hosts[""].sysctls
     row = PROCEDURES.get(procedure) or Procedure(procedure, "", frozenset())
     joins = row.gives_steps
-    files = sorted({file.path for file in named_files(inputs, read.hosts[""])}) if "building" in row.aspects or row.replaces_packages else []
+    named = {*(file.path for file in named_files(inputs, read.hosts[""])), *external_etcd_files(inputs).values()}
+    files = sorted(named) if "building" in row.aspects or row.replaces_packages else []
     return {
         **({"sysctls": sorted(sysctls)} if sysctls else {}),
         **({"files": files} if files else {}),

@@ -38,11 +38,13 @@ def summary(plan: Mapping[str, Any], check_mode: bool, verify: str, is_as_descri
         return ["Checked: nothing was changed. A run would do what the plan says, and make the changes shown above."]
     if plan["closing"]:
         return list(plan["closing"])
-    if not plan["initialise"] and not plan["joining"] and not plan["registering"]:
+    members = [member["host"] for member in plan["etcd"]["joining"]]
+    if not plan["initialise"] and not plan["joining"] and not plan["registering"] and not members:
         return [f"Done: {cluster} matches the inventory; no host had to join." if is_as_described else f"Done: no host had to join {cluster}."]
     control_planes, workers = plan["joining_control_planes"], plan["joining_workers"]
     serving = [host for host, node in plan["nodes"].items() if node["control_plane"]]
     rows = [
+        (members, "joined etcd"),
         ([plan["primary"]] if plan["initialise"] else [], "restored the snapshot" if plan["restore"] else "initialised the cluster"),
         (control_planes, "joined as a control plane" if len(control_planes) == 1 else "joined as control planes"),
         (workers, "joined as a worker" if len(workers) == 1 else "joined as workers"),

@@ -12,8 +12,8 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation im
 def _daemons(situation: Situation, host: Host) -> list[str]:
     proxy = host in situation.proxies
     runs = {
-        "containerd": host.node and not host.has_own_runtime,
-        "kubelet": host.node,
+        "containerd": (host.node or host.etcd_only) and not host.has_own_runtime,
+        "kubelet": host.node or host.etcd_only,
         "haproxy": proxy,
         "keepalived": proxy and situation.endpoint_type.mover == "keepalived",
     }

@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from typing import Any, TypedDict
+from typing import Any, NotRequired, TypedDict
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import Layout
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines import network_tests
@@ -78,6 +78,9 @@ class PlannedNode(TypedDict):
     init_configuration: Document
     join_configuration: Document
     upgrade_configuration: Document
+    runs_etcd: bool
+    cluster_configuration: NotRequired[Document]
+    """Of a dedicated etcd host alone, in the place of the cluster's."""
 
 
 class HostsEntry(TypedDict):
@@ -156,6 +159,25 @@ class PlannedVisit(TypedDict):
     returns: bool
 
 
+class JoiningMember(TypedDict):
+    """A dedicated etcd host that becomes a voter: the client URLs of its `peers`, and whether a dead member may have its name or address."""
+
+    host: str
+    peers: list[str]
+    replaces: bool
+
+
+class PlannedEtcd(TypedDict):
+    """Where etcd runs, and what a dedicated one needs; see RETURN of the module cluster_plan."""
+
+    stacked: bool
+    ours: bool
+    joining: list[JoiningMember]
+    serving: dict[str, str]
+    authority: str
+    needing_authority: list[str]
+
+
 class PlannedLease(TypedDict):
     """By which name this run holds the Lease of the procedures; whether an earlier run has left it, and which, where that did not say itself that it failed.
 
@@ -204,6 +226,8 @@ class Plan(TypedDict):
     words: dict[str, Any]
     revoke: bool
     nodes: dict[str, PlannedNode]
+    etcd_hosts: dict[str, PlannedNode]
+    etcd: PlannedEtcd
     proxies: dict[str, Proxy]
     proxy_ports: ProxyPorts
     proxy_timings: ProxyTimings

@@ -29,8 +29,8 @@ def _visit(host: Host, situation: Situation) -> PlannedVisit:
         address=situation.inputs.endpoint_address if hands_over else "",
         # Among those that leave, the others of them: leadership is well with any that stays.
         later=[names[other] for other in walk[walk.index(host.host) + 1 :] if not leaves or other not in situation.hosts] if host.control_plane else [],
-        enters=not leaves or is_in_service(host, situation),
-        returns=not leaves,
+        enters=not host.etcd_only and (not leaves or is_in_service(host, situation)),
+        returns=not host.etcd_only and not leaves,
     )
 
 
@@ -39,7 +39,7 @@ def _todo(situation: Situation) -> list[str]:
     procedure = situation.request.procedure
     own = procedure.todo(situation)
     left = situation.left_in_maintenance if procedure.walks else []
-    staying = [host for host in situation.nodes if host.in_run]
+    staying = [host for host in situation.with_kubelet if host.in_run]
     return [host.host for host in [*situation.leaving, *staying] if host.host in own or host.host in left]
 
 
@@ -59,7 +59,7 @@ def _notes(situation: Situation) -> dict[str, str]:
     ]
     return {
         host.host: ", ".join(note for name, note in said if name == host.host)
-        for host in [*situation.leaving, *situation.nodes]
+        for host in [*situation.leaving, *situation.with_kubelet]
         if any(name == host.host for name, _note in said)
     }
 
@@ -67,5 +67,5 @@ def _notes(situation: Situation) -> dict[str, str]:
 def _lease(situation: Situation) -> PlannedLease:
     before = (situation.lease or {"run": ""})["run"]
     # A machine that did not answer when it was looked at would end the run here, with or without --limit.
-    waits_for = [host.host for host in situation.nodes if before and host.found]
+    waits_for = [host.host for host in situation.with_kubelet if before and host.found]
     return PlannedLease(run=situation.request.own_run.name, left=situation.lease is not None, takes_over=before, waits_for=waits_for)

@@ -16,6 +16,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems impo
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import as_address
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.calico_manifest import ENCAPSULATIONS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.document_checks import FIREWALL_PEERS
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.etcd import dedicated
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.kubeadm_documents import node_addresses
@@ -84,13 +85,16 @@ def _reached(host: Host, situation: Situation) -> Iterator[Port]:
     # Without an endpoint of ours that can be reached from outside, clients come to the API servers themselves.
     is_entrance = situation.endpoint_type.proxy_address != "*"
     for port in situation.ports(host):
-        if port.reached_from and port.address != "127.0.0.1":
+        if host.etcd_only and port.reached_from:
+            yield port._replace(reached_from=("etcd hosts", *(port.reached_from if port.number == ports.ETCD_CLIENTS else ())))
+        elif port.reached_from and port.address != "127.0.0.1":
             yield port._replace(reached_from=(*port.reached_from, "client")) if port.number == ports.API_SERVER and is_entrance else port
 
 
 def _openings(host: Host, situation: Situation, vrrp_peers: Sequence[str]) -> Iterator[Opening]:
+    named: dict[Peer, list[str]] = {**SOURCES, "etcd hosts": _addresses(dedicated.hosts(situation), situation) if host.etcd_only else []}
     for port in _reached(host, situation):
-        sources = list(dict.fromkeys(source for peer in port.reached_from for source in SOURCES[peer]))
+        sources = list(dict.fromkeys(source for peer in port.reached_from for source in named[peer]))
         yield Opening(purpose=port.purpose, protocol="tcp", port=str(port.number), sources=[EVERYBODY] if EVERYBODY in sources else sources)
     if vrrp_peers:
         yield Opening(purpose="VRRP", protocol="vrrp", port="", sources=list(vrrp_peers))
@@ -134,15 +138,16 @@ def plan_places(situation: Situation) -> dict[str, list[Place]]:
     Workers need nothing of each other that cannot wait. A host that does not answer has another problem.
     """
     procedure = situation.request.procedure
-    joining = {host for host, step in situation.course.steps.items() if step != "none"}
+    joining = {host for host, step in situation.course.steps.items() if step != "none"} | {host.host for host in dedicated.joining(situation)}
     hosts = [host for host in situation.hosts.values() if host.found and host.address]
     # What a cluster does without is not tried: monitoring, metrics-server, clients on other machines.
     peers: dict[Peer, set[str]] = {
         "every node": {host.host for host in situation.nodes},
         "control planes": {host.host for host in situation.control_planes},
         "proxies": {host.host for host in situation.proxies},
+        "etcd hosts": {host.host for host in dedicated.hosts(situation)},
     }
-    serving = peers["control planes"] | peers["proxies"]
+    serving = peers["control planes"] | peers["proxies"] | peers["etcd hosts"]
     places: dict[str, list[Place]] = {host.host: [] for host in hosts}
     if not procedure.tests_all_ports and not procedure.gives_steps:
         return places
@@ -156,10 +161,19 @@ def plan_places(situation: Situation) -> dict[str, list[Place]]:
     return places
 
 
+def _joining(situation: Situation) -> list[str]:
+    return [*situation.course.joining, *(host.host for host in dedicated.joining(situation))]
+
+
 def _unaware(situation: Situation) -> list[Host]:
     """The hosts that this run excludes, and whose firewalls therefore do not let in who joins."""
-    joins = situation.inputs.firewall != "none" and situation.course.joining and not situation.course.initialise
+    joins = situation.inputs.firewall != "none" and _joining(situation) and not situation.course.initialise
     return [host for host in situation.hosts.values() if not host.in_run] if joins else []
+
+
+def _lets_in(host: Host, situation: Situation) -> bool:
+    """Whether it is a dedicated etcd host that one of the joining hosts connects to."""
+    return host.etcd_only and bool(dedicated.joining(situation) or situation.joining_as(control_plane=True))
 
 
 def check_firewall(situation: Situation) -> Iterator[Problem]:
@@ -173,10 +187,10 @@ def check_firewall(situation: Situation) -> Iterator[Problem]:
     old = [host.host for host in situation.proxies if host.found and (host.found["system"]["id"], host.found["system"]["version_id"]) == UFW_WITHOUT_VRRP]
     if situation.inputs.firewall == "ufw" and situation.endpoint_type.floating and old:
         yield Problem(f"cluster_firewall: ufw on {listed(old)}", "ufw before 0.36.2 cannot let VRRP in", "write nftables")
-    serving = [host.host for host in _unaware(situation) if host.found and (host.control_plane or host in situation.proxies)]
+    serving = [host.host for host in _unaware(situation) if host.found and (host.control_plane or host in situation.proxies or _lets_in(host, situation))]
     if serving:
         yield Problem(
-            listed(situation.course.joining),
+            listed(_joining(situation)),
             f"joins, but this run excludes {listed(serving)}, whose firewall has to let it in",
             "add them to --limit, or run without it",
         )
@@ -186,7 +200,7 @@ def warn_of_firewalls(situation: Situation) -> Iterator[str]:
     """Firewalls that are left to somebody."""
     unaware = [host.host for host in _unaware(situation)]
     if unaware:
-        yield f"{listed(unaware)}: excluded from this run, so its firewall does not let in {listed(situation.course.joining)}. Run again without --limit."
+        yield f"{listed(unaware)}: excluded from this run, so its firewall does not let in {listed(_joining(situation))}. Run again without --limit."
     if situation.inputs.firewall != "none" and situation.inputs.pod_network != "calico" and not any(host.inputs.firewall_ports for host in situation.nodes):
         yield (
             f"cluster_firewall is {situation.inputs.firewall}, and which ports your pod network needs between nodes is not known here. Write them into "

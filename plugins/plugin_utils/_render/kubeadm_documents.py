@@ -14,7 +14,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import kub
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model import installation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import ETCD_PREFLIGHT, Situation
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render import api_server_files
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render import api_server_files, etcd_documents
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.kubelet_certificates import kubelet_certificates
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.kubeadm_fields import merged
 
@@ -38,6 +38,11 @@ def _arguments(**flags: object) -> list[dict[str, str]]:
 
 def cluster_configuration(situation: Situation) -> Document:
     """What all control planes share."""
+    return etcd_documents.for_control_planes(with_local_etcd(situation), situation)
+
+
+def with_local_etcd(situation: Situation) -> Document:
+    """The ClusterConfiguration with the settings of etcd's members, wherever they run."""
     inputs = situation.inputs
     etcd = _arguments(election_timeout=inputs.etcd_election_timeout)
     # Our HAProxy relies on an API server that stops gracefully.

@@ -140,7 +140,7 @@ CLUSTER_CONFIGURATION: dict[str, Shape] = {
             "serverCertSANs": "list[str]",
             "peerCertSANs": "list[str]",
         },
-        "external": Elsewhere("leave it out, every control plane has a member of etcd beside its API server"),
+        "external": {"endpoints": "list[str]", "httpEndpoints": "list[str]", "caFile": PATH, "certFile": PATH, "keyFile": PATH},
     },
     "networking": {
         "serviceSubnet": Elsewhere("write cluster_service_subnets"),
@@ -153,7 +153,7 @@ CLUSTER_CONFIGURATION: dict[str, Shape] = {
         **_component(
             advertise_address="write cluster_node_address",
             secure_port="leave it out, proxies and checks use 6443",
-            etcd_servers="leave it out, every API server asks the member of etcd beside it",
+            etcd_servers="leave it out, it follows from cluster_etcd_topology",
             service_cluster_ip_range="write cluster_service_subnets",
         ),
         "certSANs": "list[str]",

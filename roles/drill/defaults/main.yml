@@ -12,6 +12,7 @@ drill_confirm: false
 drill_endpoint_port: 16443
 drill_state_file: /run/quorum-kubeadm/proxy
 drill_foreign_proxies: false
+drill_stacked_etcd: true
 drill_timings: {}
 
 # Empty for all but those of overload.

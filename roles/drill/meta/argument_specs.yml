@@ -39,6 +39,11 @@ argument_specs:
         description: The file in which each proxy reports its health to keepalived.
         type: str
         default: /run/quorum-kubeadm/proxy
+      drill_stacked_etcd:
+        description: Whether etcd runs on the control planes. If not, its faults are left out.
+        type: bool
+        default: true
+        version_added: 0.6.0
       drill_foreign_proxies:
         description: Whether someone else has configured keepalived and HAProxy. The role then waits ten seconds instead of asking HAProxy for its backends.
         type: bool

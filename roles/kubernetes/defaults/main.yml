@@ -18,6 +18,7 @@ kubernetes_repository_direct: false
 
 # Whether to load the control plane's images from a bundle too.
 kubernetes_control_plane: false
+kubernetes_etcd_only: false
 
 # Where kubeadm will be told to look for its images; with a bundle this is only compared and reported.
 kubernetes_image_repository: registry.k8s.io

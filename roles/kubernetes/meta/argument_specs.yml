@@ -37,6 +37,11 @@ argument_specs:
         description: Whether the node is a control plane. If so, its API server stops gracefully at shutdown, and it also gets a bundle's control plane images.
         type: bool
         default: false
+      kubernetes_etcd_only:
+        description: Whether the host is a dedicated etcd host. If so, it also gets etcd's image.
+        type: bool
+        default: false
+        version_added: 0.6.0
       kubernetes_image_repository:
         description: The repository of kubeadm's images. If a bundle has no images from it, the role warns that the node must be able to pull them.
         type: str

@@ -6,7 +6,7 @@
 
 - name: Check that the version of a cluster member does not change
   ansible.builtin.assert:
-    that: kubernetes_allow_version_change or __kubernetes_node.state not in ['control_plane', 'worker'] or __kubernetes_present in ['', kubernetes_version]
+    that: kubernetes_allow_version_change or not __kubernetes_member or __kubernetes_present in ['', kubernetes_version]
     fail_msg: >-
       {{ inventory_hostname }} is part of a cluster and has kubelet {{ __kubernetes_present }}, but kubernetes_version is {{ kubernetes_version }}.
       Write kubernetes_version: {{ __kubernetes_present }}, or run `ansible-playbook quorum.kubeadm.upgrade`, which upgrades the cluster.

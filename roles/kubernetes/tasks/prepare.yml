@@ -28,7 +28,7 @@
     repository: "{{ kubernetes_image_repository }}"
     cluster_configuration: "{{ kubernetes_cluster_configuration }}"
     cri_socket: "{{ kubernetes_cri_socket }}"
-    exclude: "{{ kubernetes_control_plane | ternary([], __kubernetes_control_plane_images) }}"
+    exclude: "{{ __kubernetes_unused_images }}"
   # In check mode the new kubeadm, which knows them, is not there.
   when: kubernetes_source == 'packages' and not ansible_check_mode
   register: __kubernetes_pulled

@@ -5,6 +5,8 @@ __kubernetes_url: "{{ kubernetes_repository_url | replace('{minor}', __kubernete
 __kubernetes_programs: [kubelet, kubeadm, kubectl]
 __kubernetes_with_kubelet: "{{ 'kubelet' in __kubernetes_programs }}"
 __kubernetes_control_plane_images: [kube-apiserver, kube-controller-manager, kube-scheduler, etcd]
+__kubernetes_unused_images: >-
+  {{ [] if kubernetes_control_plane else __kubernetes_control_plane_images | reject('in', kubernetes_etcd_only | ternary(['etcd'], [])) }}
 
 __kubernetes_node: "{{ kubernetes_node | default(__kubernetes_found.node, true) }}"
 __kubernetes_present: "{{ __kubernetes_node.kubelet.version | default('', true) }}"
@@ -24,7 +26,7 @@ __kubernetes_replaces: "{{ kubernetes_source == 'bundle' and (kubernetes_allow_v
 __kubernetes_replaced: "{{ __kubernetes_programs | map('extract', __kubernetes_node.programs) | select | list if __kubernetes_replaces else [] }}"
 __kubernetes_kept: /var/lib/quorum.kubeadm-programs/{{ __kubernetes_present }}
 
-__kubernetes_member: "{{ __kubernetes_node.state in ['control_plane', 'worker'] }}"
+__kubernetes_member: "{{ __kubernetes_node.state in ['control_plane', 'worker'] or __kubernetes_node.etcd.address | default('', true) | length > 0 }}"
 __kubernetes_run_units: "{{ ['kubelet.service'] if __kubernetes_with_kubelet and __kubernetes_member else [] }}"
 __kubernetes_boot_units: "{{ ['kubelet.service'] if __kubernetes_with_kubelet else [] }}"
 __kubernetes_texts: "{{ __kubernetes_leaving_files if __kubernetes_with_kubelet else [] }}"

@@ -185,6 +185,30 @@ def build(kind, version):
     client.wait_for_pods()
 
 
+ETCD = r"""
+mkdir -p /etc/etcd /var/tmp/etcd && cd /var/tmp/etcd && tar -xf ../etcd.tar
+for layer in blobs/sha256/*; do tar -C / -xf "$layer" usr/local/bin/etcd 2> /dev/null || true; done
+cd /etc/etcd
+key="-newkey rsa:2048 -nodes -days 2"
+openssl req -x509 $key -subj /CN=etcd-ca -keyout ca.key -out ca.crt
+for name in server client; do
+    openssl req -x509 $key -subj "/CN=$name" -CA ca.crt -CAkey ca.key -keyout $name.key -out $name.crt \
+        -addext basicConstraints=CA:FALSE -addext "subjectAltName=IP:$1" -addext extendedKeyUsage=serverAuth,clientAuth
+done
+systemd-run --unit=etcd --service-type=notify /usr/local/bin/etcd --name=theirs --data-dir=/var/lib/etcd --client-cert-auth \
+    --listen-client-urls="https://$1:2379" --advertise-client-urls="https://$1:2379" \
+    --trusted-ca-file=/etc/etcd/ca.crt --cert-file=/etc/etcd/server.crt --key-file=/etc/etcd/server.key
+"""
+
+
+def serve_etcd(machine, version):
+    """An etcd as a service, with a CA of its own. Returns the files that its operator gives to a client."""
+    docker("cp", "--follow-link", bundle(version) / "images/etcd.tar", f"{machine.container}:/var/tmp/etcd.tar")
+    machine.install("openssl")
+    machine.shell(ETCD, machine.address, seconds=120)
+    return {name: machine.read(f"/etc/etcd/{name}") for name in ("ca.crt", "client.crt", "client.key")}
+
+
 def start_adopt(cluster, directory, *words):
     """As its owner would: with one control plane, and the options of SSH."""
     ssh = ("--user=deploy", f"--private-key={STATE}/ssh/id_ed25519", f"--ssh-common-args=-o UserKnownHostsFile={STATE}/ssh/known_hosts")

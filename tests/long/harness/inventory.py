@@ -11,7 +11,7 @@ import shutil
 import yaml
 
 from .commands import ROOT
-from .machines import NODES
+from .machines import ETCD_HOSTS, NODES
 
 
 def load(path):
@@ -41,6 +41,8 @@ class Inventory:
         with self.editing("hosts.yml") as groups:
             for group in filter(None, groups.values()):
                 group["hosts"] = {node.name: group["hosts"][node.name] for node in nodes if node.name in group["hosts"]}
+            if etcd_hosts := {node.name: {"ansible_host": node.address} for node in nodes if node in ETCD_HOSTS}:
+                groups["etcd"] = {"hosts": etcd_hosts}
 
     @property
     def inputs(self):

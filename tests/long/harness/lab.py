@@ -12,7 +12,7 @@ from dataclasses import dataclass, field
 from . import by_hand, checks, client, guests, machines
 from .commands import AS_ROOT, STATE, CommandFailed, command, environment, report
 from .inventory import PREVIOUS, PREVIOUS_VERSION, VERSION, Inventory
-from .machines import NODES, Machine
+from .machines import ETCD_HOSTS, NODES, Machine
 
 BALANCER = Machine("lb", "198.18.64.30")
 BALANCED = {
@@ -41,13 +41,18 @@ class Needs:
     def version(self):
         return self.inputs.get("cluster_kubernetes_version", VERSION)
 
+    @property
+    def members(self):
+        """The machines that the cluster has as nodes."""
+        return tuple(node for node in self.nodes if node not in ETCD_HOSTS)
+
     def is_met_by(self, left):
         """`left` is what Lab.release has recorded."""
         if not (self.built and left.get("reusable")):
             return False
         if self.by_hand or left.get("by_hand"):
             return self.by_hand == left.get("by_hand") and set(left["identity"]["versions"].values()) == {self.version}
-        return (left["inputs"], left["suite"], set(left["identity"]["versions"])) == (self.inputs, self.suite, {node.name for node in self.nodes})
+        return (left["inputs"], left["suite"], set(left["identity"]["versions"])) == (self.inputs, self.suite, {node.name for node in self.members})
 
 
 def identity():
@@ -79,7 +84,7 @@ class Lab:
             self._provide_by_hand(needs, now, left)
         elif self.running and needs.built:
             self._take_running(needs, now, known=bool(left))
-        elif needs.is_met_by(left) and self._is_healthy(needs.nodes):
+        elif needs.is_met_by(left) and self._is_healthy(needs.members):
             report("the cluster that is there fits")
             self.inventory.reset(needs.inputs, needs.nodes)
         else:

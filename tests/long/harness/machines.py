@@ -95,6 +95,7 @@ class Machine:
 CP1, CP2, CP3 = CONTROL_PLANES = tuple(Machine(f"cp{number}", f"198.18.64.1{number}") for number in (1, 2, 3))
 W1, W2, W3 = WORKERS = tuple(Machine(f"w{number}", f"198.18.64.2{number}") for number in (1, 2, 3))
 NODES = CONTROL_PLANES + WORKERS
+ETCD1, ETCD2, ETCD3 = ETCD_HOSTS = tuple(Machine(f"etcd{number}", f"198.18.64.5{number}") for number in (1, 2, 3))
 
 
 def disconnect():

@@ -138,7 +138,7 @@ def _changed_documents(situation: Situation, documents: Documents) -> Iterator[P
     etcd = ((yaml.safe_load(documents["cluster"] or "") or {}).get("etcd") or {}).get("local") or {}
     described = (inputs.kubeadm_config.get("etcd") or {}).get("local") or {}
     for name in ("serverCertSANs", "peerCertSANs"):
-        if documents["cluster"] and set(described.get(name) or []) != set(etcd.get(name) or []):
+        if documents["cluster"] and situation.etcd.beside_api_servers and set(described.get(name) or []) != set(etcd.get(name) or []):
             yield Problem(
                 "cluster_kubeadm_config",
                 f"has etcd.local.{name} {listed(described.get(name) or []) or 'not'}, but the cluster has {listed(etcd.get(name) or []) or 'none'}",

@@ -6,14 +6,13 @@
 from __future__ import annotations
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certificates import KUBELET_CLIENT
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import MEMBER_STATES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.visits import Order
 
 
 def _members(situation: Situation) -> list[Host]:
-    return [host for host in situation.nodes if host.in_run and host.found and host.state in MEMBER_STATES]
+    return [host for host in situation.with_kubelet if host.in_run and host.in_service]
 
 
 def expired(situation: Situation) -> Order:
@@ -23,7 +22,10 @@ def expired(situation: Situation) -> Order:
     """
     now = situation.request.now
     silent = [host for host in _members(situation) if host.expired(now) and not (host.found and host.found["api_ready"])]
-    return Order(
+    order = Order(
         control_planes=[host.host for host in silent if host.state == "control_plane"],
         workers=[host.host for host in silent if host.state == "worker" and KUBELET_CLIENT in host.expired(now)],
     )
+    # A dedicated etcd's member whose certificates have expired is out of the quorum already.
+    etcd = [host.host for host in silent if host.etcd_only and any(name.startswith("etcd-") for name in host.expired(now))]
+    return {**order, "etcd": etcd} if etcd else order

@@ -13,7 +13,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases impor
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines.host_checks import _unreached
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.course import what_is_lost
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.etcd_topology import is_wasteful
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.etcd.topology import is_wasteful
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import grouped
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.leaving import dead_members
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
@@ -135,11 +135,13 @@ def check_there(situation: Situation) -> Iterator[Problem]:
 
 def _lost_quorum(situation: Situation) -> str:
     """Which members of etcd are gone with their machines, where those that are left are no majority; nothing where they are."""
-    members = [*situation.etcd_members, *(host for host in situation.leaving if host.control_plane)]
+    stacked = situation.etcd.beside_api_servers
+    members = [*situation.etcd_members, *(host for host in situation.leaving if host.etcd_only or (stacked and host.control_plane))]
     # A new machine is one in a dead one's place, or one that has never joined: then the etcd of the others is well.
-    etcd_fails = any("etcd" in (host.found["api_problem"] or "") for host in members if host.found)
-    gone = [host.host for host in members if host.found is None or (host.state == "clean" and etcd_fails)]
-    has_quorum = len(members) - len(gone) >= majority(len(members))
+    etcd_fails = any("etcd" in (host.found["api_problem"] or "") for host in (*members, *situation.control_planes) if host.found)
+    # An API server whose etcd is gone may only say that it has timed out, or not start.
+    gone = [host.host for host in members if host.found is None or (host.state == "clean" and not host.in_service and (etcd_fails or host.etcd_only))]
+    has_quorum = not members or len(members) - len(gone) >= majority(len(members))
     return "" if has_quorum else f"{listed(gone)} {'is' if len(gone) == 1 else 'are'} gone, of {len(members)} members"
 
 
@@ -171,7 +173,7 @@ def check_serving(situation: Situation) -> Iterator[Problem]:
 
 def check_members(situation: Situation) -> Iterator[Problem]:
     """etcd takes in no further member while one is dead, and kubeadm would find out after minutes."""
-    for name in dead_members(situation) if situation.joining_as(control_plane=True) else ():
+    for name in dead_members(situation) if situation.joining_as(control_plane=True) and situation.etcd.beside_api_servers else ():
         yield Problem(
             f"etcd member {name}",
             f"does not answer, and meanwhile etcd cannot add {listed(situation.joining_as(control_plane=True))}",

@@ -300,4 +300,4 @@ def _is_strange(listener: Listener, port: Port, host: Host) -> bool:
     if listener["process"] == BALANCER_TEST:
         return False
     # On a machine that has nothing of Kubernetes, nobody has business there; of another kubelet, machine_checks knows what to do.
-    return listener["process"] != port.process or (host.state == "clean" and port.process != "kubelet")
+    return listener["process"] != port.process or (host.state == "clean" and not host.in_service and port.process != "kubelet")

@@ -9,6 +9,7 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import Any, NamedTuple
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import FILE_FLAGS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import ClusterInputs, HostInputs
 
 # What kubeadm makes itself.
@@ -40,6 +41,12 @@ def _on_the_host(path: str, component: Mapping[str, Any]) -> str:
         if f"{path}/".startswith(f"{mounted}/"):
             return str(volume.get("hostPath", "")).rstrip("/") + path[len(mounted) :]
     return path
+
+
+def external_etcd_files(cluster: ClusterInputs) -> dict[str, str]:
+    """The files of etcd.external, by field."""
+    external = (cluster.kubeadm_config.get("etcd") or {}).get("external") or {}
+    return {field: external[field] for field in FILE_FLAGS if external.get(field)}
 
 
 def named_files(cluster: ClusterInputs, own: HostInputs) -> list[NamedFile]:

@@ -62,13 +62,13 @@ def check_systems(situation: Situation) -> Iterator[Problem]:
 
 
 def check_names(situation: Situation) -> Iterator[Problem]:
-    for host in situation.nodes:
+    for host in situation.with_kubelet:
         if len(host.name) > 63 or not is_dns_name(host.name):
             wrong = "cannot be the name of a node" if host.name == host.host else f"{host.name!r} cannot be the name of a node"
             yield Problem(host.host, wrong, "use at most 63 lower-case letters, digits, dashes and dots in the inventory")
         if host.name == situation.inputs.endpoint_name and not situation.endpoint_is_owners:
             yield Problem("cluster_endpoint_name", f"{host.name} is the name of a node", "write another name")
-    for name, hosts in grouped(situation.nodes, lambda host: host.name).items():
+    for name, hosts in grouped(situation.with_kubelet, lambda host: host.name).items():
         # Of a name that every machine has for itself, machine_checks says more.
         if len(hosts) > 1 and not is_loopback_name(name):
             write = "give each a unique name with `hostnamectl hostname`, or in the inventory, with the address in ansible_host"

@@ -97,7 +97,7 @@ def _kubelet_files(host: Host) -> Iterator[Advice]:
 def problems(situation: Situation, visited: Sequence[Host]) -> Iterator[Problem]:
     """Each problem once, with all hosts that have it."""
     procedure = situation.request.procedure
-    new = [host for host in situation.nodes if host.in_run and host.state not in MEMBER_STATES] if procedure.gives_steps else []
+    new = [host for host in situation.with_kubelet if host.in_run and not host.in_service] if procedure.gives_steps else []
     found: dict[Advice, list[str]] = {}
     for host in visited if procedure.replaces_packages else new:
         for advice in (*_programs(situation, host), *_runtime(situation, host)):

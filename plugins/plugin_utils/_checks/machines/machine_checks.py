@@ -26,6 +26,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.e
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.node_files import NamedFile, named_files
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import HostInputs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model import host_needs, upgrade
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.etcd import dedicated
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import OTHER_KUBERNETES, Host, grouped
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Node
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import ETCD_PREFLIGHT, Situation
@@ -145,7 +146,7 @@ def _space(_situation: Situation, host: Host, found: Node) -> Iterator[Finding]:
 
 def _leftovers(situation: Situation, host: Host, found: Node) -> Iterator[Finding]:
     """What earlier clusters have left on a machine that has nothing of kubeadm."""
-    if host.state != "clean":
+    if host.state != "clean" or host.etcd["dedicated"]:
         return
     if host.other_kubernetes:
         name, write = OTHER_KUBERNETES[host.other_kubernetes]
@@ -182,10 +183,10 @@ FINDERS: tuple[Callable[[Situation, Host, Node], Iterator[Finding]], ...] = (_si
 
 def _newcomers(situation: Situation) -> list[tuple[Host, Node]]:
     """Those that initialise or join; whoever only registers again is a node already, and so is a control plane that is restored where it was."""
-    steps = situation.course.steps
+    steps = {**situation.course.steps, **{host.host: "join" for host in dedicated.joining(situation) if not host.in_service}}
     return [
         (host, host.found)
-        for host in situation.nodes
+        for host in situation.with_kubelet
         if host.found and steps.get(host.host, "none") not in ("none", "register") and not situation.is_taken_back(host)
     ]
 
@@ -218,7 +219,7 @@ def check_machines(situation: Situation) -> Iterator[Problem]:
 
 def clocks(situation: Situation) -> Iterator[tuple[str, float]]:
     """By how many seconds, at the least, a host's clock is ahead of that of most; what may be due to the time that reading it took, is nothing."""
-    read = {host.host: host.found["clock_ahead"] for host in situation.nodes if host.found}
+    read = {host.host: host.found["clock_ahead"] for host in situation.with_kubelet if host.found}
     middle = median_low([sum(bounds) / 2 for bounds in read.values()]) if read else 0
     for host, (least, most) in read.items():
         yield host, max(0.0, least - middle) or min(0.0, most - middle)
@@ -303,7 +304,7 @@ def check_way_to_services(situation: Situation) -> Iterator[Problem]:
         return
     without: dict[str, list[str]] = {}
     for host, found in _newcomers(situation):
-        if found["default_address"] is None and not any(_contains(ipaddress.ip_network(route["network"]), services) for route in found["routes"]):
+        if host.node and found["default_address"] is None and not any(_contains(ipaddress.ip_network(route["network"]), services) for route in found["routes"]):
             without.setdefault(host.interface or "INTERFACE", []).append(host.host)
     for interface, hosts in without.items():
         yield Problem(
@@ -461,13 +462,13 @@ def warnings_of_machines(situation: Situation) -> Iterator[str]:
 
 
 def check_sysctls(situation: Situation) -> Iterator[Problem]:
-    for host in situation.nodes:
+    for host in situation.with_kubelet:
         for name in host.found.get("absent_sysctls", ()) if host.found and host.in_run else ():
             yield Problem(host.host, f"its kernel has no parameter {name}, which cluster_sysctls sets", "correct it: they are the files below /proc/sys")
 
 
 def check_kernel_modules(situation: Situation) -> Iterator[Problem]:
-    for host in situation.nodes:
+    for host in situation.with_kubelet:
         found = host.found if host.in_run else None
         absent = host_needs.unavailable_modules(situation.inputs, host)
         if found and absent:

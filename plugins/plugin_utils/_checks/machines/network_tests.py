@@ -51,7 +51,7 @@ def plan_vrrp(situation: Situation) -> dict[str, VrrpTest]:
 
 def _distribution_packages(situation: Situation, host: Host) -> list[str]:
     proxy = (situation.request.procedure.gives_steps or situation.request.procedure.changes_endpoint) and host in situation.proxies
-    without_runtime = host.node and not host.has_own_runtime and host.found is not None and not host.found["containerd"]["version"]
+    without_runtime = (host.node or host.etcd_only) and not host.has_own_runtime and host.found is not None and not host.found["containerd"]["version"]
     needed = {
         "haproxy": proxy and _lacks(host, "haproxy"),
         "keepalived": proxy and situation.endpoint_type.mover == "keepalived" and _lacks(host, "keepalived"),
@@ -70,7 +70,9 @@ def plan_repositories(situation: Situation) -> dict[str, RepositoryTest]:
         host.host: RepositoryTest(
             repositories=[
                 {"url": one.url, "package": one.package, "version": one.version, "input": one.url_input}
-                for one in (wanted_packages(situation, host) if installs_nodes and host.node and not situation.left_to_upgrade(host) else ())
+                for one in (
+                    wanted_packages(situation, host) if installs_nodes and (host.node or host.etcd_only) and not situation.left_to_upgrade(host) else ()
+                )
             ],
             packages=_distribution_packages(situation, host),
         )

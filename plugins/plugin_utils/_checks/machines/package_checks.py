@@ -44,7 +44,7 @@ def check_packages(situation: Situation) -> Iterator[Problem]:
     """For new clusters and upgrades. What joins later gets what was there before, and may have it already."""
     if not situation.request.online or not (situation.course.initialise or situation.request.procedure.replaces_packages):
         return
-    for wanted in dict.fromkeys(one for host in situation.nodes for one in wanted_packages(situation, host)):
+    for wanted in dict.fromkeys(one for host in situation.with_kubelet for one in wanted_packages(situation, host)):
         if {wanted.version_input, wanted.url_input} & situation.refused_inputs:
             continue
         there = package_repository.versions(wanted.url, wanted.form, wanted.package)

@@ -38,7 +38,7 @@ def check_containerd(situation: Situation) -> Iterator[Problem]:
                 "make the bundle with a later one, or set cluster_allow_old_containerd to true",
             )
         return
-    for host in situation.nodes:
+    for host in situation.with_kubelet:
         if host.in_run and host.found and not host.has_own_runtime:
             # What is installed stays, unless an exact version is wanted.
             version = inputs.containerd_version or host.found["containerd"]["version"] or (host.found["containerd"]["candidate"] if distribution else None)
@@ -72,18 +72,20 @@ def check_bundle(situation: Situation) -> Iterator[Problem]:
         source = "cluster_install_source" if inputs.install_source == "bundle" else "cluster_containerd_source"
         yield Problem("cluster_bundle_path", f"is not set, and {source} is bundle", "write the bundle's directory on the controller")
         return
-    hosts = [host for host in situation.nodes if host.in_run and not situation.left_to_upgrade(host)]
+    hosts = [host for host in situation.with_kubelet if host.in_run and not situation.left_to_upgrade(host)]
     for version in dict.fromkeys([situation.version_of(host) for host in hosts] or [situation.version]):
         # Nodes that have everything are given nothing, and what they are given is verified there again.
         new = [
-            host for host in hosts if situation.version_of(host) == version and (situation.course.steps[host.host] != "none" or not _has_kubelet(host, version))
+            host
+            for host in hosts
+            if situation.version_of(host) == version and (situation.course.steps.get(host.host, "none") != "none" or not _has_kubelet(host, version))
         ]
         bundle = situation.bundle_path(version)
         found = cluster_bundle.faults(
             bundle,
             version,
             kubernetes=inputs.install_source == "bundle",
-            containerd=situation.containerd_source == "bundle" and not all(host.has_own_runtime for host in situation.nodes),
+            containerd=situation.containerd_source == "bundle" and not all(host.has_own_runtime for host in situation.with_kubelet),
             contents=bool(new),
         )
         for fault in found:

@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Collection
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster import etcd_checks
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines import installation_checks
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.visits import drain_checks, left_behind, member_checks, unsupported_clusters
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
@@ -18,11 +19,11 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation im
 def _visited(situation: Situation, todo: Collection[str]) -> list[Host]:
     """`reconfigure` finds its nodes only after the plan, so all of the run count."""
     every = situation.request.procedure.applies_settings
-    return [host for host in [*situation.leaving, *situation.nodes] if host.host in todo or (every and host.in_run)]
+    return [host for host in [*situation.leaving, *situation.with_kubelet] if host.host in todo or (every and host.in_run)]
 
 
 def _in_service(situation: Situation, visited: list[Host]) -> list[Host]:
-    return [host for host in visited if host not in situation.leaving or is_in_service(host, situation)]
+    return [host for host in visited if not host.etcd_only and (host not in situation.leaving or is_in_service(host, situation))]
 
 
 def problems(situation: Situation, todo: Collection[str], drains: bool) -> list[Problem]:
@@ -31,6 +32,8 @@ def problems(situation: Situation, todo: Collection[str], drains: bool) -> list[
     in_service = _in_service(situation, visited)
     return [
         *unsupported_clusters.check_etcd(situation, visited),
+        *etcd_checks.check_foreign_data(situation, situation.request.procedure.resets(situation)),
+        *etcd_checks.check_quorum(situation, [host for host in visited if host.host in todo]),
         *unsupported_clusters.check_runtime(situation, visited),
         *installation_checks.problems(situation, visited),
         *left_behind.check_quorum(situation, visited),

@@ -1,17 +1,16 @@
 # Copyright: Quorum contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Clusters with an external etcd or another container runtime than the inventory says: refused where a procedure would fail on them, and nowhere else."""
+"""Clusters with another etcd topology or container runtime than the inventory says: refused where a procedure would fail on them, and nowhere else."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-import yaml
-
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import MEMBER_STATES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.etcd.dedicated import stored_external
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host, grouped
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 
@@ -19,12 +18,11 @@ OWN_RUNTIME = "write cluster_container_runtime: existing for such hosts, which l
 
 
 def check_etcd(situation: Situation, visited: Sequence[Host]) -> Iterator[Problem]:
-    """kubeadm-config has etcd.external where kubeadm does not run etcd."""
-    living, procedure = situation.request.cluster, situation.request.procedure
-    why = procedure.needs_stacked_etcd(situation, visited) if living else ""
-    configuration = yaml.safe_load(living["documents"]["cluster"] or "") if living and why else None
-    if configuration and (configuration.get("etcd") or {}).get("external"):
-        yield Problem("etcd", f"is external (etcd.external in kubeadm-config), which is not supported: {why}", procedure.without_stacked_etcd)
+    """An inventory that says `stacked` of a cluster whose etcd is not."""
+    why = situation.request.procedure.needs_stacked_etcd(situation, visited) if situation.request.cluster and situation.etcd.beside_api_servers else ""
+    if why and stored_external(situation):
+        write = "write cluster_etcd_topology: external, and copy that field into cluster_kubeadm_config; or write dedicated, if this collection has built it"
+        yield Problem("etcd", f"is external (etcd.external in kubeadm-config), and the inventory says stacked: {why}", write)
 
 
 def check_runtime(situation: Situation, visited: Sequence[Host]) -> Iterator[Problem]:

@@ -30,8 +30,7 @@ NOT_SHARED = ("container_runtime", "statistics_address", "vrrp_interface", "fire
 
 def _note_limits(facts: Facts, description: Description) -> None:
     if facts.has_external_etcd:
-        why = "is external, which is not supported yet: playbooks that need its members or change control planes refuse to run"
-        description.note("unmanaged", "etcd", why)
+        description.note("stays", "etcd", "is external: its operator upgrades, defragments and restores it, and renews the API servers' client certificate")
     directory = description.get("kubeadm_config").get("certificatesDir")
     if directory:
         description.note("unmanaged", "restore", f"does not support a cluster whose certificatesDir is {directory}")

@@ -33,6 +33,7 @@ API_SERVER_INPUTS = {
 }
 # The fields of the ClusterConfiguration that other inputs describe, or that none can.
 ELSEWHERE = ("kubernetesVersion", "clusterName", "controlPlaneEndpoint", "imageRepository", "networking")
+EXTERNAL_ETCD = ("etcd", "external")
 KUBELET_ELSEWHERE = (("cgroupDriver",), ("containerRuntimeEndpoint",))
 # An entry of a list by its position, or with None a whole field.
 Piece = tuple[FieldPath, int | None]
@@ -136,7 +137,12 @@ def _cluster_configuration(facts: Facts, description: Description) -> None:
     implied = kubeadm_documents.cluster_configuration(description.situation(facts))
     description.set(extra_sans=[name for name in names if name not in implied["apiServer"].get("certSANs", [])])
     defaults = {**mapping(facts.defaults["cluster"]), "certificatesDir": "/etc/kubernetes/pki"}
-    fields = {path: value for path, value in _own_fields(nested(stored), defaults, implied).items() if path[:2] != ("etcd", "external")}
+    fields = _own_fields(nested(stored), defaults, implied)
+    if facts.has_external_etcd:
+        description.set(etcd_topology="external")
+        # kubeadm's default.
+        if fields.get((*EXTERNAL_ETCD, "httpEndpoints")) == fields.get((*EXTERNAL_ETCD, "endpoints")):
+            fields.pop((*EXTERNAL_ETCD, "httpEndpoints"), None)
     set_accepted("kubeadm_config", nested(fields), description)
 
 

@@ -5,6 +5,10 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.leaving import known_members
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 
 ABOVE = "etcd_defragment_above"
@@ -20,8 +24,7 @@ def above(situation: Situation) -> int:
 
 def gives_back(situation: Situation) -> dict[str, int]:
     """How many MiB of its database each member does not use, by host, where it answers."""
-    living = situation.request.cluster
-    told = {member["name"]: member for member in (living["etcd_members"] if living else [])}
+    told = {member["name"]: member for member in known_members(situation)}
     members = {host.host: told[host.name] for host in situation.etcd_members if host.name in told}
     return {
         host: (size - in_use) // MEBIBYTE
@@ -31,8 +34,13 @@ def gives_back(situation: Situation) -> dict[str, int]:
     }
 
 
+def check_topology(situation: Situation) -> Iterator[Problem]:
+    if not situation.etcd.ours:
+        yield Problem("cluster_etcd_topology", "is external, so someone else maintains etcd", "ask its operator to run `etcdctl defrag`")
+
+
 def todo(situation: Situation) -> list[str]:
-    """The control planes of this run whose member has more to give back than is asked for."""
+    """The hosts of this run whose member has more to give back than is asked for."""
     return [host for host, size in gives_back(situation).items() if size > above(situation) and situation.hosts[host].in_run]
 
 

@@ -18,6 +18,7 @@ ETCD_DEFRAGMENT = Procedure(
     left_behind_notice=plan.left_behind_notice,
     needs_stacked_etcd=lambda _situation, _visited: "etcd_defragment works on the members on control planes",
     without_stacked_etcd="run `etcdctl defrag` on its members",
+    checks=(plan.check_topology,),
     todo=plan.todo,
     notes=plan.notes,
 )

@@ -7,7 +7,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import MEMBER_STATES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.visits.left_behind import limit_without
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
@@ -21,7 +20,7 @@ ROOT_PID_NAMESPACE = "4026531836"
 def todo(situation: Situation) -> list[str]:
     """The nodes of the run that ask for a reboot; all of them where the user says so, and where updates are installed, after which any may ask."""
     every = situation.said("reboot_all") or situation.said("reboot_update")
-    members = [host for host in situation.nodes if host.in_run and host.state in MEMBER_STATES]
+    members = [host for host in situation.with_kubelet if host.in_run and host.in_service]
     return [host.host for host in members if every or (host.found and host.found["reboot_required"])]
 
 

@@ -77,9 +77,10 @@ def reconfiguration(drift: Drift, plan: Mapping[str, Any]) -> Reconfiguration:
     ours = [one for one in drift.differences if one.procedure == "reconfigure"]
     shared = {one.subject.partition(" ")[0] for one in ours if not one.host}
     visited = {*(one.host for one in ours), *plan["todo"], *([plan["primary"]] if shared else [])}
+    hosts = [*plan.get("etcd_hosts", ()), *plan["nodes"]]
     return Reconfiguration(
-        todo=[host for host in plan["nodes"] if host in visited],
-        hosts={host: work([one for one in ours if one.host == host]) for host in plan["nodes"]},
+        todo=[host for host in hosts if host in visited],
+        hosts={host: work([one for one in ours if one.host == host]) for host in hosts},
         shared=[part for part in SHARED if part in shared],
     )
 

@@ -10,6 +10,7 @@ from collections.abc import Iterator, Sequence
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed, remove_command, shortened
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.etcd import dedicated
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host, may_serve
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.leaving import known_members
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
@@ -33,7 +34,7 @@ def check_removed_names(situation: Situation) -> Iterator[Problem]:
 
 
 def check_removed_hosts(situation: Situation) -> Iterator[Problem]:
-    in_inventory = {host for group in situation.inventory for host in group}
+    in_inventory = set(situation.request.variables)
     left_out = [host.host for host in situation.leaving if host.host in in_inventory and not host.in_run]
     if left_out:
         yield Problem(listed(left_out), "is to leave the cluster, but this run excludes it", "add it to --limit, or run without")
@@ -60,6 +61,12 @@ def check_last_control_plane(situation: Situation) -> Iterator[Problem]:
             "add another one first, by `ansible-playbook quorum.kubeadm.site`; "
             "the whole cluster is taken off its machines by `ansible-playbook quorum.kubeadm.reset`",
         )
+
+
+def check_last_etcd_host(situation: Situation) -> Iterator[Problem]:
+    leaving = [host.host for host in situation.leaving if host.etcd_only]
+    if leaving and not dedicated.running(situation):
+        yield Problem(listed(leaving), "would leave etcd without a member", "first add another with `ansible-playbook quorum.kubeadm.site`")
 
 
 def check_quorum(situation: Situation) -> Iterator[Problem]:

@@ -13,6 +13,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import M
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host, is_place_of
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.leaving import PlannedLeaving
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.visits import all_hosts
 
 
 class Rest(NamedTuple):
@@ -43,7 +44,7 @@ def rests(members: Sequence[Member], leaving: Iterable[Host]) -> Iterator[Rest]:
 
 def in_order(situation: Situation) -> list[Host]:
     """The nodes that leave, in the order in which they do."""
-    walk = [*situation.order["control_planes"], *situation.order["workers"]]
+    walk = all_hosts(situation.order)
     return sorted(situation.leaving, key=lambda host: walk.index(host.host))
 
 

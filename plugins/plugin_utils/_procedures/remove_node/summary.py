@@ -10,7 +10,7 @@ from collections.abc import Iterable
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import ports
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import url_host
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import aligned
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.etcd_topology import tolerated_failures
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.etcd.topology import tolerated_failures
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.leaving import known_members
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
@@ -24,6 +24,8 @@ def note(host: Host) -> str:
     """What sets a node that leaves apart."""
     if host.found is None:
         return "is dead"
+    if host.etcd_only:
+        return ""
     if not host.node:
         return "is only a proxy"
     return {"clean": "nothing of the cluster is on it any more", "half_joined": "is partly joined"}.get(host.state or "", "")
@@ -63,15 +65,17 @@ def closing(situation: Situation) -> list[str]:
             (["keep switched off"], f"{names}, if it was dead. {CLEAN_LATER}"),
         ]
         return [f"Done: {names} had left the cluster {inputs.name} already.", *aligned(rows)]
-    described = [host for host in leaving if any(host.host in group for group in situation.inventory)]
+    described = [host for host in leaving if host.host in situation.request.variables]
     them = "it" if len(described) == 1 else "them"
     dead = [host for host in leaving if host.found is None]
-    cleaned = [host for host in leaving if host.found and host.node]
+    cleaned = [host for host in leaving if host.found and (host.node or host.etcd_only)]
     backends = [f"{url_host(str(host.address))}:{ports.API_SERVER}" for host in leaving if host.control_plane and situation.endpoint_type.balanced]
     # Their next run closes them.
     open_to = [host.host for host in situation.hosts.values() if not host.in_run and inputs.firewall != "none"]
+    members = [host for host in leaving if host.etcd_only]
     said = [
         ("delete from the inventory", described, f"{_listed(described)}, or the next `ansible-playbook quorum.kubeadm.site` lets {them} join again"),
+        ("update the API servers", members, "with `ansible-playbook quorum.kubeadm.reconfigure`, unless a new member gets the same address"),
         ("delete from the load balancer", backends, ", ".join(backends)),
         ("close the firewalls", open_to, f"of {', '.join(open_to)}, which this run excluded, by `ansible-playbook quorum.kubeadm.site`"),
         ("update proxies and firewalls", situation.with_old_endpoint, "by `ansible-playbook quorum.kubeadm.change_endpoint`, and then `site`"),

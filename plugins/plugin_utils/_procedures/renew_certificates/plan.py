@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.kubelet_serving import SIGNED_BY_CLUSTER
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certificates import (
+    ETCD_CLIENT,
     KUBELET_CLIENT,
     KUBELET_SERVER,
     RENEWED_BY_KUBEADM,
@@ -15,10 +16,13 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certific
 )
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.expired_nodes import _members, expired
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.visits import all_hosts
 
 
-def _is_renewed(certificate: Certificate) -> bool:
+def _is_renewed(certificate: Certificate, situation: Situation) -> bool:
     """Whether kubeadm_certificates renews it in time. What the cluster has signed for a kubelet is renewed by the kubelet itself, as long as it is valid."""
+    if certificate["name"] == ETCD_CLIENT and not situation.etcd.ours:
+        return False
     return certificate["name"] in RENEWED_BY_KUBEADM or (certificate["name"] == KUBELET_SERVER and certificate["path"] != f"/{SIGNED_BY_CLUSTER}")
 
 
@@ -34,11 +38,11 @@ def todo(situation: Situation) -> list[str]:
         host.host
         for host in _members(situation)
         if host.found
-        and host.host not in (*away["control_planes"], *away["workers"])
+        and host.host not in all_hosts(away)
         and (
             every
             or host.found["outdated_components"]
-            or any(is_due(one, now) for one in host.found["certificates"] if _is_renewed(one))
+            or any(is_due(one, now) for one in host.found["certificates"] if _is_renewed(one, situation))
             or (host.control_plane and KUBELET_CLIENT in host.expired(now))
         )
     ]

@@ -33,6 +33,9 @@ def check_reset(situation: Situation) -> Iterator[Problem]:
             listed(host for hosts in clusters.values() for host in hosts), f"belong to different clusters ({wrong})", "choose those of one by --limit"
         )
     staying = [host.host for host in situation.nodes if not host.in_run and host.ca_hash in here - {None}]
+    # A control plane and its dedicated etcd have the same CA for etcd.
+    of_etcd = {host.etcd["ca_hash"] for host in situation.hosts.values() if host.in_run and situation.etcd.dedicated} - {None}
+    staying += [host.host for host in situation.hosts.values() if not host.in_run and host.etcd["ca_hash"] in of_etcd]
     if staying:
         yield Problem(
             listed(staying),

@@ -12,12 +12,16 @@ from typing import Any, cast
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import Cluster
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem, RefusedValue
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import read_inputs
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.etcd.topology import ETCD_TOPOLOGIES
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import NO_ETCD
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import ControllerFiles
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Node, Request
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.restoration import PlannedRestore, Restoration, Snapshot
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore.restoration import (
     from_archive,
+    from_etcd_host,
     from_host,
     lacking_keys,
     place,
@@ -41,18 +45,22 @@ def restoring(request: Request, snapshot: Snapshot | None, problem: Problem | No
     """
     control_planes = {host: request.found[host] for host in request.groups.control_planes if host in request.found}
     there = {host: node for host, node in control_planes.items() if node["state"] != "clean"}
+    # Until the restored control plane holds the Lease nobody joins it, so a stacked etcd has a single member.
+    alone = len(there if request.etcd_hosts else request.cluster["etcd_members"] if request.cluster else []) < 2
+    there |= {host: node for host, node in request.found.items() if host in request.etcd_hosts and node.get("etcd", NO_ETCD)["dedicated"]}
     # A procedure that was at work when the snapshot was taken is not any more; one that works on the cluster now is not to be disturbed.
     lease = request.cluster["lease"] if request.cluster and request.lease_verdict == "alive" else None
     # By its own account it may still be initialising: under a name that the snapshot does not have, its Node has no label until kubeadm has set it.
     serves: dict[str, Node] = {host: {**node, "state": "control_plane"} for host, node in there.items() if node["restoring"] and node["api_ready"]}
-    # Others write to it since its API server is ready, which is before the Lease can say so. Until then nobody joins, and etcd has a single member.
-    if serves and request.cluster and request.cluster["reachable"] and len(request.cluster["etcd_members"]) < 2:
+    # Others write to it since its API server is ready, which is before the Lease can say so.
+    if serves and request.cluster and request.cluster["reachable"] and alone:
         return replace(request, found={**request.found, **serves}, cluster={**request.cluster, "lease": lease})
+    no_members: Any = {"external_etcd": {"members": [], "problem": None}} if request.etcd_hosts else {}
     return replace(
         request,
         found={**request.found, **{host: cast(Node, taken_out(node)) for host, node in there.items()}},
         # etcd begins with a new member.
-        cluster={**snapshot["cluster"], "lease": lease, "etcd_members": []} if snapshot and snapshot["cluster"] else None,
+        cluster={**snapshot["cluster"], "lease": lease, "etcd_members": [], **no_members} if snapshot and snapshot["cluster"] else None,
         restoration=Restoration(
             snapshot=snapshot,
             problem=problem,
@@ -92,10 +100,18 @@ def _snapshot(request: Request, controller: ControllerFiles) -> tuple[Snapshot |
     """What the user wants to restore from, and what is wrong with it."""
     said = str(request.words.get("restore") or "")
     host, path = place(said)
-    write = "write an archive on the controller, or a file on a control plane as cp1:/path"
+    write = f"write an archive on the controller, or a file on {'an etcd host as etcd1' if request.etcd_hosts else 'a control plane as cp1'}:/path"
     if not said:
         return None, Problem("-e restore", "is not set", write)
+    if not ETCD_TOPOLOGIES[read_inputs(request.variables).cluster.etcd_topology].ours:
+        write = "give its operator the snapshot; docs/operations/backup.md says how to take it out of an archive"
+        return None, Problem("cluster_etcd_topology", "is external, so someone else restores etcd", write)
     try:
+        if host in request.etcd_hosts:
+            control_planes = {name: request.found[name] for name in request.groups.control_planes if name in request.found and name in request.run}
+            return from_etcd_host(host, request.found.get(host), control_planes), None
+        if host and request.etcd_hosts:
+            raise RefusedValue(f"{host} is not in the group etcd")
         if host:
             return from_host(host, request.found[host]["snapshot"] if host in request.groups.control_planes and host in request.found else None), None
         snapshot = from_archive(controller.locate(path), controller.decrypt)

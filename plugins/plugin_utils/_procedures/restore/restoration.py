@@ -16,12 +16,14 @@ import yaml
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcdutl import BUMP
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import PORTS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.restored_node import FoundSnapshot
-from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import first_certificate
+from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import first_certificate, public_key_pin
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state import encryption_at_rest
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import CA_CERTIFICATE
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import CA_CERTIFICATE, ETCD_CA
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.shared_keys import SHARED, missing
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem, RefusedValue
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.snapshot_archive import Archive, Cipher, taken_at
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import runs_pods
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Node
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.restoration import Snapshot
 
 TIME = "%Y-%m-%d %H:%M UTC"
@@ -52,6 +54,7 @@ def from_archive(path: str, decrypt: Cipher) -> Snapshot:
     return Snapshot(
         path=path,
         host="",
+        etcd_ca_hash=public_key_pin(files[f"/{ETCD_CA}"]),
         taken=taken_at(archive.description).isoformat(),
         revision=archive.description["revision"] or None,
         ca_hash=archive.description["ca_hash"],
@@ -83,6 +86,19 @@ def from_host(host: str, found: FoundSnapshot | None) -> Snapshot:
         cluster=None,
         encryption={},
     )
+
+
+def from_etcd_host(host: str, found: Node | None, control_planes: Mapping[str, Node]) -> Snapshot:
+    """A file on a dedicated etcd host, with the keys of a control plane; raise RefusedValue like `from_host`."""
+    file = found["snapshot"] if found else None
+    if file is None or file["problem"]:
+        raise RefusedValue(f"{host}: {file['problem'] if file else 'it does not answer'}")
+    keys = {name: own for name, node in control_planes.items() if (own := node.get("restorable"))}
+    if not keys:
+        raise RefusedValue("no control plane has the cluster's keys, without which etcd's data are of no use; an archive has them")
+    name, own = next(iter(keys.items()))
+    snapshot = from_host(host, {**file, "ca_hash": own["ca_hash"], "ca_certificate": own["ca_certificate"]})
+    return {**snapshot, "keys_host": name, "etcd_ca_hash": own["etcd_ca_hash"]}
 
 
 def _keys(encryption: str) -> Iterator[tuple[str, str, str]]:
@@ -118,7 +134,8 @@ def restored_from(snapshot: Snapshot, control_planes: Mapping[str, Mapping[str, 
     A restored etcd begins so many revisions later that nothing else leads there. One that has only begun to be a control plane has nothing of anybody's yet.
     """
     first = snapshot["revision"] + BUMP if snapshot["revision"] else math.inf
-    found = {host: node["etcd_revision"] or 0 for host, node in control_planes.items() if node["state"] == "control_plane"}
+    begun = any(node["state"] == "control_plane" for node in control_planes.values())
+    found = {host: node["etcd_revision"] or 0 for host, node in control_planes.items() if begun and runs_pods(node)}
     return {host: control_planes[host]["api_problem"] for host in sorted(found, key=lambda host: -found[host]) if found[host] >= first}
 
 
@@ -141,6 +158,7 @@ def taken_out(node: Mapping[str, Any]) -> dict[str, Any]:
         **OF_NO_CLUSTER,
         "certificates": [],
         "images": {},
+        **({"etcd": {**node["etcd"], "name": None, "address": None}} if "etcd" in node else {}),
         "listening": [listener for listener in node["listening"] if (listener["port"], listener["process"]) not in ours],
     }
 

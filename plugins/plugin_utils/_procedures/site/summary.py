@@ -10,6 +10,7 @@ from collections.abc import Iterable
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import aligned, verb
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines import new_nodes
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.course import what_is_left
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.etcd import dedicated
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import grouped
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 
@@ -21,7 +22,8 @@ def summary(situation: Situation, first: str = "initialises the cluster", headin
     """
     inputs, course = situation.inputs, situation.course
     cluster = f"the cluster {inputs.name} (Kubernetes {inputs.kubernetes_version})"
-    if not course.initialise and not course.joining and not course.registering:
+    members = [host.host for host in dedicated.joining(situation)]
+    if not course.initialise and not course.joining and not course.registering and not members:
         return [f"Plan: every host of this run belongs to {cluster} already; none has to join."]
     restored = situation.request.restoration
     control_planes, workers = situation.joining_as(control_plane=True), situation.joining_as(control_plane=False)
@@ -29,6 +31,7 @@ def summary(situation: Situation, first: str = "initialises the cluster", headin
     replacing = [host.host for host in situation.replacing if host.host not in course.reset]
     proxies = [proxy.host for proxy in situation.proxies if proxy.in_run]
     rows = [
+        (members, verb(members, "joins etcd", "join etcd, one after the other")),
         ([course.primary] if course.initialise else [], first),
         (course.reset, f"{verb(course.reset, 'has', 'have')} an unfinished kubeadm run, which is reset first"),
         (replacing, f"{verb(replacing, 'takes', 'take')} the place of {verb(replacing, 'a node that is dead', 'nodes that are dead')}"),
@@ -39,6 +42,7 @@ def summary(situation: Situation, first: str = "initialises the cluster", headin
     ]
     address = f" ({inputs.endpoint_address})" if inputs.endpoint_address else ""
     endpoint = f"{situation.endpoint_host}{address}, port {situation.endpoint_port}: {situation.endpoint_type.meaning}"
-    grows = "hosts join" if course.joining else "complete"
+    grows = "hosts join" if course.joining or members else "complete"
     usual = f"Plan: build {cluster}." if course.initialise else f"Plan: {grows} {cluster}, which {course.primary} serves."
-    return [heading or usual, *aligned([*rows, *further, *new_nodes.summary_rows(situation), (["endpoint"], endpoint)])]
+    etcd = [] if situation.etcd.ours else [(["etcd"], f"{situation.etcd.meaning}, who also backs it up and upgrades it")]
+    return [heading or usual, *aligned([*rows, *etcd, *further, *new_nodes.summary_rows(situation), (["endpoint"], endpoint)])]

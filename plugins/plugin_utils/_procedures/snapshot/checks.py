@@ -9,6 +9,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines.installation_checks import warn_of_restore
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import kubeconfig
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import NO
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
@@ -27,3 +28,9 @@ def check_archiving(situation: Situation) -> Iterator[Problem]:
             "has no vault password, by which the archive is encrypted: it has the cluster's keys and all its Secrets",
             "add --ask-vault-pass or --vault-id, or add -e snapshot_encrypt=no and keep the archive where nobody else reads it",
         )
+
+
+def warnings(situation: Situation) -> Iterator[str]:
+    yield from warn_of_restore(situation)
+    if not situation.etcd.ours:
+        yield "Someone else operates etcd, so restore cannot use this archive. docs/operations/backup.md says how to take the snapshot out of it."

@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines.installation_checks import warn_of_restore
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.visits.procedure_checks import check_words
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import Procedure
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.snapshot import checks
@@ -19,7 +18,7 @@ SNAPSHOT = Procedure(
     words=("snapshot_encrypt",),
     switches=("snapshot_encrypt",),
     checks=(check_words, checks.check_archiving),
-    warnings=warn_of_restore,
+    warnings=checks.warnings,
     needs_stacked_etcd=lambda _situation, _visited: "snapshot reads the member on a control plane",
     without_stacked_etcd="run `etcdctl snapshot save` on one of its members",
 )

@@ -18,6 +18,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.visits impo
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import calico_manifest
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model import upgrade
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import DESPITE_BUDGETS
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.leaving import known_members
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade import available_versions, etcd_step
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade.steps import etcd_problems, path_problems
@@ -54,7 +55,7 @@ def check_upgrade_hosts(situation: Situation) -> Iterator[Problem]:
     strangers = [node["name"] for node in living["nodes"] if node["control_plane"] and node["name"] not in known]
     if strangers:
         yield Problem(listed(strangers), "is a control plane of the cluster, and not in the inventory", f"add it there, or run `{remove_command(strangers)}`")
-    left_out = [host.host for host in situation.control_planes if host.host in following["nodes"] and not host.in_run]
+    left_out = [host.host for host in situation.with_kubelet if (host.control_plane or host.etcd_only) and host.host in following["nodes"] and not host.in_run]
     if left_out:
         yield Problem(listed(left_out), "would keep the old version, since this run excludes it", "run without --limit")
 
@@ -69,10 +70,12 @@ def check_upgrade_health(situation: Situation) -> Iterator[Problem]:
         if host.state == "control_plane" and host.found and not host.found["api_ready"] and host.name not in excused:
             problem = host.found["api_problem"] or "no reason given"
             yield Problem(host.host, f"its API server is not ready ({problem})", "repair it: see `journalctl -u kubelet` and /var/log/pods there")
-    if living["etcd_problem"]:
-        yield Problem("etcd", f"does not answer: {living['etcd_problem']}", "repair it: see /var/log/pods on the control planes")
-    sick = [member["name"] or member["id"] for member in living["etcd_members"] if not member["healthy"] and member["name"] not in excused]
-    learners = [member["name"] or member["id"] for member in living["etcd_members"] if member["learner"]]
+    silent = living["external_etcd"]["problem"] if situation.etcd.dedicated and "external_etcd" in living else living["etcd_problem"]
+    if silent:
+        hosts = "etcd hosts" if situation.etcd.dedicated else "control planes"
+        yield Problem("etcd", f"does not answer: {silent}", f"repair it: see /var/log/pods on the {hosts}")
+    sick = [member["name"] or member["id"] for member in known_members(situation) if not member["healthy"] and member["name"] not in excused]
+    learners = [member["name"] or member["id"] for member in known_members(situation) if member["learner"]]
     if sick:
         yield Problem(f"etcd member {listed(sick)}", "is not healthy", "repair it, or replace its machine: without it, no other may stop")
     if learners:
@@ -230,7 +233,7 @@ def check_upgrade_calico(situation: Situation) -> Iterator[Problem]:
 
 def check_upgrade_room(situation: Situation) -> Iterator[Problem]:
     following = situation.upgrade
-    for host in situation.nodes:
+    for host in situation.with_kubelet:
         facts = host.found["upgrade"] if host.found and following and host.host in following["nodes"] else None
         for disk in machine_checks.disks(host) if facts else ():
             needed = {place["path"]: upgrade.room_mb(place["path"], host.control_plane, facts["etcd_mb"] if facts else 0) for place in disk}

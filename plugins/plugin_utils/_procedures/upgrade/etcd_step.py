@@ -26,7 +26,7 @@ class Bundled(NamedTuple):
 
 
 def tags(situation: Situation) -> dict[str, str]:
-    """The tag of etcd's image on each control plane."""
+    """The tag of etcd's image on each host that has a member."""
     return {one.host: one.components[ETCD] for one in situation.versions if ETCD in one.components}
 
 

@@ -10,6 +10,7 @@ from typing import Any
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.installation import KEPT_PROGRAMS, has_existing_programs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.upgrade import Upgrade, control_plane_version
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.visits import all_hosts
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade import available_versions, etcd_step
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade.steps import next_upgrade
 
@@ -17,7 +18,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade
 def next_step(situation: Situation) -> Upgrade | None:
     if situation.configured_version is None:
         return None
-    order = [*situation.order["control_planes"], *situation.order["workers"]]
+    order = all_hosts(situation.order)
     # A worker that is down does not hold the others at its next version.
     down = [host.host for host in situation.left_behind if not host.control_plane]
     walked = sorted((one for one in situation.versions if one.host not in down), key=lambda versions: order.index(versions.host))
@@ -39,7 +40,8 @@ def needs_drain(situation: Situation) -> bool:
 
 def planned(situation: Situation) -> dict[str, Any]:
     """An upgrade writes the files of a node from the cluster's ConfigMaps, so they are compared with these first."""
-    return {"compared": [host.host for host in situation.members if situation.upgrade and host.host in situation.upgrade["nodes"]]}
+    hosts = [host for host in situation.with_kubelet if host.in_run and host.in_service]
+    return {"compared": [host.host for host in hosts if situation.upgrade and host.host in situation.upgrade["nodes"]]}
 
 
 def notes(situation: Situation) -> dict[str, str]:
@@ -68,9 +70,11 @@ def _kept(situation: Situation, following: Upgrade) -> list[str]:
 
 def _etcd_lines(situation: Situation, following: Upgrade) -> list[str]:
     step = following["etcd"]
+    if not situation.etcd.ours:
+        return ["Plan: someone else operates etcd, so this run takes no snapshot of it, and does not upgrade it."]
     if step is None:
         return []
     old = etcd_step.raised(etcd_step.tags(situation), following["version"])
-    hosts = [host for host in situation.order["control_planes"] if host in old]
+    hosts = [host for host in all_hosts(situation.order) if host in old]
     tag = step["images"][hosts[0]].rpartition(":")[2]
     return [f"Plan: etcd is first raised to {tag}, which its next minor version requires, one member at a time and without a drain: {', '.join(hosts)}."]

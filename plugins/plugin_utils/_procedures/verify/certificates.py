@@ -47,7 +47,7 @@ def _kubelets(evidence: Evidence) -> Iterator[Check]:
 
 
 def _certificates(evidence: Evidence) -> Iterator[Check]:
-    every = [(host, certificate) for host in evidence.plan["nodes"] if host in evidence.found for certificate in evidence.found[host]["certificates"]]
+    every = [(host, certificate) for host in evidence.with_kubelet if host in evidence.found for certificate in evidence.found[host]["certificates"]]
     if not every:
         return
     urgent = [one for one in every if is_urgent(one[1], evidence.now)]

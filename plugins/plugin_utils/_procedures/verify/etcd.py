@@ -8,23 +8,46 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import NOT_CHECKED, Check, Evidence, _judge, _listed, _needs_cluster
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import NOT_CHECKED, Check, Evidence, _judge, _listed
 
 # The share of its quota that a database may take.
 NEARLY_FULL = 0.8
 
 
-@_needs_cluster("etcd has a voter on every control plane")
-def _etcd(evidence: Evidence) -> Check:
-    members = evidence.cluster["etcd_members"]
-    wanted = len(evidence.planned(control_plane=True))
+def _topology(evidence: Evidence) -> Mapping[str, Any]:
+    planned: Mapping[str, Any] = evidence.plan.get("etcd", {"stacked": True, "ours": True})
+    return planned
+
+
+def _members(evidence: Evidence) -> tuple[list[Mapping[str, Any]], str | None]:
+    """The members, and why they are not known."""
+    if _topology(evidence)["stacked"]:
+        return evidence.cluster["etcd_members"], evidence.cluster.get("etcd_problem")
+    external = evidence.cluster.get("external_etcd", {"members": [], "problem": "the API server has no external etcd"})
+    return external["members"], external["problem"]
+
+
+def _member_hosts(evidence: Evidence) -> list[str]:
+    return list(evidence.planned(control_plane=True) if _topology(evidence)["stacked"] else evidence.plan["etcd_hosts"])
+
+
+def _etcd(evidence: Evidence) -> Iterator[Check]:
+    topology = _topology(evidence)
+    name = f"etcd has a voter on every {'control plane' if topology['stacked'] else 'etcd host'}" if topology["ours"] else "The external etcd is healthy"
+    if not evidence.cluster.get("reachable"):
+        yield Check(name, None, NOT_CHECKED)
+        return
+    (members, silent), wanted = _members(evidence), len(_member_hosts(evidence))
     voters = [member for member in members if not member["learner"]]
-    problems = [f"etcd was not queried: {evidence.cluster['etcd_problem']}"] if evidence.cluster.get("etcd_problem") else []
-    if not problems and len(voters) != wanted:
+    advice = "see /var/log/pods/kube-system_etcd-* there" if topology["ours"] else "tell its operator"
+    problems = [f"etcd was not queried: {silent}"] if silent else []
+    if not problems and topology["ours"] and len(voters) != wanted:
         problems.append(f"{len(voters)} voters instead of {wanted} ({_listed(map(_member, voters)) or 'none'})")
-    problems += [f"{_member(member)} is still a learner: see /var/log/pods/kube-system_etcd-* there" for member in members if member["learner"]]
-    problems += [f"{_member(member)} is not healthy: see /var/log/pods/kube-system_etcd-* there" for member in members if not member["healthy"]]
-    return _judge("etcd has a voter on every control plane", problems, f"{len(voters)} voters, no learner, all healthy")
+    problems += [f"{_member(member)} is still a learner: {advice}" for member in members if member["learner"]]
+    problems += [f"{_member(member)} is not healthy: {advice}" for member in members if not member["healthy"]]
+    judged = _judge(name, problems, f"{len(voters)} voters, no learner, all healthy")
+    # The API servers are ready, and someone else's members need not be within their reach.
+    yield judged._replace(passed=True, warning=True) if problems and not topology["ours"] else judged
 
 
 ALARMS = {
@@ -38,7 +61,8 @@ def _room(evidence: Evidence) -> Iterator[Check]:
     if not evidence.cluster.get("reachable"):
         yield Check(name, None, NOT_CHECKED)
         return
-    members = evidence.cluster["etcd_members"]
+    members, _silent = _members(evidence)
+    defragment = "quorum.kubeadm.etcd_defragment" if _topology(evidence)["ours"] else "a defragmentation"
     told = [member for member in members if member["db_size"] is not None]
     if not told:
         # The line before this one says so.
@@ -47,7 +71,7 @@ def _room(evidence: Evidence) -> Iterator[Check]:
     full = [member for member in told if member["quota"] and member["db_size"] >= NEARLY_FULL * member["quota"]]
     nearly = [
         f"{_member(member)} has {_mebibytes(member['db_size'])} of {_mebibytes(member['quota'])}, "
-        f"of which quorum.kubeadm.etcd_defragment would free {_mebibytes(member['db_size'] - member['db_in_use'])}"
+        f"of which {defragment} would free {_mebibytes(member['db_size'] - member['db_in_use'])}"
         for member in full
     ]
     largest = max(told, key=lambda member: int(member["db_size"]))
@@ -59,7 +83,7 @@ def _room(evidence: Evidence) -> Iterator[Check]:
 def _snapshots(evidence: Evidence) -> Iterator[Check]:
     if not evidence.plan["inputs"]["snapshot_schedule"]:
         return
-    found = {host: evidence.found[host]["snapshots"] for host in evidence.planned(control_plane=True) if host in evidence.found}
+    found = {host: evidence.found[host]["snapshots"] for host in _member_hosts(evidence) if host in evidence.found}
     problems = [f"{host} has no timer that runs: run quorum.kubeadm.site" for host, told in found.items() if not told["scheduled"]]
     problems += [f"the last one failed on {host}: see `journalctl -u quorum-etcd-snapshots` there" for host, told in found.items() if told["failed"]]
     last = _listed(f"{told['last'] or 'none yet'} on {host}" for host, told in found.items())

@@ -61,6 +61,11 @@ class Evidence(NamedTuple):
         """The nodes as the cluster knows them, by name."""
         return {node["name"]: node for node in self.cluster.get("nodes", [])}
 
+    @property
+    def with_kubelet(self) -> list[str]:
+        """The planned nodes and dedicated etcd hosts."""
+        return [*self.plan["nodes"], *self.plan.get("etcd_hosts", ())]
+
     def planned(self, control_plane: bool) -> dict[str, Mapping[str, Any]]:
         """The planned nodes of one kind, by host."""
         return {host: node for host, node in self.plan["nodes"].items() if node["control_plane"] is control_plane}

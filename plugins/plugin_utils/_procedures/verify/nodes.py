@@ -27,7 +27,7 @@ CONTROL_PLANE_LISTENERS = {(port.number, port.process) for port in PORTS if port
 
 
 def _hosts(evidence: Evidence) -> Iterator[Check]:
-    wanted = [*evidence.plan["nodes"], *(host for host in evidence.plan["proxies"] if host not in evidence.plan["nodes"])]
+    wanted = [*evidence.with_kubelet, *(host for host in evidence.plan["proxies"] if host not in evidence.plan["nodes"])]
     silent = [host for host in wanted if host not in evidence.found]
     reasons = [(host, explain(evidence.silent[host])) for host in silent if host in evidence.silent]
     unexplained = [host for host in silent if host not in evidence.silent]

@@ -19,10 +19,14 @@ class EtcdTopology:
     group: str
     """The inventory group whose hosts run the members."""
     members: Callable[[Groups], Sequence[str]]
-    """The hosts on which a member runs."""
+    """The nodes on which a member runs."""
     beside_api_servers: bool
     """Whether each API server has a member of its own beside it. A proxy there can ask that one how it is (`ports.ETCD_METRICS`), a snapshot is taken
     on a control plane, with the certificates that kubeadm made there, and an upgrade of a control plane restarts its member too."""
+    dedicated: bool = False
+    """Whether the members run on hosts that are no nodes: those of `group`."""
+    ours: bool = True
+    """Whether the collection runs the members, and so may stop, upgrade and restore them."""
 
 
 ETCD_TOPOLOGIES: dict[str, EtcdTopology] = {
@@ -31,6 +35,20 @@ ETCD_TOPOLOGIES: dict[str, EtcdTopology] = {
         group="control_planes",
         members=lambda groups: groups.control_planes,
         beside_api_servers=True,
+    ),
+    "dedicated": EtcdTopology(
+        meaning="a member on each host of the group etcd, as a static pod made by kubeadm",
+        group="etcd",
+        members=lambda groups: (),
+        beside_api_servers=False,
+        dedicated=True,
+    ),
+    "external": EtcdTopology(
+        meaning="operated by someone else",
+        group="",
+        members=lambda groups: (),
+        beside_api_servers=False,
+        ours=False,
     ),
 }
 
@@ -42,4 +60,4 @@ def tolerated_failures(members: int) -> int:
 
 def is_wasteful(members: int) -> bool:
     """Whether one member less would tolerate as many failures: so it is for each even number."""
-    return tolerated_failures(members) == tolerated_failures(members - 1)
+    return members > 0 and tolerated_failures(members) == tolerated_failures(members - 1)

@@ -1,0 +1,12 @@
+---
+# Each control plane renews its own client certificate for a dedicated etcd, and can give the CA to a new member or a snapshot archive.
+- name: Read etcd's CA
+  quorum.kubeadm.etcd_authority:
+  delegate_to: "{{ plan.etcd.authority }}"
+  run_once: true
+  register: etcd_ca
+
+- name: Install etcd's CA
+  quorum.kubeadm.etcd_authority:
+    authority: "{{ etcd_ca.authority }}"
+  when: inventory_hostname in plan.etcd.needing_authority

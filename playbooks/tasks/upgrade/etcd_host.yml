@@ -1,0 +1,23 @@
+---
+# kubeadm upgrades no external etcd, so its phases write the files again. The kubelet comes last: by its version the next run knows that the host is done.
+- name: Renew the member's certificates
+  quorum.kubeadm.kubeadm_certificates:
+    renew: all
+    cluster_configuration: "{{ node.cluster_configuration }}"
+  when: inventory_hostname in plan.upgrade.nodes
+  register: __visit_renewed
+
+- name: Upgrade the etcd member
+  ansible.builtin.include_tasks: ../reconfigure/etcd_host.yml
+  vars:
+    components: [etcd, kubelet]
+  # In check mode the new kubeadm is not there.
+  when: inventory_hostname in plan.upgrade.nodes and not ansible_check_mode
+
+- name: Update containerd
+  ansible.builtin.import_tasks: ../nodes/containerd.yml
+
+- name: Install kubelet and kubectl
+  ansible.builtin.include_tasks: ../nodes/kubernetes.yml
+  vars:
+    version_change: true

@@ -1,0 +1,20 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Controller side of etcd_authority: hides a result that has the key, and shows an error."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.secret_modules import SecretAction
+
+
+class ActionModule(SecretAction):
+    """Passes the module's arguments on."""
+
+    _supports_check_mode = True
+
+    def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
+        result: dict[str, Any] = super().run(tmp, task_vars)
+        return {**result, **self.secretly("etcd_authority", self._task.args, task_vars), "_ansible_no_log": True}

@@ -1,0 +1,68 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""An etcd on other hosts than the API servers, asked as they ask it. `external` is kubeadm's etcd.external."""
+
+from __future__ import annotations
+
+import ssl
+from pathlib import Path
+from typing import Any, Mapping, TypedDict
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import client_context
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd, etcd_snapshot
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import read_authority
+
+# Every API server writes its cluster's CA there when it starts.
+AUTHENTICATION = "configmaps/kube-system/extension-apiserver-authentication"
+
+
+class ExternalEtcd(TypedDict):
+    """The members, or why they are not known."""
+
+    members: list[etcd.Member]
+    problem: str | None
+
+
+def client(external: Mapping[str, Any], root: Path) -> ssl.SSLContext:
+    """Return what connects with the API server's certificate."""
+    ca, certificate, key = (root / external[name].lstrip("/") if external.get(name) else None for name in ("caFile", "certFile", "keyFile"))
+    return client_context(ca, certificate, key) if ca else ssl.create_default_context()
+
+
+def read(external: Mapping[str, Any], root: Path) -> ExternalEtcd:
+    """Ask for the members and their state."""
+    try:
+        ask, endpoints = etcd.asker_with(client(external, root)), external["endpoints"]
+        return ExternalEtcd(members=etcd.with_status(ask, endpoints, etcd.list_members(ask, endpoints)), problem=None)
+    except (etcd.EtcdError, OSError) as error:
+        return ExternalEtcd(members=[], problem=str(error))
+
+
+def fetch_snapshot(external: Mapping[str, Any], path: Path, timeout: float, root: Path) -> etcd_snapshot.Written:
+    """Fetch a snapshot from a healthy member: one that has lost the others would give its old data."""
+    context = client(external, root)
+    ask = etcd.asker_with(context)
+    healthy = next((url for url in external["endpoints"] if etcd.is_healthy(ask, [url])), None)
+    if healthy is None:
+        raise etcd.EtcdError(f"none of {', '.join(external['endpoints'])} is healthy")
+    return etcd_snapshot.fetch(healthy, path, context, timeout)
+
+
+def refuse_another_cluster(configuration: Mapping[str, Any], root: Path) -> None:
+    """Raise Refused if the etcd of a ClusterConfiguration has the data of a cluster whose CA is not this node's: `kubeadm init` would write over them."""
+    external = (configuration.get("etcd") or {}).get("external")
+    flags = {flag["name"]: flag["value"] for flag in (configuration.get("apiServer") or {}).get("extraArgs") or []}
+    prefix = "/" + flags.get("etcd-prefix", "/registry").strip("/")
+    try:
+        stored = etcd.read_key(etcd.asker_with(client(external, root)), external["endpoints"], f"{prefix}/{AUTHENTICATION}") if external else None
+    except (etcd.EtcdError, OSError):
+        # kubeadm's preflight says why etcd does not answer.
+        return
+    own = read_authority(root)
+    if stored is not None and not (own and own[0].strip().encode() in stored):
+        raise Refused(
+            f"etcd has the data of another Kubernetes cluster below {prefix}. Use an empty etcd, or give the API servers another etcd-prefix in "
+            "apiServer.extraArgs"
+        )
