@@ -297,6 +297,10 @@
       delegate_to: "{{ plan.primary }}"
       run_once: true
 
+    - name: Copy etcd's CA to the control planes
+      ansible.builtin.include_tasks: tasks/etcd/control_planes.yml
+      when: plan.etcd.needing_authority | length > 0 and not ansible_check_mode
+
     - name: Check that every node has joined
       ansible.builtin.assert:
         that: trouble is not defined
@@ -305,10 +309,6 @@
 
     - name: Check that no host has failed
       ansible.builtin.import_tasks: tasks/nodes/none_failed.yml
-
-    - name: Copy etcd's CA to the control planes
-      ansible.builtin.include_tasks: tasks/etcd/control_planes.yml
-      when: plan.etcd.needing_authority | length > 0 and not ansible_check_mode
 
     - name: Configure approval of kubelet serving certificates on every control plane
       ansible.builtin.include_role:

@@ -65,7 +65,7 @@
         balancer_test_wait: 10
         balancer_test_on_failure: warn
         balancer_test_subject: "{{ plan.balancer.subject }}"
-      when: answers and plan.balancer.test != 'skip' and not plan.balancer.listen
+      when: answers and inventory_hostname not in plan.etcd_hosts and plan.balancer.test != 'skip' and not plan.balancer.listen
 
     - name: Detect drift in kubeadm's files
       ansible.builtin.import_tasks: tasks/drift/files.yml

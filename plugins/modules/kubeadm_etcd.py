@@ -139,6 +139,8 @@ def work(params: Mapping[str, Any], check_mode: bool, runner: Runner, root: Path
         return {"changed": is_new}
     if (root / KUBELET_KUBECONFIG).exists():
         raise Refused("this host is a node of a cluster: use a machine that is none")
+    if is_new and (root / ETCD_DATA / "member").exists():
+        raise Refused(f"{root / ETCD_DATA} has the data of a member whose manifest is missing: put it back, or remove the member and its data")
     deadline = Deadline(params["timeout"])
     peer_url = f"https://{url_host(params['init_configuration']['localAPIEndpoint']['advertiseAddress'])}:{ETCD_PEERS}"
     try:

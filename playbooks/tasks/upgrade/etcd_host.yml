@@ -7,10 +7,14 @@
   when: inventory_hostname in plan.upgrade.nodes
   register: __visit_renewed
 
-- name: Upgrade the etcd member
+- name: Write the files of the new version
   ansible.builtin.include_tasks: ../reconfigure/etcd_host.yml
   vars:
-    components: [etcd, kubelet]
+    components: ["{{ component }}"]
+  # Apart, so that a kubelet that fails does not take back an etcd whose data have the new format.
+  loop: [etcd, kubelet]
+  loop_control:
+    loop_var: component
   # In check mode the new kubeadm is not there.
   when: inventory_hostname in plan.upgrade.nodes and not ansible_check_mode
 

@@ -34,7 +34,8 @@ def install(authority: Mapping[str, str], check_mode: bool, root: Path) -> bool:
         raise Refused(f"{root / ETCD_CA} is the CA of another etcd: reset this host, or take it out of the inventory")
     needed = read(root) is None
     if needed and not check_mode:
-        shared_keys.write({path: authority[name] for name, path in FILES.items()}, root)
+        # A certificate that is written again would count as one that the API server has not read.
+        shared_keys.write({path: authority[name] for name, path in FILES.items() if not (root / path).exists()}, root)
     return needed
 
 

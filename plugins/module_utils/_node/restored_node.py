@@ -20,7 +20,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_st
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import client, local_endpoints
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.node_drain import CORDONED_BY, EVICTED
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ETCD_DATA, UNFINISHED_MARK, read_authority
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ETCD_DATA, ETCD_MANIFEST, UNFINISHED_MARK, read_authority
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import is_dedicated, read_ca_hash
 
 # All that the control plane begins with is made ready here, before anything is stopped ...
@@ -82,7 +82,8 @@ def stage_own_keys(root: Path) -> None:
 
 def _staged_before(root: Path, path: str) -> Path | None:
     """Return where a killed run has staged this file, when it has, and has gone so far that the node does not have it with its keys any more."""
-    if (root / path.lstrip("/")).exists() and (is_dedicated(root) or _has_keys(root)):
+    is_untouched = (root / ETCD_MANIFEST).exists() if is_dedicated(root) else _has_keys(root)
+    if (root / path.lstrip("/")).exists() and is_untouched:
         return None
     for place in (root / STAGED.lstrip("/"), root / BEGUN.lstrip("/")):
         origin = place / ORIGIN
@@ -153,7 +154,8 @@ def stage_own(root: Path, path: str) -> None:
     shutil.rmtree(staged, ignore_errors=True)
     require_room(root, (root / path.lstrip("/")).stat().st_size)
     stage_files(root, shared_keys.read(root))
-    endpoints = local_endpoints(root) if has_no_hash(path) else []
+    # Not for the database that an earlier restore has set aside.
+    endpoints = local_endpoints(root) if os.path.realpath(root / path.lstrip("/")) == os.path.realpath(root / DATABASE) else []
     try:
         if not endpoints:
             raise etcd_snapshot.SnapshotError("nobody to ask")

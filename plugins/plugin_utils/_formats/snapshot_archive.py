@@ -33,6 +33,7 @@ from pathlib import Path
 from typing import Any, TypedDict, cast
 from urllib.parse import urlsplit
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd_snapshot
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import RefusedValue
 
 FORMAT = 1
@@ -283,6 +284,24 @@ class Archive:
                 pass
         except RefusedValue as error:
             raise RefusedValue(str(error) if str(self.path) in str(error) else f"{self.path} is damaged: {error}") from None
+
+    def extract(self, path: Path, check_mode: bool = False) -> bool:
+        """Write etcd's snapshot to a file, mode 0600, that is there only when it is whole; return whether it had to be."""
+        if path.exists():
+            with contextlib.suppress(etcd_snapshot.SnapshotError):
+                if etcd_snapshot.verify(path).sha256 == self.description["sha256"]:
+                    return False
+            raise RefusedValue(f"{path} exists, and is not this snapshot: delete it, or name another file")
+        partial = path.with_name(f".{path.name}.partial")
+        if not check_mode:
+            partial.unlink(missing_ok=True)
+            try:
+                with open(os.open(partial, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600), "wb") as file:
+                    file.writelines(zlib.decompress(part, GZIP) for part in checked(self.parts(), self.description))
+                os.replace(partial, path)
+            finally:
+                partial.unlink(missing_ok=True)
+        return True
 
 
 def archive_name(cluster: str, taken: datetime) -> str:

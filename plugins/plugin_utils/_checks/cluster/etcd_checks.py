@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ETCD_DATA, PKI
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ETCD_DATA, ETCD_MANIFEST, PKI
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed, remove_command, verb
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.node_files import external_etcd_files
@@ -64,6 +64,10 @@ def check_hosts(situation: Situation) -> Iterator[Problem]:
         elif host.etcd_only and host.state not in (None, "clean"):
             yield Problem(host.host, "is in the group etcd, and has the files of a Kubernetes node", f"first run `{remove_command([host.host])}`")
     restoration = situation.request.restoration
+    keyless = [host.host for host in situation.control_planes if situation.etcd.dedicated and host.in_service and not host.etcd["has_ca_key"]]
+    # A dead member has to be removed before `site` can run.
+    if keyless and "existing" in situation.request.procedure.aspects and dedicated.stored_external(situation) and not situation.leaving:
+        yield Problem(listed(keyless), f"{verb(keyless, 'lacks', 'lack')} the key of etcd's CA", "run `ansible-playbook quorum.kubeadm.site`, which copies it")
     if restoration:
         own = {restoration.snapshot.get("etcd_ca_hash")} if restoration.snapshot else set()
     else:
@@ -84,6 +88,10 @@ def check_members(situation: Situation) -> Iterator[Problem]:
     excluded = [host.host for host in hosts if not host.in_run]
     if situation.course.initialise and excluded:
         yield Problem(listed(excluded), "must start etcd before the first control plane, but this run excludes it", "run once without --limit")
+    for host in dedicated.joining(situation) if not situation.request.restoration else ():
+        if host.etcd["dedicated"] and not host.in_service and not host.etcd_is_empty:
+            write = f"put /{ETCD_MANIFEST} back; if its data are not needed, run `{remove_command([host.host])}` first"
+            yield Problem(host.host, "has the data of an etcd member, and no manifest", write)
     if situation.course.initialise or not hosts or living is None or not dedicated.stored_external(situation):
         return
     if all(host.found for host in hosts) and not dedicated.running(situation):

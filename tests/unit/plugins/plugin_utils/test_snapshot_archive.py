@@ -176,3 +176,16 @@ def test_what_is_said_of_one(sealed: Path) -> None:
     said = "\n".join(written(sealed, described(True), 4 << 20, [Path("/srv/old.tar")]))
     assert "revision 2, 1 keys" in said and "4.0 MiB" in said and "encrypted by Ansible's vault" in said and "old.tar" in said
     assert "NOT encrypted" in "\n".join(written(sealed, described(False), 1, []))
+
+
+def test_the_snapshot_is_extracted_once_and_replaces_no_other_file(sealed: Path, tmp_path: Path) -> None:
+    archive, file = Archive(sealed, cipher("right")), tmp_path / "etcd.db"
+    assert archive.extract(file, check_mode=True)
+    assert not file.exists()
+    assert archive.extract(file)
+    assert (file.read_bytes(), file.stat().st_mode & 0o777) == (SNAPSHOT, 0o600)
+    assert not archive.extract(file)
+    file.write_text("mine")
+    with pytest.raises(ArchiveError, match="is not this snapshot"):
+        archive.extract(file)
+    assert file.read_text() == "mine"

@@ -1,0 +1,13 @@
+---
+minor_changes:
+  - >-
+    Add ``cluster_etcd_topology``. With ``dedicated``, etcd runs on the hosts of the group ``etcd``, and every playbook maintains it there. With ``external``,
+    the cluster uses an etcd that someone else operates.
+  - adopt - describes an external etcd, so that ``site``, ``snapshot``, ``upgrade``, ``reconfigure`` and ``remove_node`` work on such a cluster.
+  - Add the module ``snapshot_extract``, which takes etcd's snapshot out of an archive, also an encrypted one.
+  - kubeadm_init - refuses an external etcd that has the data of another cluster.
+bugfixes:
+  - reset - no longer deletes the data of an external etcd's member that runs on a node, as Kubespray's does.
+  - >-
+    restore - from a member's database that an earlier restore had set aside in ``/var/lib/quorum.kubeadm/replaced``, it restored the data of the running member
+    instead.

@@ -1,0 +1,28 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Controller side of snapshot_extract."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import Any
+
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import vault
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import RefusedValue
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.snapshot_archive import Archive
+
+
+class ActionModule(ControllerAction):
+    """Connects to no host."""
+
+    OPTIONS = {"archive": {"type": "path", "required": True}, "dest": {"type": "path", "required": True}}
+
+    def work(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
+        try:
+            archive = Archive(Path(arguments["archive"]), lambda text: vault.decrypt(self._loader, text))
+            changed = archive.extract(Path(arguments["dest"]), self._task.check_mode)
+        except (RefusedValue, OSError) as error:
+            return {"failed": True, "msg": str(error)}
+        return {"changed": changed, "revision": archive.description["revision"]}
