@@ -62,6 +62,10 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+promoted:
+  description: Whether the member was a learner, and has become a voter.
+  returned: success, outside check mode
+  type: bool
 """
 
 from pathlib import Path
@@ -152,7 +156,7 @@ def work(params: Mapping[str, Any], check_mode: bool, runner: Runner, root: Path
         log = f". Last log lines: {static_pods.last_words(ETCD, root)}" if static_pods.has(ETCD, root) else ""
         raise Refused(f"the member has not joined etcd within {params['timeout']} seconds: {error}{log}") from None
     static_pods.wait_up(ETCD, [], params["timeout"], root)
-    return {"changed": is_new or promoted}
+    return {"changed": is_new or promoted, "promoted": promoted}
 
 
 def main() -> None:

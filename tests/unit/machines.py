@@ -44,6 +44,7 @@ def nothing_special() -> dict[str, Any]:
         "snapshots": {"scheduled": False, "last": None, "failed": False},
         "restoring": False,
         "snapshot": None,
+        "etcd": {"ca_hash": None, "has_ca_key": False, "dedicated": False, "name": None, "address": None},
         "etcd_revision": None,
         "upgrade": None,
     }

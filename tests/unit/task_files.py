@@ -53,7 +53,13 @@ def choices() -> dict[str, list[Any]]:
     inputs = {field.name: field.metadata["choices"] for field in fields(ClusterInputs)}
     systems = [{"system": {"packages": kind}} for kind in ("deb", "rpm")]
     return {
-        "plan": [{"inputs": {"endpoint_type": kind, "pod_network": network}} for kind in inputs["endpoint_type"] for network in inputs["pod_network"]],
+        "plan": [
+            {"inputs": {"endpoint_type": kind, "pod_network": network}, "etcd_hosts": ["etcd1"]}
+            for kind in inputs["endpoint_type"]
+            for network in inputs["pod_network"]
+        ],
+        "inventory_hostname": ["cp1", "etcd1"],
+        "etcd_work": passed("etcd_work", "visits.yml"),
         "node": [{"control_plane": True}, {"control_plane": False}],
         "work": [*passed("work", "visits.yml"), *passed("work", "visit.yml"), *passed("work", "preparation.yml")],
         "stage": passed("stage", "stage.yml"),

@@ -57,6 +57,7 @@ INPUTS = {
 NODE = {
     **dict.fromkeys(["init_configuration", "upgrade_configuration", "encryption", "marks"], {}),
     "control_plane": True,
+    "runs_etcd": True,
     "version": "1.37.2",
     "patches": [],
     "files": [{"path": "/etc/policy.yaml", "content": ""}],
@@ -89,6 +90,8 @@ def inventory(numbers: list[int], **visit: Any) -> dict[str, Any]:
         "primary": "primary",
         "order": {"control_planes": []},
         "nodes": dict.fromkeys(nodes, NODE),
+        "etcd_hosts": {},
+        "etcd": {"stacked": True, "serving": {}},
         "visits": {node: {"name": node, "serving": f"s{node[1:]}", "proxies": [f"s{node[1:]}"], **common} for node in nodes},
         "leaving": dict.fromkeys(nodes, {"dead": False, "address": "192.0.2.11"}),
         "upgrade": {"nodes": dict.fromkeys(nodes, {"mode": "node"}), "own_etcd": True, "snapshot": "before"},

@@ -39,7 +39,8 @@ def test_a_role_knows_no_input_of_the_cluster(path: Path) -> None:
 
 
 def test_nothing_reads_inputs_beside_the_plan_but_what_it_must_not_hold() -> None:
-    assert {name for path in WIRING for name in read_in(path)} == {PREFIX + name for name in SECRETS}
+    """And the topology, which decides before the plan whether the hosts of the group etcd are connected to."""
+    assert {name for path in WIRING for name in read_in(path)} == {PREFIX + name for name in (*SECRETS, "etcd_topology")}
 
 
 def test_every_included_file_exists_and_every_task_file_is_included() -> None:
@@ -124,7 +125,7 @@ def test_two_control_planes_have_the_snapshot_from_before_an_upgrade() -> None:
     ]
     order = ["cp2", "cp3", "cp1", "w1"]
     given: dict[str, Any] = {"walk": {"visits": {"nodes": order}}, "plan": {"upgrade": {"nodes": order}}}
-    assert [host for host in order if holds(task["when"], inventory_hostname=host, node={"control_plane": host != "w1"}, **given)] == ["cp2", "cp3"]
+    assert [host for host in order if holds(task["when"], inventory_hostname=host, node={"runs_etcd": host != "w1"}, **given)] == ["cp2", "cp3"]
 
 
 @pytest.mark.parametrize(

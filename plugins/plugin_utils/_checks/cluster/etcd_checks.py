@@ -12,7 +12,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases impor
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.node_files import external_etcd_files
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.etcd import dedicated
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host, is_place_of, members_of
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host, is_place_of, members_of, peer_addresses
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.leaving import dead_members
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.kubeadm_documents import cluster_configuration
@@ -148,8 +148,8 @@ def check_quorum(situation: Situation, visited: Sequence[Host]) -> Iterator[Prob
     """A dedicated member may stop only while all others are healthy."""
     stopping = [host for host in visited if host.etcd_only and host not in situation.leaving]
     down = [member for member in members_of(situation.request) if not member["healthy"] or member["learner"]]
-    names = [member["name"] or member["id"] for member in down]
     if stopping and down and situation.course.serving and not (len(down) == 1 and any(is_place_of(down[0], host) for host in stopping)):
+        names = [member["name"] or peer_addresses(member)[0] for member in down]
         write = f"repair it; if its machine is gone, run `{remove_command(names)}`; or exclude the etcd hosts with --limit 'all:!etcd'"
         yield Problem(f"etcd member {listed(names)}", "is not a healthy voter, so no other member may stop", write)
 

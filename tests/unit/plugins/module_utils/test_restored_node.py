@@ -21,7 +21,10 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._node import replac
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state import shared_keys
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Deadline, Kubectl
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import classify, read_traces
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ETCD_MANIFEST, classify, read_traces
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import STANDALONE_KUBELET
+
+from ...machines import lay_out
 
 FIXTURES = Path(__file__).parents[2] / "fixtures"
 MANIFEST = FIXTURES / "node" / "kube-apiserver.yaml"
@@ -190,6 +193,40 @@ def test_a_killed_run_has_not_lost_what_it_began_with(survivor: Path, killed: st
     assert found["problem"] is None and found["ca_hash"] and found["taken"] == "1970-01-01T00:00:00Z"
     restored_node.stage_own(survivor, DATABASE)
     assert (staged / "etcd.db").read_bytes() == SNAPSHOT[:-32] and (staged / "files/etc/kubernetes/pki/sa.key").exists()
+
+
+def test_a_database_that_was_set_aside_is_not_taken_from_the_running_member(survivor: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    kept = "/var/lib/quorum.kubeadm/replaced/now/etcd/member/snap/db"
+    (survivor / kept.lstrip("/")).parent.mkdir(parents=True)
+    (survivor / kept.lstrip("/")).write_bytes(SNAPSHOT[:-32] + bytes(512))
+    monkeypatch.setattr(restored_node, "local_endpoints", lambda _root: ["https://127.0.0.1:2379"])
+    monkeypatch.setattr(restored_node, "client", lambda _root: None)
+    monkeypatch.setattr(etcd_snapshot, "fetch", lambda _url, path, _context: path.write_bytes(SNAPSHOT))
+    for path, content in ((kept, SNAPSHOT[:-32] + bytes(512)), (DATABASE, SNAPSHOT)):
+        restored_node.stage_own(survivor, path)
+        assert (survivor / "var/lib/quorum.kubeadm/restore/etcd.db").read_bytes() == content
+
+
+def test_a_dedicated_etcd_host_needs_no_keys_and_keeps_the_staged_copy_until_its_member_starts(survivor: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(restored_node, "local_endpoints", lambda _root: [])
+    shutil.rmtree(survivor / "etc/kubernetes/pki")
+    lay_out(survivor, {STANDALONE_KUBELET: "", ETCD_MANIFEST: ""})
+    assert restored_node.find(survivor, DATABASE)["problem"] is None
+    restored_node.stage_own(survivor, DATABASE)
+    (survivor / ETCD_MANIFEST).unlink()
+    os.truncate(survivor / DATABASE.lstrip("/"), 8192)
+    restored_node.stage_own(survivor, DATABASE)
+    assert (survivor / "var/lib/quorum.kubeadm/restore/etcd.db").read_bytes() == SNAPSHOT[:-32]
+
+
+def test_the_keys_for_a_dedicated_etcd_outlast_a_killed_restore(survivor: Path) -> None:
+    keys = restored_node.keys_to_restore(survivor)
+    restored_node.stage_own_keys(survivor)
+    restored_node.begin(survivor, with_data=False)
+    replaced_node.set_aside(survivor, lambda argv, stdin=None: Result(0, "", ""), "", "now")
+    assert keys and restored_node.keys_to_restore(survivor) == keys
+    restored_node.stage_own_keys(survivor)
+    assert (survivor / "var/lib/quorum.kubeadm/restore/files/etc/kubernetes/pki/sa.key").exists()
 
 
 def test_a_copy_of_data_that_change_meanwhile_is_none(survivor: Path, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -238,6 +238,17 @@ def test_the_kubelet_does_not_wait_for_an_etcd_that_is_started_anew(
     assert during == [when] and elsewhere == [] and outcome["started"] == ["kube-apiserver"]
 
 
+@pytest.mark.parametrize(("tag", "prepared"), [("3.7.0-0", True), ("v3.7.3", True), ("3.6.11-0", False)])
+def test_the_raft_log_is_prepared_before_a_member_gets_etcd_3_7(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, tag: str, prepared: bool) -> None:
+    steps: list[str] = []
+    monkeypatch.setattr(kubeadm_reconfigure.raft_log, "prepare_for_3_7", lambda _root: steps.append("prepared"))
+    monkeypatch.setattr(Trial, "run", lambda _trial, _change: steps.append("written"))
+    (tmp_path / "etc/kubernetes").mkdir(parents=True)
+    manifest = Difference(path="/etc/kubernetes/manifests/etcd.yaml", there="", wanted=f"spec:\n  containers:\n  - image: registry.k8s.io/etcd:{tag}\n")
+    kubeadm_reconfigure.reconfigure({"files": []}, Change([manifest], []), False, lambda argv, stdin=None: Result(0, "", ""), tmp_path)
+    assert steps == [*(["prepared"] if prepared else []), "written"]
+
+
 def test_only_the_components_that_differ_are_written(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     rendered = {f"etc/kubernetes/manifests/{name}.yaml": "new" for name in ("kube-apiserver", "etcd")}
     monkeypatch.setattr(kubeadm_reconfigure, "render", lambda *_arguments: rendered)

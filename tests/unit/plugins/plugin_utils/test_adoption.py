@@ -358,11 +358,18 @@ def test_a_field_that_no_input_takes_is_named_and_the_others_stay(facts):
 
 
 def test_what_cannot_be_managed_yet_is_named(facts):
-    store(facts, etcd={"external": {"endpoints": ["https://198.18.64.11:2379"]}})
     put(facts, "w1", paths.KUBESPRAY, "KUBELET_ARGS=")
     facts.found["w1"]["kubelet"]["config"] = "/etc/kubernetes/kubelet-config.yaml"
     said = notes(drafted(replace(facts, without_ca_key=frozenset(ADDRESSES))), "unmanaged")
-    assert [line.partition(":")[0] for line in said.splitlines()] == ["etcd ", "cluster CA cp1", "Kubespray w1"]
+    assert [line.partition(":")[0] for line in said.splitlines()] == ["cluster CA cp1", "Kubespray w1"]
+
+
+def test_an_external_etcd_is_described_and_stays_with_its_operator(facts):
+    external = {"endpoints": ["https://198.18.64.11:2379"], "caFile": "/etc/ssl/etcd/ssl/ca.pem"}
+    store(facts, etcd={"external": {**external, "httpEndpoints": external["endpoints"]}})
+    description = drafted(facts)
+    assert (description.get("etcd_topology"), description.get("kubeadm_config")["etcd"]) == ("external", {"external": external})
+    assert "its operator upgrades" in notes(description, "stays")
 
 
 def test_no_kube_proxy_cri_o_and_a_control_plane_that_runs_pods(facts):

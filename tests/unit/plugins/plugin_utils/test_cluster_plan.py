@@ -404,6 +404,7 @@ def test_a_new_cluster() -> None:
             "controlPlane": {"localAPIEndpoint": {"advertiseAddress": "198.18.64.12", "bindPort": 6443}},
         },
         "upgrade_configuration": {},
+        "runs_etcd": True,
     }
     # Nobody has to learn of a new worker but itself.
     assert [entry["name"] for entry in made["nodes"]["w2"]["hosts_entries"]] == ["cp1", "cp2", "cp3", "w2"]

@@ -28,6 +28,7 @@ def plan(**differs: Any) -> dict[str, Any]:
         "joining_workers": [],
         "registering": [],
         "closing": [],
+        "etcd": {"joining": []},
         **differs,
     }
     return {**made, "joining": made["joining_control_planes"] + made["joining_workers"]}

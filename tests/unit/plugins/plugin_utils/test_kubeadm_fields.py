@@ -57,7 +57,7 @@ def test_what_kubeadm_takes_is_taken(shape: dict[str, Any], fields: dict[str, An
         ({"apiServer": {"certSans": []}}, "has apiServer.certSans, which", "did you mean apiServer.certSANs?"),
         ({"colour": "red"}, "has colour", "write one of etcd, networking"),
         ({"kubernetesVersion": "v1.37.2"}, "has kubernetesVersion, which is determined elsewhere", "write cluster_kubernetes_version"),
-        ({"etcd": {"external": {}}}, "has etcd.external", "every control plane has a member"),
+        ({"etcd": {"external": {"caFile": "ca.crt"}}}, "etcd.external.caFile", "write an absolute path"),
         ({"etcd": {"local": {"extraArgs": [{"name": "election-timeout", "value": "1"}]}}}, "the flag election-timeout in etcd.local", "cluster_etcd_election"),
         ({"apiServer": None}, "has apiServer, which is the value null", "write a mapping"),
         ({"apiServer": {"extraArgs": {"profiling": "false"}}}, "has apiServer.extraArgs, which is the mapping", "write a list of mappings"),

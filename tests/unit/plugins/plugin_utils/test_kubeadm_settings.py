@@ -138,7 +138,7 @@ def test_a_field_of_the_kubelet_is_kept_by_a_patch_or_by_the_cluster(hosts: tupl
 @pytest.mark.parametrize(
     ("files", "said"),
     [
-        (on_control_planes(manifest("--etcd-servers=https://192.0.2.1:2379")), "every API server asks the member of etcd beside it"),
+        (on_control_planes(manifest("--etcd-servers=https://192.0.2.1:2379")), "it follows from cluster_etcd_topology"),
         (on_control_planes(manifest("--anonymous-auth=false")), "write anonymous into cluster_authentication_config"),
         ({**on_control_planes(manifest(AUDIT)), "cp3": on_control_planes(manifest("--audit-log-maxage=8"))["cp3"]}, "make it the same on all"),
         (on_control_planes("spec: ["), "cannot be read as kubeadm's file"),
