@@ -5,7 +5,7 @@ export ANSIBLE_COLLECTIONS_PATH := $(CURDIR)/collections
 export MOLECULE_GLOB := molecule/*/molecule.yml
 
 .DEFAULT_GOAL := help
-.PHONY: help check demo vm drill audit clean test test-long lint linters sanity unit molecule bench setup build files compat docs tables minor
+.PHONY: help check demo vm drill audit clean test test-long lint linters sanity unit adoption molecule bench setup build files compat docs tables minor
 
 help: ## List these commands
 	@awk -F ':.*## ' '/^[a-z-]+:.*## /{ printf "  make %-10s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -33,8 +33,8 @@ check: setup ## Before a commit: ruff, shellcheck, mypy and the Python tests
 	mypy
 	pytest --numprocesses=logical --dist=worksteal
 
-test: setup ## Everything that CI runs: lint, docs, unit, and the scenarios of the endpoint and of a cluster's life
-	@$(MAKE) --no-print-directory --jobs=2 --output-sync=target sanity linters unit docs
+test: setup ## Everything that CI runs: lint, docs, unit, an adoption, and the scenarios of the endpoint and of a cluster's life
+	@$(MAKE) --no-print-directory --jobs=2 --output-sync=target adoption sanity linters unit docs
 	tests/run_molecule haproxy keepalived life
 
 test-long: setup ## What takes hours: upgrades, restores, removals, overload, killed runs and more; TESTS="restore owner" chooses some
@@ -56,6 +56,10 @@ sanity: setup
 
 unit: setup ## The Python tests
 	pytest
+
+# Measures nothing, so `make test` runs it beside the linters.
+adoption: setup
+	pytest tests/long -k test_the_readmes_four_commands --no-replace -rs
 
 molecule: setup ## Every role and the whole cluster, on real machines made of containers
 	tests/run_molecule

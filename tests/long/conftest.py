@@ -13,6 +13,7 @@ import shutil
 import time
 
 import pytest
+from harness import machines
 from harness.cluster import Cluster
 from harness.commands import STATE, CommandFailed, command, report
 from harness.lab import Lab, Needs
@@ -28,6 +29,7 @@ def pytest_addoption(parser):
     group = parser.getgroup("long tests")
     group.addoption("--running", action="store_true", help="use the lab's cluster that is up, and leave it there")
     group.addoption("--keep", action="store_true", help="leave the last cluster there at the end")
+    group.addoption("--no-replace", action="store_true", help="skip the tests if the lab has machines, such as the demo's")
     group.addoption("--rounds", type=int, default=20, help="kill_anywhere: the number of rounds, each with the next seed")
     group.addoption("--seed", type=int, help="kill_anywhere: the first seed; a random one by default")
     group.addoption("--kill", choices=list(VICTIMS), help="kill_anywhere: the run to kill, whatever the seed says")
@@ -48,6 +50,8 @@ def needs_of(item):
 
 @pytest.fixture(scope="session")
 def lab(pytestconfig):
+    if pytestconfig.option.no_replace and machines.existing():
+        pytest.skip("the lab has machines, which this test would replace; `make clean` removes them")
     lab = Lab(LOGS, pytestconfig.option.running)
     yield lab
     if not (lab.running or pytestconfig.option.keep):
@@ -96,7 +100,7 @@ def pytest_runtest_makereport(item):
         result.sections += [(f"the end of {run.log}", tail(run.output)) for run in getattr(item, "runs", [])[-1:]]
         # Now, since the summary may be hours away.
         report("failed:", *result.longreprtext.splitlines()[-25:])
-    if result.when == "teardown" and not item.config.option.setuponly:
+    if result.when == "teardown" and not (item.config.option.setuponly or reports[0].skipped):
         record(item, reports)
     return result
 

@@ -26,8 +26,8 @@ RECORD = "/var/lib/quorum.kubeadm/endpoint-change.json"
 DURATION = 90
 
 
-def workload():
-    pods = client.get("pods", "--namespace=served-pods")["items"]
+def workload(*selection):
+    pods = client.get("pods", *(selection or ["--namespace=served-pods"]))["items"]
     assert pods
     return {pod["metadata"]["uid"]: pod["status"]["containerStatuses"][0]["restartCount"] for pod in pods}
 
@@ -65,14 +65,38 @@ def kill_after(cluster, seconds):
     return True
 
 
-@pytest.mark.needs(by_hand=by_hand.SINGLE)
-def test_a_single_control_plane_becomes_highly_available(cluster):
-    members, pods = by_hand.NODES[by_hand.SINGLE], workload()
-    by_hand.adopt(cluster)
+def describe_high_availability(cluster):
     machines.create(CP2, CP3)
     with cluster.inventory.editing("hosts.yml") as groups:
         groups["control_planes"]["hosts"].update({machine.name: {"ansible_host": machine.address} for machine in (CP2, CP3)})
     cluster.inventory.update(**VIP)
+
+
+def lose_the_first_machine():
+    machines.power_off(CP1)
+    wait_for("a write without cp1", lambda: client.kubectl("create", "configmap", "without-cp1"), seconds=60)
+
+
+@pytest.mark.needs(by_hand=by_hand.ALONE)
+def test_the_readmes_four_commands(cluster):
+    """The short form of the next test, which `make test` runs. CoreDNS is the workload."""
+    coredns = ("--namespace=kube-system", "--selector=k8s-app=kube-dns")
+    pods = workload(*coredns)
+    by_hand.adopt(cluster)
+    checks.assert_healthy(cluster, (CP1,))
+    describe_high_availability(cluster)
+    cluster.run("change_endpoint").says("is away for about", "was away for")
+    assert workload(*coredns) == pods
+    cluster.run("site")
+    lose_the_first_machine()
+    assert client.names("nodes") == ["cp1", "cp2", "cp3"]
+
+
+@pytest.mark.needs(by_hand=by_hand.SINGLE)
+def test_a_single_control_plane_becomes_highly_available(cluster):
+    members, pods = by_hand.NODES[by_hand.SINGLE], workload()
+    by_hand.adopt(cluster)
+    describe_high_availability(cluster)
     cluster.refuses("site").says("quorum.kubeadm.change_endpoint")
     cluster.run("change_endpoint", "--check").says("^Downtime: the only API server, on cp1, restarts once")
     assert not CP1.exists(RECORD)
@@ -88,9 +112,8 @@ def test_a_single_control_plane_becomes_highly_available(cluster):
 
     cluster.run("site")
     checks.assert_healthy(cluster, (*CONTROL_PLANES, W1, W2))
-    machines.power_off(CP1)
     try:
-        wait_for("a write without cp1", lambda: client.kubectl("create", "configmap", "without-cp1"), seconds=60)
+        lose_the_first_machine()
         client.wait_for_readiness(CP1, "Unknown")
         assert list(client.readiness().values()).count("True") == 4
         assert workload() == pods

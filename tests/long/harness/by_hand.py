@@ -18,8 +18,8 @@ from .inventory import LAB, load
 from .machines import CONTROL_PLANES, CP1, W1, W2, docker
 from .waiting import in_parallel, wait_for
 
-SINGLE, GUIDED = "single", "guided"
-NODES = {SINGLE: (CP1, W1, W2), GUIDED: (*CONTROL_PLANES, W1)}
+ALONE, SINGLE, GUIDED = "alone", "single", "guided"
+NODES = {ALONE: (CP1,), SINGLE: (CP1, W1, W2), GUIDED: (*CONTROL_PLANES, W1)}
 RENAMED = "worker-two"
 VIP, PORT = "198.18.64.10", 8443
 ENCRYPTION_FILE, ENCRYPTION_KEY = "/etc/kubernetes/enc/enc.yaml", "bm90IGEgc2VjcmV0OiB0aGUgbGFiIGlzIG9ubHkgaGU="
@@ -181,7 +181,7 @@ def build(kind, version):
     """On the new machines of NODES."""
     report(f"building the cluster {kind} by hand")
     in_parallel(lambda machine: install(machine, version), NODES[kind])
-    {SINGLE: build_single, GUIDED: build_guided}[kind](version)
+    {ALONE: initialise, SINGLE: build_single, GUIDED: build_guided}[kind](version)
     client.wait_for_pods()
 
 

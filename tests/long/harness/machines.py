@@ -126,6 +126,10 @@ def replace(*machines):
     create(*machines)
 
 
+def existing():
+    return docker("ps", "--all", "--format={{.Names}}", "--filter=label=quorum.lab=quorum-lab").split()
+
+
 def destroy_all():
     disconnect()
     _playbook("destroy")
