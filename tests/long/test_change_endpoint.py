@@ -15,9 +15,10 @@ import pytest
 from harness import by_hand, checks, client, machines
 from harness.commands import report
 from harness.inventory import PREVIOUS, VERSION
-from harness.machines import CONTROL_PLANES, CP1, CP2, CP3, NODES, W1, W2
+from harness.machines import CONTROL_PLANES, CP1, CP2, CP3, W1, W2
 from harness.waiting import wait_for
 
+NODES = (*CONTROL_PLANES, W1)
 NAME = "api.lab.test"
 VIP = {"cluster_endpoint_type": "vip", "cluster_endpoint_name": NAME, "cluster_endpoint_address": by_hand.VIP, "cluster_statistics_password": "lab-only"}
 NODE_LOCAL = {"cluster_endpoint_type": "node_local", "cluster_endpoint_address": ""}
@@ -153,7 +154,7 @@ def assert_hand_edits_hold():
     assert base64.b64decode(client.get("secret", "kept")["data"]["text"]).decode() == by_hand.SECRET
 
 
-@pytest.mark.needs(reusable=True)
+@pytest.mark.needs(nodes=NODES, reusable=True)
 def test_from_vip_to_node_local_and_back(cluster):
     before = api_servers()
     for inputs, holding in ((NODE_LOCAL, 0), ({}, 1)):
@@ -161,12 +162,12 @@ def test_from_vip_to_node_local_and_back(cluster):
         checks.assert_no_request_lost(cluster.run("change_endpoint"))
         assert_moved(cluster, f"{NAME}:16443", NODES)
         assert len(holders(NODES)) == holding
-        checks.assert_converged(cluster)
+        checks.assert_converged(cluster, NODES)
     assert not W1.running("haproxy")
     assert api_servers() == before
 
 
-@pytest.mark.needs()
+@pytest.mark.needs(nodes=NODES)
 def test_it_is_killed_at_five_random_moments(cluster, pytestconfig):
     seed = random.randrange(100_000) if pytestconfig.option.seed is None else pytestconfig.option.seed
     report(f"to repeat it: tests/long/run five_random_moments --seed={seed}")
@@ -177,5 +178,5 @@ def test_it_is_killed_at_five_random_moments(cluster, pytestconfig):
         assert kill_after(cluster, chance.random() * DURATION)
         cluster.run("change_endpoint")
         assert_moved(cluster, f"{name}:{port}", NODES)
-    checks.assert_converged(cluster)
+    checks.assert_converged(cluster, NODES)
     assert api_servers() == before
