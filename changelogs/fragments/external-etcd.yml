@@ -11,3 +11,4 @@ bugfixes:
   - >-
     restore - from a member's database that an earlier restore had set aside in ``/var/lib/quorum.kubeadm/replaced``, it restored the data of the running member
     instead.
+  - Limits on anonymous requests, as in the hardened profile, are refused on Kubernetes 1.31 without their feature gate. The API server would not start.

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import functools
 from collections.abc import Iterable, Iterator, Mapping
+from itertools import chain
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_kinds import Fault
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas import tables
@@ -61,11 +62,11 @@ def removed(program: str, flags: Iterable[Mapping[str, str]], minor: int) -> Ite
 def too_new(program: str, flags: Iterable[Mapping[str, str]], minor: int) -> Iterator[Fault]:
     """Yield a fault for each flag and admission plugin that only later minors have. The tables of older minors may lack what a patch release has added."""
     for flag in flags if minor in MINORS and minor >= OLDEST_FOR_NEW_CLUSTERS else ():
-        since = min((one for one in MINORS if _takes(tables.of(one), program, flag["name"])), default=0)
+        since = tables.first_minors(lambda release: chain(*release["flags"].get(program, {}).values())).get(flag["name"], 0)
         if since > minor:
             yield f"has the flag {flag['name']}, which {program} has since 1.{since}, and 1.{minor} is wanted", "leave it out"
         for plugin in flag["value"].split(",") if flag["name"] in ADMISSION_FLAGS else ():
-            since = min((one for one in MINORS if plugin in tables.of(one)["admission_plugins"]), default=0)
+            since = tables.first_minors(lambda release: release["admission_plugins"]).get(plugin, 0)
             if since > minor:
                 yield f"has the admission plugin {plugin}, which Kubernetes has since 1.{since}, and 1.{minor} is wanted", "leave it out"
 

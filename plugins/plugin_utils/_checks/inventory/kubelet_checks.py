@@ -19,6 +19,8 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation im
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas import component_fields, component_flags, feature_gates, tables
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.minors import MINORS
 
+ANONYMOUS_GATE = "AnonymousAuthConfigurableEndpoints"
+
 
 def check_component_configs(situation: Situation) -> Iterator[Problem]:
     """What depends on other inputs in the documents of kubelets and kube-proxy."""
@@ -51,6 +53,10 @@ def check_feature_gates(situation: Situation) -> Iterator[Problem]:
     )
     for subject, gates in of_cluster:
         yield from (Problem(subject, *fault) for fault in feature_gates.faults(gates, minor))
+    of_api_servers = feature_gates.of_flags(inputs.kubeadm_config.get("apiServer", {}).get("extraArgs"))
+    if minor == 31 and "anonymous" in inputs.authentication_config and not of_api_servers.get(ANONYMOUS_GATE):
+        wrong = "has anonymous, as with cluster_security_profile: hardened, which is an alpha feature in Kubernetes 1.31"
+        yield Problem("cluster_authentication_config", wrong, f"upgrade to 1.32 first, or turn on the API server's feature gate {ANONYMOUS_GATE}")
     of_kubelets: dict[Problem, list[str]] = {}
     for host in situation.nodes:
         registration = host.inputs.kubeadm_node_config.get("nodeRegistration", {})

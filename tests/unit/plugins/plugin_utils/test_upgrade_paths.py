@@ -141,6 +141,20 @@ def test_a_removed_flag_of_a_running_kubelet_is_refused():
     assert upgrade(cluster, inputs=LISTED)["todo"]
 
 
+def test_limits_on_anonymous_requests_need_a_gate_in_1_31():
+    cluster, inputs = old("1.31.4", "3.5.15-0"), {"cluster_kubernetes_version": "1.31.14", "cluster_security_profile": "hardened"}
+    gate = {"apiServer": {"extraArgs": [{"name": "feature-gates", "value": "AnonymousAuthConfigurableEndpoints=true"}]}}
+
+    def is_refused(**more):
+        try:
+            upgrade(cluster, inputs={**inputs, **more})
+        except Refused as refused:
+            return "an alpha feature in Kubernetes 1.31; upgrade to 1.32 first" in str(refused)
+        return False
+
+    assert [is_refused(), is_refused(cluster_kubeadm_config=gate), is_refused(cluster_kubernetes_version="1.32.3")] == [True, False, False]
+
+
 def test_kubeadm_1_31_cannot_be_told_to_leave_kube_proxy_out():
     cluster, inputs = old("1.31.4", "3.5.15-0"), {"cluster_kubernetes_version": "1.31.14", "cluster_kubeadm_defaults": True}
     (said,) = refusals(cluster, inputs=inputs)
