@@ -46,7 +46,7 @@ def etcd_servers(machine):
 def test_a_killed_build_is_completed_and_a_destroyed_member_replaced(cluster):
     run = cluster.start("site")
     run.wait_for("the second member has its manifest", lambda: ETCD2.exists("/etc/kubernetes/manifests/etcd.yaml"))
-    kill_everything(run, (CP1, *ETCD_HOSTS))
+    kill_everything(run, (*NODES, *ETCD_HOSTS))
     cluster.run("site")
     assert_converged(cluster, NODES)
     assert [node for node in NODES if node.running("etcd")] == []

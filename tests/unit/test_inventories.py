@@ -9,7 +9,7 @@ import base64
 import ipaddress
 import json
 import re
-from dataclasses import fields
+from dataclasses import fields, replace
 from pathlib import Path
 from typing import Any
 
@@ -220,8 +220,11 @@ SHOWN = [block for block in map(yaml.safe_load, re.findall(r"^```yaml\n(.*?)^```
 def test_the_examples_of_the_pages_are_accepted(block: dict[str, Any]) -> None:
     (given,) = block["workers"]["hosts"].values() if "workers" in block else [block]
     secrets = {"cluster_statistics_password": "s3cret", "cluster_encryption_keys": [{"name": "key", "secret": KEY}]}
-    make_plan(request("onprem", **(secrets | {name: value for name, value in given.items() if name.startswith(PREFIX)})))
+    asked = request("onprem", **(secrets | {name: value for name, value in given.items() if name.startswith(PREFIX)}))
+    if given.get("cluster_etcd_topology") == "dedicated":
+        asked = replace(asked, groups=asked.groups._replace(workers=[]), etcd_hosts=asked.groups.workers)
+    make_plan(asked)
 
 
 def test_the_pages_have_examples() -> None:
-    assert len(SHOWN) == 22
+    assert len(SHOWN) == 25

@@ -22,7 +22,7 @@ ON_THE_CONTROLLER = "ansible ansible-doc ansible-galaxy ansible-playbook ansible
 ELSEWHERE = {
     "ausearch": ("part of every system with SELinux", "verify/endpoint.py"),
     "curl": ("run on a client", "operations/proxies.md"),
-    "etcdctl": ("of an external etcd", "etcd_defragment/procedure.py", "snapshot/procedure.py"),
+    "etcdctl": ("of an external etcd", "etcd_defragment/plan.py", "etcd_defragment/procedure.py", "snapshot/procedure.py"),
     "etcdutl": ("says which format a snapshot has", "etcd_snapshots/README.md"),
     "ethtool": ("the message says to install it", "verify/pods.py"),
     "lsattr": ("part of every system whose files can be immutable", "machine_checks.py", "member_checks.py"),

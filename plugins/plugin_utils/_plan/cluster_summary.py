@@ -38,7 +38,7 @@ def summary(plan: Mapping[str, Any], check_mode: bool, verify: str, is_as_descri
         return ["Checked: nothing was changed. A run would do what the plan says, and make the changes shown above."]
     if plan["closing"]:
         return list(plan["closing"])
-    members = [member["host"] for member in plan["etcd"]["joining"]]
+    members = [member["host"] for member in plan.get("etcd", {}).get("joining", [])]
     if not plan["initialise"] and not plan["joining"] and not plan["registering"] and not members:
         return [f"Done: {cluster} matches the inventory; no host had to join." if is_as_described else f"Done: no host had to join {cluster}."]
     control_planes, workers = plan["joining_control_planes"], plan["joining_workers"]

@@ -80,7 +80,7 @@ def test_a_fault_of_the_holder_is_one_of_the_active_router(tmp_path):
         {"quorum.kubeadm.drill_scene": scene, "loop": "{{ __drill_rounds | map('last') + ['active_router_powered_off'] }}", "register": "scenes"},
     ]
     local = {"ansible_connection": "local", "ansible_python_interpreter": sys.executable}
-    hosts = {"all": {"hosts": {"localhost": local}, "vars": {"drill_faults": ["holder_powered_off"], "drill_repeats": 1}}}
+    hosts = {"all": {"hosts": {"localhost": local}, "vars": {"drill_faults": ["holder_powered_off"], "drill_repeats": 1, "drill_stacked_etcd": True}}}
     old, new = play(tmp_path, hosts, tasks, "scenes.results")
     assert (old["item"], old["scene"]) == ("holder_powered_off", new["scene"])
     assert (old["scene"]["holder"], old["scene"]["active_router"], old["scene"]["break_command"]) == ("cp1", "cp1", ["off", "cp1"])

@@ -142,17 +142,20 @@ def test_a_removed_flag_of_a_running_kubelet_is_refused():
 
 
 def test_limits_on_anonymous_requests_need_a_gate_in_1_31():
-    cluster, inputs = old("1.31.4", "3.5.15-0"), {"cluster_kubernetes_version": "1.31.14", "cluster_security_profile": "hardened"}
     gate = {"apiServer": {"extraArgs": [{"name": "feature-gates", "value": "AnonymousAuthConfigurableEndpoints=true"}]}}
 
-    def is_refused(**more):
+    def is_refused(version="1.31.4", **more):
         try:
-            upgrade(cluster, inputs={**inputs, **more})
+            plan(
+                **old(version, "3.5.15-0"),
+                procedure="reconfigure",
+                inputs={"cluster_kubernetes_version": version, "cluster_security_profile": "hardened", **more},
+            )
         except Refused as refused:
             return "an alpha feature in Kubernetes 1.31; upgrade to 1.32 first" in str(refused)
         return False
 
-    assert [is_refused(), is_refused(cluster_kubeadm_config=gate), is_refused(cluster_kubernetes_version="1.32.3")] == [True, False, False]
+    assert [is_refused(), is_refused(cluster_kubeadm_config=gate), is_refused("1.32.3")] == [True, False, False]
 
 
 def test_kubeadm_1_31_cannot_be_told_to_leave_kube_proxy_out():
