@@ -45,7 +45,7 @@ def _etcd(evidence: Evidence) -> Iterator[Check]:
         problems.append(f"{len(voters)} voters instead of {wanted} ({_listed(map(_member, voters)) or 'none'})")
     problems += [f"{_member(member)} is still a learner: {advice}" for member in members if member["learner"]]
     problems += [f"{_member(member)} is not healthy: {advice}" for member in members if not member["healthy"]]
-    judged = _judge(name, problems, f"{len(voters)} voters, no learner, all healthy")
+    judged = _judge(name, problems, f"{len(voters)} voters, no learner, all healthy" if len(voters) > 1 else "1 voter, no learner")
     # The API servers are ready, and someone else's members need not be within their reach.
     yield judged._replace(passed=True, warning=True) if problems and not topology["ours"] else judged
 
