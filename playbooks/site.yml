@@ -363,6 +363,12 @@
       delegate_to: "{{ plan.primary }}"
       run_once: true
 
+    - name: Spread CoreDNS over two nodes
+      quorum.kubeadm.dns_spread:
+      when: plan.joining | length > 0 and plan.nodes | length > 1 and not ansible_check_mode
+      delegate_to: "{{ plan.primary }}"
+      run_once: true
+
     - name: Detect drift in kubeadm's files
       ansible.builtin.import_tasks: tasks/drift/files.yml
 

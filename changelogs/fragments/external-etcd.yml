@@ -12,3 +12,8 @@ bugfixes:
     restore - from a member's database that an earlier restore had set aside in ``/var/lib/quorum.kubeadm/replaced``, it restored the data of the running member
     instead.
   - Limits on anonymous requests, as in the hardened profile, are refused on Kubernetes 1.31 without their feature gate. The API server would not start.
+  - >-
+    site - when nodes join and all pods of CoreDNS run on one node, replaces one of them, so that DNS survives the loss of that node. ``verify`` warns of
+    such a cluster.
+  - site - the summary no longer names a kubeconfig that an adopted control plane lacks, and its ``verify`` command has the run's vault options.
+  - change_endpoint - the summary names pods whose ``KUBERNETES_SERVICE_HOST`` is the address of one API server.

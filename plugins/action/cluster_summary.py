@@ -24,7 +24,12 @@ def verify_as_this_run_was_started() -> str:
     arguments = context.CLIARGS
     default = constants.DEFAULT_HOST_LIST
     inventories = [str(path) for path in arguments.get("inventory") or () if path not in default]
-    return verify_command(str((arguments.get("args") or ("",))[0]), inventories, COLLECTION, os.getcwd())
+    vault = [
+        *(["--ask-vault-pass"] if arguments.get("ask_vault_pass") else []),
+        *(f"--vault-password-file={path}" for path in arguments.get("vault_password_files") or ()),
+        *(f"--vault-id={source}" for source in arguments.get("vault_ids") or ()),
+    ]
+    return verify_command(str((arguments.get("args") or ("",))[0]), inventories, COLLECTION, os.getcwd(), vault)
 
 
 class ActionModule(ControllerAction):

@@ -125,6 +125,12 @@ dns:
     error:
       description: What went wrong; it begins with V(DNS) when the name was not found.
       type: str
+dns_nodes:
+  description: The nodes that have a ready pod of CoreDNS.
+  returned: success
+  type: list
+  elements: str
+  version_added: 0.6.0
 error:
   description: Why the pods could not be made, or not be removed; empty when all went well.
   returned: success
@@ -143,6 +149,7 @@ from typing import Any
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube import dns_spread
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, read_control_plane
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import RESTART, Kubectl, KubectlError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ADMIN_KUBECONFIG
@@ -170,11 +177,12 @@ def main() -> None:
     for number in (signal.SIGTERM, signal.SIGHUP):
         signal.signal(number, stop)
     namespace = f"{PREFIX}{secrets.token_hex(3)}"
-    result: dict[str, Any] = {"pods": [], "connections": [], "dns": [], "error": ""}
+    result: dict[str, Any] = {"pods": [], "connections": [], "dns": [], "dns_nodes": [], "error": ""}
     try:
         # The node's own API server: what comes through the endpoint is another check.
         kubectl = Kubectl(f"/{ADMIN_KUBECONFIG}", Deadline(RESTART), server=read_control_plane().api_server.url)
         nodes = parameters["nodes"] or [node["metadata"]["name"] for node in kubectl.objects("get", "nodes")]
+        result["dns_nodes"] = dns_spread.nodes_of(dns_spread.pods(kubectl))
         result.update(probe(kubectl, namespace, nodes, parameters["image"], parameters["dns_domain"], parameters["start"], parameters["settle"]))
     except (KubectlError, Refused, NoControlPlane) as error:
         result["error"] = str(error)

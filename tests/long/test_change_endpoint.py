@@ -22,6 +22,7 @@ NODES = (*CONTROL_PLANES, W1)
 NAME = "api.lab.test"
 VIP = {"cluster_endpoint_type": "vip", "cluster_endpoint_name": NAME, "cluster_endpoint_address": by_hand.VIP, "cluster_statistics_password": "lab-only"}
 NODE_LOCAL = {"cluster_endpoint_type": "node_local", "cluster_endpoint_address": ""}
+COREDNS = ("--namespace=kube-system", "--selector=k8s-app=kube-dns")
 RECORD = "/var/lib/quorum.kubeadm/endpoint-change.json"
 # Seconds that a change takes at least, from its plan on.
 DURATION = 90
@@ -74,6 +75,7 @@ def describe_high_availability(cluster):
 
 
 def lose_the_first_machine():
+    assert len({pod["spec"]["nodeName"] for pod in client.get("pods", *COREDNS)["items"]}) == 2
     machines.power_off(CP1)
     wait_for("a write without cp1", lambda: client.kubectl("create", "configmap", "without-cp1"), seconds=60)
 
@@ -81,13 +83,12 @@ def lose_the_first_machine():
 @pytest.mark.needs(by_hand=by_hand.ALONE)
 def test_the_readmes_four_commands(cluster):
     """The short form of the next test, which `make test` runs. CoreDNS is the workload."""
-    coredns = ("--namespace=kube-system", "--selector=k8s-app=kube-dns")
-    pods = workload(*coredns)
+    pods = workload(*COREDNS)
     by_hand.adopt(cluster)
     checks.assert_healthy(cluster, (CP1,))
     describe_high_availability(cluster)
     cluster.run("change_endpoint").says("is away for about", "was away for")
-    assert workload(*coredns) == pods
+    assert workload(*COREDNS) == pods
     cluster.run("site")
     lose_the_first_machine()
     assert client.names("nodes") == ["cp1", "cp2", "cp3"]

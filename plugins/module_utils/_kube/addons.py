@@ -46,7 +46,7 @@ def _containers(pod: KubernetesObject) -> list[dict[str, Any]]:
     return list(pod.get("status", {}).get("containerStatuses", []))
 
 
-def _is_ready(pod: KubernetesObject) -> bool:
+def is_ready(pod: KubernetesObject) -> bool:
     return bool(_containers(pod)) and all(container.get("ready") for container in _containers(pod))
 
 
@@ -86,7 +86,7 @@ def wait(kubectl: Kubectl, scope: Scope, sleep: Callable[[float], None] = time.s
     for _attempt in attempts(overtime, PAUSE, sleep):
         documents = kubectl.within(max(timeout, LATE)).objects(*LISTING)
         pods = [pod for pod in scheduled_pods(documents) if pod["spec"]["nodeName"] in scope.nodes]
-        failing = [pod for pod in pods if not _is_ready(pod) and (_addon(pod) == PROXY or scope.pod_network or crashed([pod]))]
+        failing = [pod for pod in pods if not is_ready(pod) and (_addon(pod) == PROXY or scope.pod_network or crashed([pod]))]
         starting = [pod for pod in pods if has_just_started(pod, first_seen, clock())]
         if failing and not kubectl.deadline.left:
             break

@@ -15,16 +15,16 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases impor
 PLAYBOOK = "quorum.kubeadm.verify"
 
 
-def verify_command(typed: str, inventories: Sequence[str], collection: str, here: str) -> str:
+def verify_command(typed: str, inventories: Sequence[str], collection: str, here: str, options: Sequence[str] = ()) -> str:
     """The command that verifies what a run has built.
 
     typed: the playbook as the user wrote it, a file or the name of one in a collection. inventories: those that the user gave, absolute or not paths at
-    all (`cp1,`). collection: where this collection lies. here: the working directory.
+    all (`cp1,`). collection: where this collection lies. here: the working directory. options: further words of the command.
     """
     is_ours = os.path.isfile(os.path.join(here, typed)) and os.path.realpath(os.path.join(here, typed)).startswith(os.path.join(collection, ""))
     playbook = os.path.relpath(os.path.join(collection, "playbooks", "verify.yml"), here) if is_ours else PLAYBOOK
     near = [path if not os.path.isabs(path) else min(path, os.path.relpath(path, here), key=len) for path in inventories]
-    return shlex.join(["ansible-playbook", playbook, *(word for path in near for word in ("-i", path))])
+    return shlex.join(["ansible-playbook", playbook, *(word for path in near for word in ("-i", path)), *options])
 
 
 def summary(plan: Mapping[str, Any], check_mode: bool, verify: str, is_as_described: bool = True) -> list[str]:
@@ -50,7 +50,10 @@ def summary(plan: Mapping[str, Any], check_mode: bool, verify: str, is_as_descri
         (workers, "joined as a worker" if len(workers) == 1 else "joined as workers"),
         (plan["registering"], "registered again"),
     ]
-    kubeconfig = inputs["fetch_kubeconfig_to"] or f"/root/.kube/config on {', '.join(serving)}; set cluster_fetch_kubeconfig_to for a copy here"
+    # A control plane that others have built need not have root's copy.
+    new = [*([plan["primary"]] if plan["initialise"] else []), *control_planes]
+    place = f"/root/.kube/config on {', '.join(new)}" if new else f"/etc/kubernetes/admin.conf on {', '.join(serving)}"
+    kubeconfig = inputs["fetch_kubeconfig_to"] or f"{place}; set cluster_fetch_kubeconfig_to for a copy here"
     done = "is built" if plan["initialise"] else "has grown" if plan["joining"] else "is complete again"
     heading = f"{cluster} {'is restored' if plan['restore'] else done}"
     waiting = "; its nodes are NotReady until you bring up a pod network" if plan["initialise"] else "; new nodes are Ready once your pod network runs there"

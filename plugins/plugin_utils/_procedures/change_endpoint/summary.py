@@ -136,6 +136,9 @@ def closing(situation: Situation) -> list[str]:
     if change.endpoints.old:
         rows.append((["snapshots"], "earlier ones have the old endpoint: take a new one with quorum.kubeadm.snapshot"))
     rows += _stops(change, change.daemons.left_running, "{} left running: stop it if the new endpoint does not depend on it")
+    for server, pods in change.endpoints.pods.items():
+        if change.endpoints.is_api_server(server):
+            rows.append((["to change"], f"KUBERNETES_SERVICE_HOST of {_some(pods)}: it names one API server, {server}, and fails with that machine"))
     if change.keeps_old:
         rows.append((["old endpoint"], f"stays, since {_why_kept(change)}; to remove it, change that and {AGAIN}"))
     elif _waiting(situation):

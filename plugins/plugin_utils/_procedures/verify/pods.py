@@ -53,6 +53,10 @@ def _pods(evidence: Evidence) -> Iterator[Check]:
     unanswered = _together((f"on {entry['node']}", entry["error"]) for entry in dns if not entry["ok"]) if dns else ["nothing could be tested"]
     hint = ["see `kubectl --namespace kube-system get pods -l k8s-app=kube-dns` and kube-proxy on these nodes"] if dns and unanswered else []
     judged = _judge(names[3], unanswered + hint, f"the API server's Service is found by name and answers in {len(dns)} pods")
+    serving = evidence.pods.get("dns_nodes", [])
+    if judged.passed and len(serving) == 1 and len(evidence.planned(control_plane=True)) > 1:
+        advice = "`kubectl --namespace kube-system rollout restart deployment coredns` spreads its replicas"
+        judged = Check(names[3], True, f"but CoreDNS runs only on {serving[0]}, so DNS would stop with that node; {advice}", warning=True)
     # With dns.disabled, the cluster has a DNS of its owner's, or none.
     without_dns = dns and not any(entry["ok"] for entry in dns) and evidence.plan["inputs"].get("kubeadm_config", {}).get("dns", {}).get("disabled")
     yield Check(names[3], True, "no pod resolves a Service, and kubeadm installs no DNS (dns.disabled)", warning=True) if without_dns else judged

@@ -270,6 +270,7 @@ def test_a_pod_that_names_the_api_server_itself_is_only_warned_of():
     living.use("cp1")["references"]["pods"] = {"198.18.64.11:6443": ["kube-system/cilium-x"]}
     made = living.plan()
     assert made["change_endpoint"]["stages"]["retire"] and any("kube-system/cilium-x names 198.18.64.11:6443" in text for text in made["warnings"])
+    assert any("kube-system/cilium-x: it names one API server, 198.18.64.11:6443" in line for line in made["closing"])
 
 
 @pytest.mark.parametrize(

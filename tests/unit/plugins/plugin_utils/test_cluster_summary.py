@@ -48,6 +48,11 @@ def test_a_cluster_that_was_built() -> None:
     ]
 
 
+def test_roots_kubeconfig_is_named_only_where_the_run_has_written_it() -> None:
+    assert summary(plan(joining_control_planes=["cp3"]), False, COMMAND)[2].startswith("  kubeconfig    /root/.kube/config on cp3; ")
+    assert summary(plan(joining_workers=["w2"]), False, COMMAND)[2].startswith("  kubeconfig    /etc/kubernetes/admin.conf on cp1, cp2, cp3; ")
+
+
 def test_a_cluster_that_has_grown() -> None:
     grown = plan(joining_control_planes=["cp3"], joining_workers=["w2"], inputs={"fetch_kubeconfig_to": "/home/me/kubeconfig", "pod_network": "none"})
     assert summary(grown, False, COMMAND)[:4] == [

@@ -360,6 +360,14 @@ def test_files_that_the_kubelet_does_not_read_are_no_drift():
     assert compare(world).differences == []
 
 
+@pytest.mark.parametrize(("nodes", "warned"), [(["cp1"], True), (["cp1", "w1"], False)])
+def test_dns_on_one_node_is_a_warning(nodes, warned):
+    world = healthy()
+    world.pods["dns_nodes"] = nodes
+    (check,) = (check for check in world.verdict() if check.name.startswith("DNS"))
+    assert (check.passed, check.warning, "runs only on cp1" in check.detail) == (True, warned, warned)
+
+
 def test_pods_are_tested_without_a_subnet_and_without_dns():
     world = healthy()
     world.cluster["pod_subnets"] = []

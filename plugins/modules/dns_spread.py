@@ -1,0 +1,71 @@
+#!/usr/bin/python
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Spread CoreDNS over two nodes."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: dns_spread
+short_description: Spread CoreDNS over two nodes
+version_added: 0.6.0
+author: Quorum contributors (@quorum)
+description:
+  - If CoreDNS has several pods, all ready and on the same node, deletes one of them and waits for its replacement. The others serve meanwhile.
+  - Waits up to a minute for another node that takes pods, and deletes nothing without one. Warns if the replacement is not ready on another node.
+extends_documentation_fragment:
+  - quorum.kubeadm.attributes.changes
+  - quorum.kubeadm.cluster.kubeconfig
+  - quorum.kubeadm.internal
+attributes:
+  check_mode:
+    description: Does nothing, because no node has joined.
+options:
+  timeout:
+    description: Seconds to wait for the replacement.
+    type: float
+    default: 120
+"""
+
+EXAMPLES = r"""
+- name: Spread CoreDNS over two nodes
+  quorum.kubeadm.dns_spread:
+"""
+
+RETURN = r"""
+nodes:
+  description: The nodes that have a ready pod of CoreDNS. Empty in check mode.
+  returned: success
+  type: list
+  elements: str
+  sample: [cp1, w1]
+"""
+
+from ansible.module_utils.basic import AnsibleModule
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.dns_spread import spread
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError
+
+
+def main() -> None:
+    """Entry point."""
+    module = AnsibleModule(
+        argument_spec={
+            "kubeconfig": {"type": "path", "default": "/etc/kubernetes/admin.conf"},
+            "timeout": {"type": "float", "default": 120},
+        },
+        supports_check_mode=True,
+    )
+    try:
+        deleted, nodes = ("", []) if module.check_mode else spread(Kubectl(module.params["kubeconfig"], Deadline(module.params["timeout"])))
+    except KubectlError as error:
+        module.fail_json(msg=str(error))
+    if deleted and len(nodes) < 2:
+        module.warn(f"The pod {deleted} was replaced, but CoreDNS is ready on one node only: see `kubectl --namespace kube-system get pods -o wide`.")
+    module.exit_json(changed=bool(deleted), nodes=nodes)
+
+
+if __name__ == "__main__":
+    main()
