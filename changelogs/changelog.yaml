@@ -747,3 +747,52 @@ releases:
     - remove_node.yml
     - versions.yml
     release_date: '2026-12-26'
+  0.6.0:
+    changes:
+      bugfixes:
+      - Limits on anonymous requests, as in the hardened profile, are refused on Kubernetes
+        1.31 without their feature gate. The API server would not start.
+      - change_endpoint - the summary names pods whose ``KUBERNETES_SERVICE_HOST``
+        is the address of one API server.
+      - reset - no longer deletes the data of an external etcd's member that runs
+        on a node, as Kubespray's does.
+      - restore - from a member's database that an earlier restore had set aside in
+        ``/var/lib/quorum.kubeadm/replaced``, it restored the data of the running
+        member instead.
+      - site - the summary no longer names a kubeconfig that an adopted control plane
+        lacks, and its ``verify`` command has the run's vault options.
+      - site - when nodes join and all pods of CoreDNS run on one node, replaces one
+        of them, so that DNS survives the loss of that node. ``verify`` warns of such
+        a cluster.
+      minor_changes:
+      - Add ``cluster_etcd_topology``. With ``dedicated``, etcd runs on the hosts
+        of the group ``etcd``, and every playbook maintains it there. With ``external``,
+        the cluster uses an etcd that someone else operates.
+      - Add the module ``snapshot_extract``, which takes etcd's snapshot out of an
+        archive, also an encrypted one.
+      - adopt - describes an external etcd, so that ``site``, ``snapshot``, ``upgrade``,
+        ``reconfigure`` and ``remove_node`` work on such a cluster.
+      - kubeadm_init - refuses an external etcd that has the data of another cluster.
+      release_summary: etcd can run on dedicated hosts, or be operated by someone
+        else. DNS no longer depends on the first node of a cluster.
+    fragments:
+    - external-etcd.yml
+    modules:
+    - description: Spread CoreDNS over two nodes
+      name: dns_spread
+      namespace: ''
+    - description: Create, read or install the CA of a dedicated etcd
+      name: etcd_authority
+      namespace: ''
+    - description: Start an etcd member on a dedicated host
+      name: kubeadm_etcd
+      namespace: ''
+    - description: Extract the etcd snapshot from an archive
+      name: snapshot_extract
+      namespace: ''
+    plugins:
+      filter:
+      - description: Add the dedicated etcd hosts to the hosts of a play
+        name: with_etcd_hosts
+        namespace: null
+    release_date: '2026-12-26'
