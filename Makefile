@@ -58,7 +58,7 @@ unit: setup ## The Python tests
 	pytest
 
 # Measures nothing, so `make test` runs it beside the linters.
-adoption: setup
+adoption: setup ## Adopt a control plane that was built by hand, and make it highly available
 	pytest tests/long -k test_the_readmes_four_commands --no-replace -rs
 
 molecule: setup ## Every role and the whole cluster, on real machines made of containers
