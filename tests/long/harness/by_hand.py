@@ -182,6 +182,8 @@ def build(kind, version):
     report(f"building the cluster {kind} by hand")
     in_parallel(lambda machine: install(machine, version), NODES[kind])
     {ALONE: initialise, SINGLE: build_single, GUIDED: build_guided}[kind](version)
+    # Right after `kubeadm init`, its pods do not exist yet.
+    client.kubectl("rollout", "status", "deployment/coredns", "--namespace=kube-system", "--timeout=240s", "--request-timeout=0", seconds=300)
     client.wait_for_pods()
 
 
