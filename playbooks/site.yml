@@ -9,8 +9,30 @@
   vars:
     preserved_before: site
 
+- name: Compare the hosts with the plan
+  hosts: "{{ hostvars | default({}) | quorum.kubeadm.with_etcd_hosts }}"
+  gather_facts: false
+  any_errors_fatal: true
+  vars:
+    plan: "{{ planned.plan }}"
+    node: "{{ plan.nodes[inventory_hostname] | default(plan.etcd_hosts[inventory_hostname]) }}"
+    ways: "{{ plan.ways[inventory_hostname] | default([]) }}"
+  tasks:
+    - name: Find what differs on the host
+      quorum.kubeadm.host_differences:
+        file: tasks/site/compared.yml
+      # These need every host, or have work for this one anyway.
+      when: not (plan.initialise or plan.restore or plan.etcd.joining or inventory_hostname in plan.joining + plan.registering)
+      register: __site_compared
+
+    - name: List the hosts that need work
+      quorum.kubeadm.cluster_scope:
+        plan: "{{ plan }}"
+      run_once: true
+      register: __site_scope
+
 - name: Configure and test network access
-  hosts: "{{ hostvars | default({}) | quorum.kubeadm.planned_hosts('ways', 'package_managers', 'vrrp_tests') }}"
+  hosts: "{{ hostvars | default({}) | quorum.kubeadm.hosts_in_scope('network') }}"
   gather_facts: false
   any_errors_fatal: true
   vars:
@@ -18,26 +40,8 @@
     ways: "{{ plan.ways[inventory_hostname] | default([]) }}"
     node_name: "{{ plan.nodes[inventory_hostname].name }}"
   tasks:
-    - name: Configure the package manager's HTTP proxy
-      quorum.kubeadm.package_proxy:
-        # Past the plan, which holds no secret.
-        http: "{{ cluster_http_proxy | default('', true) }}"
-        https: "{{ cluster_https_proxy | default('', true) }}"
-        exceptions: "{{ plan.http_proxy.exceptions }}"
-        repositories: "{{ plan.http_proxy.repositories }}"
-      when: "'http_proxy' in ways"
-
-    - name: Prepare the package manager
-      ansible.builtin.import_tasks: tasks/nodes/package_manager.yml
-
-    - name: Complete interrupted package installations
-      quorum.kubeadm.interrupted_packages:
-      when: "'packages' in ways"
-
-    # What is tried next has to pass them.
-    - name: Configure the firewall
-      ansible.builtin.include_tasks: tasks/nodes/firewall.yml
-      when: "'firewall' in ways"
+    - name: Configure network access
+      ansible.builtin.import_tasks: tasks/site/access.yml
 
     - name: Test the ports and VRRP
       ansible.builtin.import_tasks: tasks/nodes/network_test.yml
@@ -60,31 +64,15 @@
       when: "'balancer' in ways"
 
 - name: Prepare the nodes
-  hosts: "{{ hostvars | default({}) | quorum.kubeadm.with_etcd_hosts('control_planes:workers') }}"
+  hosts: "{{ hostvars | default({}) | quorum.kubeadm.hosts_in_scope('nodes') }}"
   gather_facts: false
   any_errors_fatal: true
   vars:
     plan: "{{ planned.plan }}"
     node: "{{ plan.nodes[inventory_hostname] | default(plan.etcd_hosts[inventory_hostname]) }}"
   tasks:
-    # The plan has checked what the roles are given; their own check of it would be one more task on every host.
-    - name: Prepare the operating system
-      ansible.builtin.import_role:
-        name: quorum.kubeadm.node
-        rolespec_validate: false
-      vars:
-        node_hosts: "{{ node.hosts_entries }}"
-        node_packages: "{{ node.packages }}"
-        node_facts: "{{ found.node }}"
-        node_kernel_modules: "{{ node.modules_to_load }}"
-        node_sysctls: "{{ node.sysctls }}"
-        node_swap: "{{ node.inputs.swap }}"
-
-    - name: Install and configure containerd
-      ansible.builtin.import_tasks: tasks/nodes/containerd.yml
-      vars:
-        # On members of the cluster; the next plays apply it.
-        defer_restart: true
+    - name: Prepare the operating system and containerd
+      ansible.builtin.import_tasks: tasks/site/prepare.yml
 
 # Otherwise each repetition of a run that failed would break one more node.
 - name: Check containerd on the members that need no restart
@@ -113,44 +101,18 @@
       ansible.builtin.import_tasks: tasks/nodes/containerd_serves.yml
 
 - name: Install Kubernetes on the nodes
-  hosts: "{{ hostvars | default({}) | quorum.kubeadm.with_etcd_hosts('control_planes:workers') }}"
+  hosts: "{{ hostvars | default({}) | quorum.kubeadm.hosts_in_scope('nodes') }}"
   gather_facts: false
   any_errors_fatal: true
   vars:
     plan: "{{ planned.plan }}"
     node: "{{ plan.nodes[inventory_hostname] | default(plan.etcd_hosts[inventory_hostname]) }}"
   tasks:
-    - name: Install Kubernetes
-      ansible.builtin.import_tasks: tasks/nodes/kubernetes.yml
-      vars:
-        # A snapshot may be of an older version, to which there is no other way back.
-        version_change: "{{ plan.restore is not none }}"
-      when: not node.left_to_upgrade
-
-    - name: Write the kubeadm patches
-      ansible.builtin.include_role:
-        name: quorum.kubeadm.kubeadm_patches
-      vars:
-        kubeadm_patches_files: "{{ node.patches }}"
-      # Also where those of an earlier run are to go.
-      when: (node.patches + found.node.patches) | length > 0 and inventory_hostname in plan.nodes
-
-    - name: Write the control plane files
-      ansible.builtin.import_tasks: tasks/nodes/control_plane_files.yml
-      when: plan.restore is none
-
-    - name: Schedule etcd snapshots
-      ansible.builtin.include_role:
-        name: quorum.kubeadm.etcd_snapshots
-        rolespec_validate: false
-      vars:
-        etcd_snapshots_schedule: "{{ plan.inputs.snapshot_schedule }}"
-        etcd_snapshots_keep: "{{ plan.inputs.snapshot_keep }}"
-      # Also where the schedule of an earlier run is to go.
-      when: node.runs_etcd and (plan.inputs.snapshot_schedule | length > 0 or found.node.snapshots.scheduled)
+    - name: Install Kubernetes and its files
+      ansible.builtin.import_tasks: tasks/site/install.yml
 
 - name: Set up the control plane endpoint
-  hosts: "{{ hostvars | default({}) | quorum.kubeadm.planned_hosts('unnamed', 'proxies', 'reporters', 'primary') }}"
+  hosts: "{{ hostvars | default({}) | quorum.kubeadm.hosts_in_scope('endpoint') }}"
   gather_facts: false
   any_errors_fatal: true
   vars:
@@ -284,7 +246,7 @@
             trouble: "{{ ansible_failed_result.msg }}"
 
 - name: Finish
-  hosts: "{{ hostvars | default({}) | quorum.kubeadm.with_etcd_hosts('control_planes:workers') }}"
+  hosts: "{{ hostvars | default({}) | quorum.kubeadm.hosts_in_scope('finish') }}"
   gather_facts: false
   any_errors_fatal: true
   vars:
@@ -371,6 +333,7 @@
 
     - name: Detect drift in kubeadm's files
       ansible.builtin.import_tasks: tasks/drift/files.yml
+      when: inventory_hostname not in __site_scope.hosts.unchanged
 
     - name: Detect drift in the control plane files
       ansible.builtin.import_tasks: tasks/drift/own_files.yml
@@ -379,4 +342,5 @@
       quorum.kubeadm.cluster_summary:
         plan: "{{ plan }}"
         cluster: "{{ living.cluster | default(omit) }}"
+        unchanged: "{{ __site_scope.hosts.unchanged }}"
       run_once: true

@@ -18,7 +18,8 @@ class ActionModule(BundleAction):
     MODULE = "quorum.kubeadm.bundle_files"
     OPTIONS = OPTIONS
 
-    def offer(self, bundle: str, args: Mapping[str, Any]) -> Offer:
+    @staticmethod
+    def offer(bundle: str, args: Mapping[str, Any]) -> Offer:
         """Return the files, by their checksums: what has the same contents travels once."""
         files = select(bundle, read_sums(bundle), args["files"])
         return Offer({file.sha256: file for file in files}, {"_wanted": [list(file) for file in files]})

@@ -20,7 +20,8 @@ class ActionModule(BundleAction):
     MODULE = "quorum.kubeadm.bundle_images"
     OPTIONS = OPTIONS
 
-    def offer(self, bundle: str, args: Mapping[str, Any]) -> Offer:
+    @staticmethod
+    def offer(bundle: str, args: Mapping[str, Any]) -> Offer:
         """Return the archives, by their names in the directory of images."""
         files = {os.path.basename(file.src): file for file in select(bundle, read_sums(bundle), [{"src": DIRECTORY, "dest": ""}])}
         archives = {name: read_archive(os.path.join(bundle, file.src)) for name, file in files.items()}

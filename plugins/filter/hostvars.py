@@ -33,6 +33,12 @@ def planned_hosts(hostvars: Mapping[str, Mapping[str, Any]], *fields: str) -> li
     return list(dict.fromkeys(str(host) for hosts in named for host in hosts))
 
 
+def hosts_in_scope(hostvars: Mapping[str, Mapping[str, Any]], play: str) -> list[str]:
+    """The hosts of a play of `site`, by what cluster_scope returned."""
+    scopes = (hostvars[host].get("__site_scope") for host in hostvars)
+    return next(([str(host) for host in scope["hosts"][play]] for scope in scopes if scope), [])
+
+
 def with_etcd_hosts(hostvars: Mapping[str, Mapping[str, Any]], pattern: str = "control_planes:workers:proxies") -> list[str]:
     """A host pattern, and the dedicated etcd hosts of the plan, also those that leave."""
     return [pattern, *(str(host) for host in _plan(hostvars).get("order", {}).get("etcd", []) if host in hostvars)]
@@ -74,6 +80,7 @@ class FilterModule:
     def filters(self) -> dict[str, Callable[..., Any]]:
         return {
             "failed_visits": failed_visits,
+            "hosts_in_scope": hosts_in_scope,
             "planned_hosts": planned_hosts,
             "serving": serving,
             "standing": standing,

@@ -83,10 +83,10 @@ from ansible.module_utils.basic import AnsibleModule
 from ansible.module_utils.urls import fetch_url
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software.apt_sources import DIRECTORY, Source, missing, read_sources, render
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.own_source import OwnSource
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner, run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.package_proxy import proxy_of_apt
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software.repository_keys import KEYRINGS, download_key
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.repository_keys import download_key
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.backups import back_up
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import TextFile, difference, unwritten, write
 
@@ -136,20 +136,16 @@ def main() -> None:
         supports_check_mode=True,
     )
     given = module.params
-    key, path = ROOT / KEYRINGS / f"{given['name']}.asc", ROOT / DIRECTORY / f"{given['name']}.sources"
-    own = Source(str(path), given["uri"], given["suite"], tuple(given["components"]), f"/{KEYRINGS}/{key.name}")
-    wanted = missing(own, [source for source in read_sources(ROOT) if source.file != str(path)])
+    source = OwnSource.of(given, ROOT)
+    key, path = source.key, source.path
     known, needed = need(given["packages"])
     files: list[TextFile] = []
     try:
-        if wanted == own and needed:
+        if source.uses_own_key and needed:
             text = fetch_key(module, given["key_url"], key.exists())
             files += [TextFile(str(key), text, 0o644)] if text else []
-        # Without its key, apt would complain of it at every update.
-        if wanted and (wanted != own or files or key.exists()):
-            files.append(TextFile(str(path), render(wanted), 0o644))
-        edits = unwritten(files)
-        superfluous = wanted is None and path.exists()
+        edits = unwritten([*files, *source.files(has_key=bool(files) or key.exists())])
+        superfluous = source.is_superfluous
         back_up(module, (file for file, _found in edits))
         if not module.check_mode:
             for file, _found in edits:

@@ -100,70 +100,15 @@ shared:
   type: dict
 """
 
-from pathlib import Path
-from tempfile import TemporaryDirectory
-from typing import Mapping, Sequence, TypedDict
-
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import served_names
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner, run
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software.config_files import SilentModule
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import (
-    ARGUMENTS,
-    NODE_ARGUMENTS,
-    Described,
-    Difference,
-    RunIn,
-    Shared,
-    compare,
-    described,
-    own_version,
-    render,
-    render_shared,
-    run_in,
+from ansible_collections.quorum.kubeadm.plugins.module_utils._comparison.kubeadm_files import (  # pylint: disable=unused-import  # as in earlier releases
+    ROOT,
+    Answer,
+    answer_for,
+    look,
+    names,
 )
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import KubeadmError
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import read_api_server
-
-ROOT = Path("/")
-
-
-class Answer(TypedDict):
-    """What the module returns."""
-
-    kubeadm: str | None
-    problem: str | None
-    files: list[Difference]
-    served_names: list[str] | None
-    shared: Shared | None
-
-
-def names(root: Path) -> list[str] | None:
-    """Return the names that this node's API server shows, None where there is none to ask."""
-    server = read_api_server(root)
-    try:
-        return served_names(root, server) if server else None
-    except OSError:
-        return None
-
-
-def look(
-    node: Described,
-    shared: bool,
-    work: Path,
-    root: Path = ROOT,
-    runner: Runner = run,
-    run_in: RunIn = run_in,
-    others: Sequence[Mapping[str, str]] = (),
-) -> Answer:
-    """Compare the node below `root` with what is described; `others` are files beside kubeadm's, each with path and content."""
-    answer = Answer(kubeadm=None, problem=None, files=[], served_names=names(root) if node.control_plane else None, shared=None)
-    try:
-        version = answer["kubeadm"] = own_version(runner)
-        answer["files"] = compare({**render(node, version, work, run_in), **{file["path"].lstrip("/"): file["content"] for file in others}}, root)
-        answer["shared"] = render_shared(node, version, work, run_in) if shared else None
-    except KubeadmError as error:
-        answer["problem"] = str(error)
-    return answer
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import ARGUMENTS, NODE_ARGUMENTS
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.config_files import SilentModule
 
 
 def main() -> None:
@@ -178,10 +123,7 @@ def main() -> None:
         },
         supports_check_mode=True,
     )
-    # Not module.tmpdir: with pipelining that warns of a missing ~/.ansible/tmp.
-    with TemporaryDirectory() as work:
-        answer = look(described(module.params), module.params["shared"], Path(work), others=module.params["files"])
-    module.exit_json(changed=False, **answer)
+    module.exit_json(changed=False, **answer_for(module.params))
 
 
 if __name__ == "__main__":

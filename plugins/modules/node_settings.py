@@ -86,169 +86,31 @@ changes:
   sample: [load overlay, set net.ipv4.ip_forward = 1 (was 0)]
 """
 
-import os
-from collections.abc import Callable, Iterable
-from functools import partial
-from typing import Any
-
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
-from ansible_collections.quorum.kubeadm.plugins.module_utils._host import node_settings as pure
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import run
-from ansible_collections.quorum.kubeadm.plugins.module_utils._host.hosts_change import set_entries
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.hosts_file import Entry, HostsFileError
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import TextFile, difference, is_as_wanted, look, write
-
-HOSTS_FILE = "/etc/hosts"
-MODULES_FILE = "/etc/modules-load.d/quorum-kubeadm.conf"
-# The last word is ours: Debian links /etc/sysctl.conf as 99-sysctl.conf.
-SYSCTL_FILE = "/etc/sysctl.d/99-zz-quorum-kubeadm.conf"
-# The first of all, so that at boot every other file overrides it, also one that is added later.
-MINIMUMS_FILE = "/etc/sysctl.d/00-00-quorum-kubeadm.conf"
-SYSCTL_DIRECTORIES = ("/etc/sysctl.d", "/run/sysctl.d", "/usr/local/lib/sysctl.d", "/usr/lib/sysctl.d")
-CONTAINER = "/run/systemd/container"
-NETWORK_MANAGER = "/etc/NetworkManager"
-UNMANAGED_FILE = f"{NETWORK_MANAGER}/conf.d/90-quorum-kubeadm.conf"
-# Written by systemd-networkd while it runs.
-NETWORKD_STATE = "/run/systemd/netif/state"
-NETWORKD_FILE = "/etc/systemd/network/05-quorum-kubeadm.network"
-NETWORKD_SETTINGS = "/etc/systemd/networkd.conf.d/90-quorum-kubeadm.conf"
-# Whatever else systemd would turn on, a partition it found or zram, hangs on swap.target; the others call swapon themselves.
-SWAP_UNITS = ("swap.target", "zramswap.service", "zram-config.service", "dphys-swapfile.service")
-UNIT_DIRECTORIES = ("/etc/systemd/system", "/usr/lib/systemd/system", "/lib/systemd/system")
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.settings_change import (  # pylint: disable=unused-import  # defined here in earlier releases
+    CONTAINER,
+    HOSTS_FILE,
+    MINIMUMS_FILE,
+    MODULES_FILE,
+    NETWORKD_FILE,
+    NETWORKD_SETTINGS,
+    NETWORKD_STATE,
+    NETWORK_MANAGER,
+    SWAP_UNITS,
+    SYSCTL_DIRECTORIES,
+    SYSCTL_FILE,
+    UNIT_DIRECTORIES,
+    UNMANAGED_FILE,
+    Settings,
+    assign,
+    load,
+    must,
+)
 
 SettingError = Refused  # its name in earlier releases
-
-
-class Settings:
-    """The changes this host needs, made as they are found unless only asked for."""
-
-    def __init__(self, check_mode: bool) -> None:
-        self.check_mode = check_mode
-        self.changes: list[str] = []
-        self.diff: list[dict[str, str]] = []
-        self.warnings: list[str] = []
-
-    def _change(self, what: str, make: Callable[[], Any]) -> None:
-        self.changes.append(what)
-        if not self.check_mode:
-            make()
-
-    def file(self, path: str, content: str, mode: int = 0o644) -> bool:
-        """Have a file with this content; tell whether it had to be written."""
-        file = TextFile(path, content, mode)
-        found = look(path)
-        if is_as_wanted(file, found):
-            return False
-        self.diff.append(difference(file, found))
-        self._change(f"write {path}", lambda: write(file))
-        return True
-
-    def hosts(self, entries: list[Entry]) -> list[str]:
-        """Have these names in /etc/hosts; return the files that had to be written."""
-        change = set_entries("nodes", entries, (), HOSTS_FILE, "/", self.check_mode)
-        self.changes.extend(f"write {edit.path}" for edit in change.edits)
-        self.diff.extend(edit.diff for edit in change.edits)
-        self.changes.extend(f"renew the copy of {HOSTS_FILE} of pod {pod}" for pod in change.pods)
-        return [edit.path for edit in change.edits]
-
-    def modules(self, names: list[str]) -> None:
-        """Have these modules, now and at boot; what the kernel refuses is not written down."""
-        builtin = pure.builtin_modules(look(f"/lib/modules/{os.uname().release}/modules.builtin").content or "")
-        for name in names:
-            key = pure.module_key(name)
-            if key not in builtin and not os.path.exists(f"/sys/module/{key}"):
-                self._change(f"load {name}", lambda name=name: load(name))  # type: ignore[misc]
-        self.file(MODULES_FILE, pure.modules_file(names))
-
-    def sysctls(self, settings: dict[str, str]) -> None:
-        """Have these parameters, now and at boot; what the kernel refuses is not written down."""
-        for key, value in settings.items():
-            path = pure.sysctl_path(key)
-            now = look(path).content
-            if now is None and not self.check_mode:
-                raise Refused(
-                    f"The kernel has no parameter {key} ({path}). Name the module that brings it among the kernel modules, or leave the parameter out."
-                )
-            if now is None or not pure.same_value(now, value):
-                was = " ".join((now or "absent").split())
-                self._change(f"set {key} = {value} (was {was})", lambda path=path, value=value: assign(path, value))  # type: ignore[misc]
-        self.file(SYSCTL_FILE, pure.sysctl_file(settings))
-
-    def minimums(self, limits: dict[str, int], exact: Iterable[str]) -> None:
-        """Have at least these values, now and at boot, except for the parameters that get an exact one."""
-        if not limits or os.path.exists(CONTAINER):
-            return
-        configured = pure.configured_sysctls(SYSCTL_DIRECTORIES, (MINIMUMS_FILE, SYSCTL_FILE))
-        taken, at_boot = {pure.sysctl_path(key) for key in exact}, {}
-        for key, minimum in limits.items():
-            path = pure.sysctl_path(key)
-            now = look(path).content
-            if now is None or path in taken:
-                continue
-            value, file = configured.get(path, ("", ""))
-            if value.isdigit() and int(value) < minimum:
-                self.warnings.append(f"{file} sets {key} to {value}, and a node that is full of pods may need {minimum}. Raise it there, or delete the line.")
-                continue
-            if int(now) < minimum:
-                self._change(f"set {key} = {minimum} (was {int(now)})", partial(assign, path, str(minimum)))
-            if not value.isdigit():
-                # The kernel's own default grows with the memory, and may be above the minimum.
-                at_boot[key] = str(max(int(now), minimum))
-        self.file(MINIMUMS_FILE, pure.sysctl_file(at_boot))
-
-    def swap_off(self) -> None:
-        """Have no swap, now and at boot; what comes back at boot goes first, so that an interrupted run leaves nothing behind."""
-        fstab = look("/etc/fstab")
-        if fstab.content is not None:
-            self.file("/etc/fstab", pure.fstab_without_swap(fstab.content), fstab.mode)
-        units = [unit for unit in SWAP_UNITS if any(os.path.exists(f"{directory}/{unit}") for directory in UNIT_DIRECTORIES)]
-        unmasked = [unit for unit in units if os.path.realpath(f"{UNIT_DIRECTORIES[0]}/{unit}") != "/dev/null"]
-        if unmasked:
-            self._change(f"mask {', '.join(unmasked)}", lambda: must("systemctl", "mask", *unmasked))
-        enabled = pure.enabled_swap_units(UNIT_DIRECTORIES[0])
-        if enabled:
-            self._change(f"disable {', '.join(enabled)}", lambda: must("systemctl", "disable", "--", *enabled))
-        swaps = pure.active_swaps(look("/proc/swaps").content or "")
-        if swaps:
-            self._change(f"turn off swap on {', '.join(swaps)}", lambda: must("swapoff", "-a"))
-
-    def unmanaged(self, interfaces: list[str]) -> None:
-        """Have NetworkManager and systemd-networkd, where there is one, leave these interfaces and the routes of pods alone."""
-        if os.path.isdir(NETWORK_MANAGER) and self.file(UNMANAGED_FILE, pure.unmanaged_file(interfaces)):
-            self._change("reload NetworkManager", lambda: must("systemctl", "try-reload-or-restart", "NetworkManager.service"))
-        if os.path.exists(NETWORKD_STATE):
-            # Counts when systemd-networkd starts, as after an update, which is when it would remove them.
-            self.file(NETWORKD_SETTINGS, pure.networkd_settings())
-            if self.file(NETWORKD_FILE, pure.networkd_file(interfaces)):
-                self._change("reload systemd-networkd", lambda: must("networkctl", "reload"))
-
-
-def must(*argv: str) -> None:
-    """Run a command that has to succeed."""
-    result = run(argv)
-    if result.rc:
-        raise Refused(f"`{' '.join(argv)}` failed: {result.stderr.strip() or result.stdout.strip()}")
-
-
-def load(name: str) -> None:
-    """Load a kernel module."""
-    result = run(["modprobe", name])
-    if result.rc:
-        raise Refused(
-            f"Kernel module {name} cannot be loaded: {result.stderr.strip()}. Install the modules of kernel {os.uname().release}, "
-            "or leave it out of the kernel modules where the host has its features already, as in a container."
-        )
-
-
-def assign(path: str, value: str) -> None:
-    """Set a kernel parameter."""
-    try:
-        with open(path, "w", encoding="ascii") as file:
-            file.write(value)
-    except OSError as error:
-        raise Refused(f"{path} does not accept {value!r}: {error.strerror}.") from error
 
 
 def main() -> None:
@@ -275,13 +137,7 @@ def main() -> None:
         for path in settings.hosts([Entry(**entry) for entry in params["hosts"]]):
             if not module.check_mode:
                 module.set_default_selinux_context(path, False)
-        settings.modules(params["kernel_modules"])
-        settings.sysctls({key: str(value) for key, value in params["sysctls"].items()})
-        settings.minimums({key: int(value) for key, value in params["minimum_sysctls"].items()}, params["sysctls"])
-        if params["swap"] == "off":
-            settings.swap_off()
-        if params["unmanaged_interfaces"]:
-            settings.unmanaged(params["unmanaged_interfaces"])
+        settings.apply(params)
     except (HostsFileError, Refused) as error:
         module.fail_json(msg=str(error), changes=settings.changes)
     except OSError as error:

@@ -14,7 +14,7 @@ import re
 
 import pytest
 from harness import client, machines
-from harness.checks import assert_converged, assert_finds_no_file, assert_no_request_lost
+from harness.checks import assert_converged, assert_corrects, assert_finds_no_file, assert_no_request_lost
 from harness.commands import AS_ROOT, FILES, ROOT, STATE, command
 from harness.machines import CONTROL_PLANES, CP1, CP3, NODES, W1, W3, Machine
 from harness.waiting import in_parallel
@@ -136,6 +136,7 @@ def test_without_the_packages_a_node_joins_again_and_keeps_what_others_have_set(
     CP3.run("kubeadm", "reset", "--force")
     cluster.run("site", "-vvvv", "--diff")
     assert_converged(cluster)
+    assert_corrects(cluster, W3, "apt-mark unhold kubelet", "apt-mark showhold", "hold kubelet")
     assert_login_is_hidden(cluster)
 
     client.kubectl("label", "node", "w1", "theirs=stays")

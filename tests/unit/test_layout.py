@@ -26,6 +26,7 @@ LAYERS = [
     "module_utils._cluster",
     "module_utils._node",
     "module_utils._endpoint_change",
+    "module_utils._comparison",
     "module_utils._drill",
     "module_utils._compat",
     "plugin_utils._base",

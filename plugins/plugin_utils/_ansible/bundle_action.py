@@ -58,8 +58,9 @@ class BundleAction(ActionBase):  # type: ignore[misc]  # the base class is untyp
             result.setdefault("warnings", []).extend(offer.warnings)
         return result
 
+    @staticmethod
     @abstractmethod
-    def offer(self, bundle: str, args: Mapping[str, Any]) -> Offer:
+    def offer(bundle: str, args: Mapping[str, Any]) -> Offer:
         """Return what the node can have; raise BundleError when the bundle does not have what is asked for."""
 
 

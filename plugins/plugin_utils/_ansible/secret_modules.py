@@ -26,7 +26,8 @@ class SecretAction(ActionBase):  # type: ignore[misc]  # the base class is untyp
         """
         shown, self._play_context.no_log = self._play_context.no_log, True
         try:
-            found: dict[str, Any] = self._execute_module(module_name=f"quorum.kubeadm.{module}", module_args=dict(arguments), task_vars=task_vars)
+            name = module if "." in module else f"quorum.kubeadm.{module}"
+            found: dict[str, Any] = self._execute_module(module_name=name, module_args=dict(arguments), task_vars=task_vars)
         finally:
             self._play_context.no_log = shown
         if found.get("failed"):

@@ -12,7 +12,7 @@ from . import client, wording
 from .commands import report
 from .inventory import VERSION
 from .machines import CONTROL_PLANES, NODES
-from .runs import recap
+from .runs import hosts_of_play, recap
 
 
 def assert_idle(nodes=NODES):
@@ -40,7 +40,21 @@ def assert_changed_nothing(run):
 def assert_converged(cluster, nodes=NODES):
     """Healthy, and site has nothing to do."""
     assert_healthy(cluster, nodes)
-    assert_changed_nothing(cluster.run("site"))
+    run = cluster.run("site")
+    assert_changed_nothing(run)
+    assert hosts_of_play(run.output, "Prepare the nodes") == set()
+
+
+def assert_corrects(cluster, host, damage, probe, plan):
+    """One run of site undoes what a command has done to the output of another, and no other host takes part."""
+    before = host.shell(probe)
+    host.shell(damage)
+    # The damage may make it fail.
+    assert host.shell(f"{probe} || true") != before
+    run = cluster.run("site").says(f"^  {host.name}  .*{plan}")
+    assert host.shell(probe) == before
+    assert {name for name, changed in recap(run.output).items() if changed} == {host.name}
+    assert hosts_of_play(run.output, "Prepare the nodes") == {host.name}
 
 
 def assert_version(version, nodes=NODES):

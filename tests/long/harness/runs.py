@@ -38,6 +38,12 @@ def changed_tasks(output):
     return changed
 
 
+def hosts_of_play(output, name):
+    """The hosts that have a result in the play, which must have begun."""
+    (play,) = re.findall(rf"^PLAY \[{re.escape(name)}\] (.*?)^PLAY ", output, re.MULTILINE | re.DOTALL)
+    return set(re.findall(r"^(?:ok|changed|skipping|fatal): \[([^] ]+)", play, re.MULTILINE))
+
+
 def tail(output, count=60):
     """The last lines that say something: a playbook's recap and its table of phases stand after them."""
     lines = [line[:400] for line in output.partition("\nPLAY RECAP")[0].splitlines() if line.strip() and not line.startswith("skipping:")]

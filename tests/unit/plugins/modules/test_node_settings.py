@@ -15,7 +15,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._host import node_s
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import text_files
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.hosts_file import Entry
-from ansible_collections.quorum.kubeadm.plugins.modules import node_settings
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host import settings_change as node_settings
 from ansible_collections.quorum.kubeadm.plugins.modules.node_settings import SettingError, Settings
 
 FSTAB = "UUID=0d1e / ext4 defaults 0 1\n/swap.img none swap sw 0 0\n"

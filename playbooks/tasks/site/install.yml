@@ -1,0 +1,29 @@
+---
+- name: Install Kubernetes
+  ansible.builtin.import_tasks: ../nodes/kubernetes.yml
+  vars:
+    # A snapshot may be of an older version, to which there is no other way back.
+    version_change: "{{ plan.restore is not none }}"
+  when: not node.left_to_upgrade
+
+- name: Write the kubeadm patches
+  ansible.builtin.include_role:
+    name: quorum.kubeadm.kubeadm_patches
+  vars:
+    kubeadm_patches_files: "{{ node.patches }}"
+  # Also where those of an earlier run are to go.
+  when: (node.patches + found.node.patches) | length > 0 and inventory_hostname in plan.nodes
+
+- name: Write the control plane files
+  ansible.builtin.import_tasks: ../nodes/control_plane_files.yml
+  when: plan.restore is none
+
+- name: Schedule etcd snapshots
+  ansible.builtin.include_role:
+    name: quorum.kubeadm.etcd_snapshots
+    rolespec_validate: false
+  vars:
+    etcd_snapshots_schedule: "{{ plan.inputs.snapshot_schedule }}"
+    etcd_snapshots_keep: "{{ plan.inputs.snapshot_keep }}"
+  # Also where the schedule of an earlier run is to go.
+  when: node.runs_etcd and (plan.inputs.snapshot_schedule | length > 0 or found.node.snapshots.scheduled)

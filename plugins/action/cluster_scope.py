@@ -1,0 +1,26 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Controller side of cluster_scope: prints what differs on the hosts, and lists the hosts of the later plays."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from ansible.utils.display import Display
+
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction, registered
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.site.scope import scope, summary
+
+
+class ActionModule(ControllerAction):
+    """Changes nothing, so check mode is no different."""
+
+    OPTIONS = {"plan": {"type": "dict", "required": True}}
+
+    def work(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
+        run = [str(host) for host in task_vars["ansible_play_hosts_all"]]
+        differences = {host: list(result["differences"]) for host, result in registered(task_vars, run, "__site_compared", "differences").items()}
+        for line in summary(differences):
+            Display().display(line)
+        return {"changed": False, "hosts": scope(arguments["plan"], run, differences)}

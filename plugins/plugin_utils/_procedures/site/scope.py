@@ -1,0 +1,55 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Which hosts the plays of `site` run on: a host that matches the plan takes no part in them."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping, Sequence
+from typing import Any, TypedDict
+
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import aligned
+
+# Of a host's differences, so many are printed.
+SHOWN = 4
+TESTS = frozenset({"ports", "balancer"})
+
+
+class Scope(TypedDict):
+    """The hosts of plays, in the order of the plan."""
+
+    network: list[str]
+    nodes: list[str]
+    endpoint: list[str]
+    finish: list[str]
+    unchanged: list[str]
+
+
+def scope(plan: Mapping[str, Any], run: Sequence[str], differences: Mapping[str, Sequence[str]]) -> Scope:
+    """`differences` has the hosts that were compared."""
+    working = {host for host in run if differences.get(host, True)}
+    testing = {*plan["vrrp_tests"], *(host for host, ways in plan["ways"].items() if TESTS & set(ways))}
+
+    def among(chosen: set[str], *groups: Iterable[str]) -> list[str]:
+        return list(dict.fromkeys(host for group in groups for host in group if host in chosen))
+
+    machines = among(set(run), plan["nodes"], plan["etcd_hosts"])
+    control_planes = {host for host, node in plan["nodes"].items() if node["control_plane"]}
+    return Scope(
+        network=among(working | testing, plan["ways"], plan["package_managers"], plan["vrrp_tests"]),
+        nodes=among(working, machines),
+        endpoint=among(working, plan["unnamed"], plan["proxies"], plan["reporters"], [plan["primary"]]),
+        # The last play also has the tasks for the whole cluster, so it needs a host.
+        finish=among(working | control_planes, machines) or machines[:1],
+        unchanged=[host for host in run if host not in working],
+    )
+
+
+def summary(differences: Mapping[str, Sequence[str]]) -> list[str]:
+    """The lines that say what the run does on hosts that differ."""
+    alike: dict[str, list[str]] = {}
+    for host, changes in differences.items():
+        if changes:
+            more = [f"and {len(changes) - SHOWN} more"] if len(changes) > SHOWN else []
+            alike.setdefault("; ".join([*changes[:SHOWN], *more]), []).append(host)
+    return ["Plan: correct what differs from the inventory.", *aligned((hosts, text) for text, hosts in alike.items())] if alike else []

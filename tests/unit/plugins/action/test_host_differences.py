@@ -1,0 +1,69 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The shipped task files can be predicted for members of every kind, so none of them does the work of a changed host."""
+
+from __future__ import annotations
+
+import json
+
+import yaml
+
+from ...ansible_programs import run_in
+from ...task_files import ROOT, read
+from ..plugin_utils.test_cluster_plan import CLUSTER, INPUTS, SIX, living, plan
+
+# Reports the modules that the host is asked about. A firewall is as it should be on all hosts but cp3.
+LISTING = """
+from ansible_collections.quorum.kubeadm.plugins.action import host_differences
+
+class ActionModule(host_differences.ActionModule):
+    def secretly(self, module, arguments, task_vars):
+        self.asked = getattr(self, "asked", [])
+        if module == "host_differences":
+            return {"differences": sorted({*self.asked, *(call["module"] for call in arguments["_calls"])})}
+        self.asked.append(module.rpartition(".")[2] + ("" if self._task.check_mode else " for real"))
+        return {"changed": module == "host_firewall" and task_vars["inventory_hostname"] == "cp3", "missing": False}
+"""
+EL = {"id": "rocky", "version_id": "9.6", "packages": "rpm"}
+
+
+def member(found, system):
+    containerd = {"version": "2.3.7", "package": "containerd.io", "registries": [], "proxied": False, "imports": True, "candidate": None}
+    return {
+        **found,
+        "system": {**found["system"], **system},
+        "containerd": containerd,
+        "kubeadm": {"version": "1.37.2", "package": "kubeadm"},
+        "patches": [],
+        "ca_certificate": "CA",
+        "resolved": {"addresses": ["198.18.64.10"], "hosts_file": ["198.18.64.10"], "stale_copies": []},
+    }
+
+
+def test_which_modules_members_are_compared_by(tmp_path):
+    found = {host: member(node, EL if host in ("cp2", "w2") else {}) for host, node in living().items()}
+    inputs = {**INPUTS, "cluster_snapshot_schedule": "daily", "cluster_firewall": "nftables"}
+    hosts = {host: {**inputs, **({"cluster_kubelet_config": {"maxPods": 50}} if host == "w3" else {})} for host in SIX}
+    planned = {"plan": {**plan(found=found, cluster=CLUSTER, hosts=hosts), "package_managers": {}}}
+    (tmp_path / "hosts.json").write_text(json.dumps({"all": {"hosts": {host: {**hosts[host], "found": {"node": found[host]}} for host in SIX}}}))
+    (tmp_path / "plan.json").write_text(json.dumps({"planned": planned}))
+    (tmp_path / "action_plugins").mkdir()
+    (tmp_path / "action_plugins/listing.py").write_text(LISTING)
+    (shipped,) = (play for play in read(ROOT / "playbooks/site.yml") if play["name"] == "Compare the hosts with the plan")
+    tasks = [
+        {"listing": {"file": str(ROOT / "playbooks/tasks/site/compared.yml")}, "register": "found_there"},
+        {"debug": {"msg": "{{ inventory_hostname }}: {{ found_there.differences | join(', ') }}."}},
+    ]
+    (tmp_path / "play.yml").write_text(yaml.safe_dump([{**shipped, "hosts": "all", "tasks": tasks}]))
+    done = run_in(tmp_path, "ansible-playbook", "play.yml", "-i", "hosts.json", "-e", "@plan.json", "-c", "local", "-vvv")
+    assert done.returncode == 0, done.stdout + done.stderr
+    for line in (
+        "cp1: apt_packages, apt_source, command for real, config_files, host_firewall, kubeadm_files, node_settings.",
+        "cp2: command for real, config_files, host_firewall, kubeadm_files, node_settings, yum_repository.",
+        "w1: apt_packages, apt_source, config_files, host_firewall, kubeadm_files, node_settings.",
+        "w2: config_files, host_firewall, kubeadm_files, node_settings, yum_repository.",
+        "w3: apt_packages, apt_source, config_files, find, host_firewall, kubeadm_files, node_settings.",
+        'cp3: run \\"Open the ports\\".',
+    ):
+        assert f'"msg": "{line}"' in done.stdout, [line for line in done.stdout.splitlines() if '"msg"' in line or "cannot predict" in line]
