@@ -17,7 +17,7 @@ from ansible_collections.quorum.kubeadm.plugins.action import bundle_files, bund
 from ansible_collections.quorum.kubeadm.plugins.module_utils._comparison.predictions import PREDICTIONS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_files import BundleError
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.secret_modules import SecretAction, hidden
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.task_walk import Call, TaskWalk, Unpredictable
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.task_walk import Call, Scope, TaskWalk, Unpredictable
 
 OFFERS = {"bundle_files": bundle_files.ActionModule.offer, "bundle_images": bundle_images.ActionModule.offer}
 # Modules that only some hosts need. Each runs by itself, in check mode.
@@ -35,8 +35,8 @@ class ActionModule(SecretAction):
         self._warnings: list[str] = []
         unpredictable = []
         try:
-            walk = TaskWalk(self._loader, self._templar, self._variables, load_extra_vars(self._loader), self._call)
-            walk.file(Path(self._find_needle("tasks", arguments["file"])))
+            scope = Scope(Path(self._task.get_path()).parent, self._variables, extra=load_extra_vars(self._loader))
+            TaskWalk(self._loader, self._templar, self._call).file(arguments["file"], scope)
         except Unpredictable as task:
             Display().vvv(f'cannot predict "{task}": {task.__cause__ or "it would run"}', host=self._variables["inventory_hostname"])
             unpredictable = [f'run "{task}"']

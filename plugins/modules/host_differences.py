@@ -19,7 +19,7 @@ extends_documentation_fragment:
   - quorum.kubeadm.internal
 options:
   file:
-    description: The task file, relative to the playbook.
+    description: The task file, relative to the file of this task.
     type: path
     required: true
   _calls:

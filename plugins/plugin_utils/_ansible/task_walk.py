@@ -16,7 +16,8 @@ from ansible.errors import AnsibleError
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.ansible_values import plain
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.ansible_values import plain, resolved
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import Untemplated
 
 ROLES = Path(__file__).resolve().parents[3] / "roles"
 KEYWORDS = frozenset({"name", "when", "vars", "register", "loop", "check_mode", "changed_when", "run_once"})
@@ -39,26 +40,26 @@ class Call(NamedTuple):
 
 
 class Scope(NamedTuple):
-    """Where a task stands, and the variables that it has from there."""
+    """Where a task stands, and its variables, in Ansible's order of precedence."""
 
     directory: Path
-    defaults: Mapping[str, Any] = {}
-    role_variables: Mapping[str, Any] = {}
-    parameters: Mapping[str, Any] = {}
+    variables: Task
+    parameters: Task = {}
+    """The `vars` of the task, and of the blocks and includes around it."""
+    extra: Task = {}
 
 
 class TaskWalk:
     """Follows conditions, includes and roles. `call` returns what a task registers, or raises Unpredictable."""
 
-    def __init__(self, loader: DataLoader, templar: Templar, variables: Task, extra_variables: Task, call: Callable[[Call], Task]) -> None:
+    def __init__(self, loader: DataLoader, templar: Templar, call: Callable[[Call], Task]) -> None:
         self._loader, self._templar, self._call = loader, templar, call
-        # The question is what a real run would do, also in check mode.
-        self._variables, self._extra = variables, {**extra_variables, "ansible_check_mode": False}
         self._registered: dict[str, Task] = {}
 
-    def file(self, path: Path, scope: Scope | None = None) -> None:
+    def file(self, name: str, scope: Scope) -> None:
         """Evaluate the tasks of a file."""
-        self._tasks(self._load(path), (scope or Scope(path))._replace(directory=path.parent))
+        path = scope.directory / name
+        self._tasks(self._load(path), scope._replace(directory=path.parent))
 
     def _load(self, path: Path) -> Any:
         return self._loader.load_from_file(str(path), unsafe=True, trusted_as_template=True)
@@ -73,8 +74,8 @@ class TaskWalk:
                 self._registered[task["register"]] = result
 
     def _task(self, task: Task, scope: Scope) -> Task:
-        # In Ansible's order of precedence.
-        variables = {**scope.defaults, **self._variables, **scope.role_variables, **self._registered, **scope.parameters, **self._extra}
+        # The question is what a real run would do, also in check mode.
+        variables = {**scope.variables, **self._registered, **scope.parameters, **scope.extra, "ansible_check_mode": False}
         templar = self._templar.copy_with_new_env(available_variables=variables)
 
         def holds(conditions: Any) -> bool:
@@ -89,9 +90,9 @@ class TaskWalk:
         if builtin == "block":
             self._tasks(given, scope)
         elif builtin in ("include_tasks", "import_tasks"):
-            self.file(scope.directory / templar.template(given["file"] if isinstance(given, Mapping) else given), scope)
+            self.file(templar.template(given["file"] if isinstance(given, Mapping) else given), scope)
         elif builtin in ("include_role", "import_role") and "apply" not in given:
-            self._role(given["name"], templar.template(given.get("tasks_from", "main")), scope)
+            self._role(given["name"], templar.template(given.get("tasks_from", "main")), scope, templar)
         elif builtin == "assert":
             if not holds(given["that"]):
                 raise Unpredictable(task["name"])
@@ -99,9 +100,13 @@ class TaskWalk:
             return self._call(Call(str(task["name"]), str(action), plain(templar.template(given or {})), task.get("changed_when") is False))
         return {"changed": False}
 
-    def _role(self, name: str, tasks_from: str, scope: Scope) -> None:
+    def _role(self, name: str, tasks_from: str, scope: Scope, templar: Templar) -> None:
+        """A role gets only the variables with its prefix, as values: every template lookup copies all variables, and the plan grows with the cluster."""
         role = ROLES / name.removeprefix("quorum.kubeadm.")
         defaults, own = (self._load(path) if path.exists() else {} for path in (role / "defaults/main.yml", role / "vars/main.yml"))
+        outside = templar.available_variables
+        given = resolved(outside, (key for key in outside if key.lstrip("_").startswith(f"{role.name}_")), templar.template)
+        variables = {**defaults, **given, **own, **{key: value for key, value in given.items() if key in scope.parameters or key in scope.extra}}
         # Lookups find templates and files by the search path.
-        own = {**scope.role_variables, **own, "role_path": str(role), "ansible_search_path": [str(role)]}
-        self.file(role / "tasks" / f"{tasks_from}.yml", scope._replace(defaults={**scope.defaults, **defaults}, role_variables=own))
+        variables |= {"role_path": str(role), "ansible_search_path": [str(role)], "inventory_hostname": outside.get("inventory_hostname")}
+        self.file(f"{tasks_from}.yml", Scope(role / "tasks", {key: value for key, value in variables.items() if not isinstance(value, Untemplated)}))

@@ -59,11 +59,10 @@ def test_which_modules_members_are_compared_by(tmp_path):
     done = run_in(tmp_path, "ansible-playbook", "play.yml", "-i", "hosts.json", "-e", "@plan.json", "-c", "local", "-vvv")
     assert done.returncode == 0, done.stdout + done.stderr
     for line in (
-        "cp1: apt_packages, apt_source, command for real, config_files, host_firewall, kubeadm_files, node_settings.",
-        "cp2: command for real, config_files, host_firewall, kubeadm_files, node_settings, yum_repository.",
-        "w1: apt_packages, apt_source, config_files, host_firewall, kubeadm_files, node_settings.",
-        "w2: config_files, host_firewall, kubeadm_files, node_settings, yum_repository.",
-        "w3: apt_packages, apt_source, config_files, find, host_firewall, kubeadm_files, node_settings.",
+        "cp1: apt_packages, apt_source, command for real, config_files, find, host_firewall, kubeadm_files, node_settings.",
+        "cp2: command for real, config_files, find, host_firewall, kubeadm_files, node_settings, yum_repository.",
+        "w1: apt_packages, apt_source, config_files, find, host_firewall, kubeadm_files, node_settings.",
+        "w2: config_files, find, host_firewall, kubeadm_files, node_settings, yum_repository.",
         'cp3: run \\"Open the ports\\".',
     ):
         assert f'"msg": "{line}"' in done.stdout, [line for line in done.stdout.splitlines() if '"msg"' in line or "cannot predict" in line]

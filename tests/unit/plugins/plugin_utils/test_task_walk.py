@@ -11,7 +11,7 @@ from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import task_walk
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.task_walk import TaskWalk, Unpredictable
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.task_walk import Scope, TaskWalk, Unpredictable
 
 
 @pytest.fixture(name="walk")
@@ -23,7 +23,8 @@ def walk_files(tmp_path, monkeypatch):
             (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
             (tmp_path / name).write_text(yaml.safe_dump(content))
         calls, loader = [], DataLoader()
-        TaskWalk(loader, Templar(loader=loader), variables or {}, extra or {}, lambda call: calls.append(call) or {"answer": 42}).file(tmp_path / "main.yml")
+        scope = Scope(tmp_path, variables or {}, extra=extra or {})
+        TaskWalk(loader, Templar(loader=loader), lambda call: calls.append(call) or {"answer": 42}).file("main.yml", scope)
         return [call.arguments for call in calls]
 
     return walk
@@ -51,14 +52,22 @@ def test_includes_are_relative_to_their_file(walk):
 
 def test_precedence_of_variables(walk):
     levels = ["default", "inventory", "role", "parameter", "extra"]
-    given = {level: dict.fromkeys(levels[number:], level) for number, level in enumerate(levels)}
+    given = {level: {f"r_{name}": level for name in levels[number:]} for number, level in enumerate(levels)}
     files = {
         "roles/r/defaults/main.yml": given["default"],
         "roles/r/vars/main.yml": given["role"],
-        "roles/r/tasks/other.yml": [write([f"{{{{ {level} }}}}" for level in levels])],
+        "roles/r/tasks/other.yml": [write([f"{{{{ r_{level} }}}}" for level in levels])],
     }
     role = {"name": "R", "ansible.builtin.include_role": {"name": "quorum.kubeadm.r", "tasks_from": "other"}, "vars": given["parameter"]}
     assert walk([role], files, given["inventory"], given["extra"]) == [{"value": levels}]
+
+
+def test_a_variable_of_a_role_may_be_undefined_until_it_is_used(walk):
+    files = {"roles/r/defaults/main.yml": {"r_password": "default"}, "roles/r/tasks/main.yml": [write("{{ r_password }}", when="r_uses")]}
+    role = {"name": "R", "ansible.builtin.import_role": {"name": "quorum.kubeadm.r"}, "vars": {"r_password": "{{ not_set }}"}}
+    assert walk([role], files, {"r_uses": False}) == []
+    with pytest.raises(Unpredictable):
+        walk([role], files, {"r_uses": True})
 
 
 @pytest.mark.parametrize(
