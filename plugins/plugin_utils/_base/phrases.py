@@ -22,7 +22,8 @@ def shortened(ca_hash: str | None) -> str:
 def aligned(rows: Iterable[tuple[Sequence[str], str]]) -> list[str]:
     """Rows of subjects and what is said of them, as indented lines with two columns; of no subject nothing is said."""
     told = [(", ".join(subjects), said) for subjects, said in rows if subjects]
-    width = max(len(subject) for subject, _said in told)
+    # A long list of hosts does not widen all other rows.
+    width = max((len(subject) for subject, _said in told if len(subject) <= 80), default=0)
     return [f"  {subject:<{width}}  {said}" for subject, said in told]
 
 

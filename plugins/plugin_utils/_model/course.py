@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass
+from functools import cached_property
 from typing import Literal
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import Cluster
@@ -31,12 +32,12 @@ class Course:
     steps: dict[str, Step]
     reset: list[str]
 
-    @property
+    @cached_property
     def joining(self) -> list[str]:
         """The hosts that join, or join anew, in the inventory's order."""
         return [host for host, step in self.steps.items() if step in ("join", "rejoin")]
 
-    @property
+    @cached_property
     def registering(self) -> list[str]:
         """The hosts that belong to the cluster, and on which something is left to do for that."""
         return [host for host, step in self.steps.items() if step == "register"]

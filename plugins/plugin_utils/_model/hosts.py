@@ -9,6 +9,7 @@ import ipaddress
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import datetime
+from functools import cached_property
 from typing import Any, TypeVar
 from urllib.parse import urlsplit
 
@@ -129,7 +130,11 @@ class Host:
 
     def networks(self) -> Iterator[tuple[str, Address, Network]]:
         """Each address on the host's interfaces, with the interface and the network it is in."""
-        return _networks(self.found)
+        return iter(self._parsed_networks)
+
+    @cached_property
+    def _parsed_networks(self) -> list[tuple[str, Address, Network]]:
+        return list(_networks(self.found))
 
     @property
     def interface(self) -> str:

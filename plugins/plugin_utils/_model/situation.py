@@ -49,7 +49,10 @@ class ProxyTimings(TypedDict):
 
 @dataclass(frozen=True)
 class Situation:
-    """What the user wants and what there is, side by side: what the checks look at and the plan is made from."""
+    """What the user wants and what there is, side by side: what the checks look at and the plan is made from.
+
+    Properties are cached, since many go through all hosts and are read for each host. Callers must not change their values.
+    """
 
     request: Request
     inputs: ClusterInputs
@@ -80,27 +83,27 @@ class Situation:
             },
         }
 
-    @property
+    @cached_property
     def endpoint_type(self) -> EndpointType:
         return ENDPOINT_TYPES[self.inputs.endpoint_type]
 
-    @property
+    @cached_property
     def etcd(self) -> EtcdTopology:
         return ETCD_TOPOLOGIES[self.inputs.etcd_topology]
 
-    @property
+    @cached_property
     def active_router(self) -> str | None:
         """The host that has the endpoint's address, where it floats."""
         vip = self.endpoint_address if self.endpoint_type.floating else None
         return next((host.host for host in [*self.proxies, *self.leaving] if any(address == vip for _name, address, _network in host.networks())), None)
 
-    @property
+    @cached_property
     def etcd_leader(self) -> str | None:
         """The host whose member leads etcd, where that is known."""
         leaders = [member["name"] for member in members_of(self.request) if member["leader"]]
         return next((host.host for host in [*self.etcd_members, *self.leaving] if host.name in leaders), None)
 
-    @property
+    @cached_property
     def lease(self) -> ProcedureLease | None:
         """The Lease of the procedures, where one is at work or was cut short."""
         return self.request.cluster["lease"] if self.request.cluster else None
@@ -109,67 +112,67 @@ class Situation:
         """Whether a word was switched on."""
         return self.request.words.get(word) in YES
 
-    @property
+    @cached_property
     def left_in_maintenance(self) -> list[str]:
         """The hosts of this run that an earlier one entered and did not leave."""
         nodes = self.request.cluster["nodes"] if self.request.cluster else []
         marked = [node["name"] for node in nodes if MAINTENANCE in node["annotations"]]
         return [host.host for host in self.nodes if host.in_run and host.name in marked]
 
-    @property
+    @cached_property
     def left_behind(self) -> list[Host]:
         """The nodes that are not Ready and that --limit excludes, in a procedure that visits nodes."""
         nodes = self.request.cluster["nodes"] if self.request.cluster and self.request.procedure.walks else []
         down = [node["name"] for node in nodes if not node["ready"]]
         return [host for host in self.nodes if not host.in_run and host.name in down]
 
-    @property
+    @cached_property
     def etcd_members(self) -> list[Host]:
         """The hosts on which a member of etcd runs, or will."""
         return [self.hosts[name] for name in (*self.etcd.members(self.request.groups), *self.request.etcd_hosts)]
 
-    @property
+    @cached_property
     def endpoint_port(self) -> int:
         return self.endpoint_type.port if self.inputs.endpoint_port is None else self.inputs.endpoint_port
 
-    @property
+    @cached_property
     def endpoint_host(self) -> str:
         """The name or address that clients use; without an endpoint, the address of the one API server."""
         return self.inputs.endpoint_name if self.endpoint_type.named else str(self.hosts[self.course.primary].address or "")
 
-    @property
+    @cached_property
     def endpoint_host_port(self) -> str:
         return f"{url_host(self.endpoint_host)}:{self.endpoint_port}"
 
-    @property
+    @cached_property
     def has_endpoint_already(self) -> bool:
         """Whether the cluster has the endpoint that the inventory describes, in any spelling."""
         living = self.request.cluster
         wanted = split_endpoint(self.endpoint_host_port) if self.endpoint_type.named else None
         return living is not None and living["reachable"] and split_endpoint(living["endpoint"]) == wanted
 
-    @property
+    @cached_property
     def endpoint_is_owners(self) -> bool:
         """Whether the endpoint of an existing cluster is served and resolved by others: then its name is taken as it is, even that of a node."""
         return not self.is_new and not self.proxies and self.endpoint_type.address == "unused"
 
-    @property
+    @cached_property
     def control_plane_endpoint(self) -> str:
         """kubeadm's field, as the cluster spells it; empty where there is none."""
         if self.request.cluster and self.has_endpoint_already:
             return self.request.cluster["endpoint"] or ""
         return self.endpoint_host_port if self.endpoint_type.named else ""
 
-    @property
+    @cached_property
     def is_new(self) -> bool:
         """Whether this run makes a cluster that has not been there before."""
         return self.course.initialise and self.request.procedure.gives_steps and self.request.restoration is None
 
-    @property
+    @cached_property
     def certificates_dir(self) -> str:
         return str(self.inputs.kubeadm_config.get("certificatesDir", f"/{PKI}")).rstrip("/")
 
-    @property
+    @cached_property
     def proxies_have_etcd(self) -> bool:
         """Whether every API server has a proxy of its own beside it, which can ask the etcd there and tell the others."""
         beside = {proxy.host for proxy in self.proxies} == {host.host for host in self.control_planes}
@@ -192,7 +195,7 @@ class Situation:
         needed = (port._replace(**given.get(port.number, {})) for port in ports.PORTS if has[port.on])
         return [port._replace(address=str(host.address)) if port.address == "own" else port for port in needed]
 
-    @property
+    @cached_property
     def proxy_timings(self) -> ProxyTimings:
         inputs = self.inputs
         check_interval = self.endpoint_type.check_interval if inputs.proxy_check_interval is None else inputs.proxy_check_interval
@@ -205,11 +208,11 @@ class Situation:
             connect_timeout=inputs.proxy_connect_timeout,
         )
 
-    @property
+    @cached_property
     def endpoint_address(self) -> Address | None:
         return as_address(self.inputs.endpoint_address)
 
-    @property
+    @cached_property
     def balancer_addresses(self) -> list[Address]:
         """Where the load balancer is: as the user says, or as DNS tells hosts whose own /etc/hosts does not say otherwise."""
         given = self.endpoint_address or as_address(self.inputs.endpoint_name)
@@ -219,46 +222,46 @@ class Situation:
         told = [address for resolved in known if resolved and not resolved["hosts_file"] for address in resolved["addresses"]]
         return [address for address in map(as_address, dict.fromkeys(told)) if address]
 
-    @property
+    @cached_property
     def nodes(self) -> list[Host]:
         return [host for host in self.hosts.values() if host.node]
 
-    @property
+    @cached_property
     def with_kubelet(self) -> list[Host]:
         """The nodes and the dedicated etcd hosts."""
         return [host for host in self.hosts.values() if host.node or host.etcd_only]
 
-    @property
+    @cached_property
     def members(self) -> list[Host]:
         """The nodes of this run that belong to the cluster."""
         return [host for host in self.nodes if host.in_run and host.state in MEMBER_STATES]
 
-    @property
+    @cached_property
     def control_planes(self) -> list[Host]:
         return [host for host in self.hosts.values() if host.control_plane]
 
-    @property
+    @cached_property
     def proxies(self) -> list[Host]:
         """The hosts on which our HAProxy serves the endpoint."""
         return [self.hosts[name] for name in self.endpoint_type.proxies(self.request.groups)]
 
-    @property
+    @cached_property
     def proxies_left_out(self) -> dict[str, bool]:
         """The proxies that this run excludes, each with whether it could take part. Of a worker outside the run, the cluster alone knows that."""
         ready = [node["name"] for node in self.request.cluster["nodes"] if node["ready"]] if self.request.cluster else []
         return {proxy.host: proxy.found is not None or proxy.name in ready for proxy in self.proxies if not proxy.in_run}
 
-    @property
+    @cached_property
     def subnets(self) -> list[tuple[str, Network]]:
         """The cluster's own networks, each with the input it comes from; not those that were refused."""
         given = (("cluster_pod_subnets", self.inputs.pod_subnets), ("cluster_service_subnets", self.inputs.service_subnets))
         return [(name, ipaddress.ip_network(subnet)) for name, subnets in given if name not in self.refused_inputs for subnet in subnets]
 
-    @property
+    @cached_property
     def kubernetes_minor(self) -> int:
         return upgrade.minor(self.version)
 
-    @property
+    @cached_property
     def configured_version(self) -> str | None:
         """The version in kubeadm-config, which the cluster is to have."""
         living = self.request.cluster
@@ -286,13 +289,13 @@ class Situation:
         """What an upgrade has to do next; None for other procedures."""
         return self.request.procedure.next_upgrade(self)  # type: ignore[arg-type]  # mypy knows this file by two names
 
-    @property
+    @cached_property
     def etcd_tag(self) -> str | None:
         """The tag of etcd's image that the user has written."""
         etcd = self.inputs.kubeadm_config.get("etcd") or {}
         return (etcd.get("local") or {}).get("imageTag")
 
-    @property
+    @cached_property
     def order(self) -> Order:
         """The nodes in the order in which a procedure visits them; the dead ones first, since etcd counts them until they are out of it."""
         groups, dead = self.request.groups, [host.host for host in self.leaving if host.found is None]
@@ -305,12 +308,12 @@ class Situation:
         etcd.sort(key=lambda host: (host.name in healthy, host.host == self.etcd_leader))
         return {**order, "etcd": [host.host for host in etcd]} if etcd else order
 
-    @property
+    @cached_property
     def upgrade_under_way(self) -> bool:
         """Whether an upgrade has begun, and not every node is done; workers may just be ahead of a snapshot that is restored."""
         return self.configured_version is not None and self.request.restoration is None and upgrade.is_mixed(self.versions, self.configured_version)
 
-    @property
+    @cached_property
     def version(self) -> str:
         """The version of Kubernetes that this run is about."""
         following = self.upgrade
@@ -337,7 +340,7 @@ class Situation:
         """Where the bundle of a version is."""
         return self.inputs.bundle_path.replace("{version}", version)
 
-    @property
+    @cached_property
     def containerd_source(self) -> str:
         follows = "bundle" if self.inputs.install_source == "bundle" else "repository"
         return self.inputs.containerd_source or follows
@@ -353,19 +356,19 @@ class Situation:
         """Whether a node's containerd stays as it is: replacing it wants the node out of service, which only an upgrade does."""
         return host.has_own_runtime or (host.in_service and not self.request.procedure.replaces_packages)
 
-    @property
+    @cached_property
     def containerd_todo(self) -> list[str]:
         """The nodes of this run that an upgrade gives another containerd."""
         wanted = self.containerd_version if self.request.procedure.replaces_packages else None
         ours = [host for host in self.with_kubelet if host.in_run and not host.has_own_runtime]
         return [host.host for host in ours if wanted and host.found and host.found["containerd"]["version"] not in (None, wanted)]
 
-    @property
+    @cached_property
     def calico_there(self) -> str:
         """The release of Calico that the cluster runs; empty where it has none, or its image does not tell."""
         return calico_manifest.node_release(self.request.cluster["addons"].get("calico-node", "")) if self.request.cluster else ""
 
-    @property
+    @cached_property
     def calico_version(self) -> str:
         """The release of upstream's manifest. The default never replaces a later one; empty where only the restored cluster will tell which it has."""
         if any(values.get("cluster_calico_version") is not None for values in self.request.variables.values()):
@@ -385,32 +388,32 @@ class Situation:
         named = re.search(r"/v([0-9]+\.[0-9]+\.[0-9]+)/", manifest)
         return named[1] if named else ""
 
-    @property
+    @cached_property
     def lacks_kube_proxy(self) -> bool:
         """Whether the cluster is there, and has no DaemonSet of kube-proxy."""
         living = self.request.cluster
         return living is not None and living["reachable"] and "kube-proxy" not in living["addons"]
 
-    @property
+    @cached_property
     def keeps_swap(self) -> bool:
         return any(node.inputs.swap == "keep" for node in self.nodes)
 
-    @property
+    @cached_property
     def uses_bundle(self) -> bool:
         return "bundle" in (self.inputs.install_source, self.containerd_source)
 
-    @property
+    @cached_property
     def calico_manifest(self) -> str:
         """Calico's manifest: the user's, else the bundle's; empty is upstream's of the release."""
         bundled = os.path.join(self.bundle_path(self.version), "manifests", "calico.yaml")
         return self.inputs.calico_manifest or (bundled if self.uses_bundle and os.path.isfile(bundled) else "")
 
-    @property
+    @cached_property
     def calico_installed(self) -> bool:
         """Whether the cluster has the release of Calico that is described; of a manifest of the user's own, whether it has any."""
         return bool(self.calico_there) and (bool(self.calico_manifest) or self.calico_there == self.calico_version)
 
-    @property
+    @cached_property
     def with_old_endpoint(self) -> list[str]:
         """The hosts on which a change of the endpoint has not removed the old one yet."""
         return [host.host for host in self.hosts.values() if host.found and host.found.get("has_old_endpoint")]
@@ -419,7 +422,7 @@ class Situation:
         """The hosts that join as control planes, or those that join as workers."""
         return [host for host in self.course.joining if self.hosts[host].control_plane is control_plane]
 
-    @property
+    @cached_property
     def replacing(self) -> list[Host]:
         """Machines that have to join by a name that the cluster knows already, that of a dead machine, or will know: of a join that was cut short.
 
@@ -430,14 +433,14 @@ class Situation:
         joining = [host for host in map(self.hosts.__getitem__, self.course.joining) if not (host.control_plane and self.request.restoration)]
         return [host for host in joining if host.name in known or host.state == "half_joined"]
 
-    @property
+    @cached_property
     def replaced(self) -> list[Host]:
         """New machines in the place of members that etcd still knows, and whose member no longer answers."""
         members = self.request.cluster["etcd_members"] if self.request.cluster else []
         dead = [member for member in members if not member["healthy"]]
         return [host for host in self.etcd_members if self.course.steps.get(host.host) == "join" and any(is_place_of(member, host) for member in dead)]
 
-    @property
+    @cached_property
     def outside_etcd(self) -> list[Host]:
         """Control planes of this run of which etcd has no member: the cluster was restored, or the member was removed, while they were away."""
         members = self.request.cluster["etcd_members"] if self.request.cluster else []

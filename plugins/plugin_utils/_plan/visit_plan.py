@@ -14,7 +14,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.plan_types im
 
 def _visit(host: Host, situation: Situation) -> PlannedVisit:
     walk, leaves = situation.order["control_planes"], host in situation.leaving
-    names = {other.host: other.name for other in [*situation.nodes, *situation.leaving]}
+    names = {other.host: other.name for other in [*situation.nodes, *situation.leaving]} if host.control_plane else {}
     others = [other for other in walk if other != host.host and other in situation.hosts]
     ready = [other for other in others for found in [situation.hosts[other].found] if found and found["api_ready"]]
     mover = situation.endpoint_type.floating and host.host in situation.endpoint_type.proxies(situation.inventory)

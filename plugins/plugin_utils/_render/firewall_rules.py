@@ -151,12 +151,13 @@ def plan_places(situation: Situation) -> dict[str, list[Place]]:
     places: dict[str, list[Place]] = {host.host: [] for host in hosts}
     if not procedure.tests_all_ports and not procedure.gives_steps:
         return places
+    servers = [host for host in hosts if host.host in serving]
     for target in hosts:
         for port in _reached(target, situation):
-            for source in hosts:
+            for source in hosts if target.host in serving else servers:
                 pair = {source.host, target.host}
                 needed = source is not target and any(source.host in peers.get(peer, ()) for peer in port.reached_from)
-                if needed and pair & serving and (procedure.tests_all_ports or pair & joining or _is_new(port, target)):
+                if needed and (procedure.tests_all_ports or pair & joining or _is_new(port, target)):
                     places[source.host].append(Place(host=target.host, address=str(target.address), port=port.number, purpose=port.purpose))
     return places
 

@@ -11,6 +11,7 @@ from __future__ import annotations
 import ipaddress
 import itertools
 import re
+from collections import Counter
 from collections.abc import Callable, Iterator
 from statistics import median_low
 from typing import NamedTuple
@@ -316,12 +317,11 @@ def check_way_to_services(situation: Situation) -> Iterator[Problem]:
 
 def check_same_network(situation: Situation) -> Iterator[Problem]:
     """A default route through another network than that of the others, such as that of a management network, gives a node an address there."""
-    chosen = [host for host in situation.nodes if host.found and host.network and not host.inputs.node_address]
-    networks = [host.network for host in chosen]
-    common = max(networks, key=networks.count, default=None)
-    for host, _found in _newcomers(situation) if networks.count(common) > 1 else ():
+    chosen = {host.host: host.network for host in situation.nodes if host.found and host.network and not host.inputs.node_address}
+    common, count = (Counter(chosen.values()).most_common(1) or [(None, 0)])[0]
+    for host, _found in _newcomers(situation) if count > 1 else ():
         there = next((address for _name, address, network in host.networks() if network == common and address != situation.endpoint_address), None)
-        if host in chosen and host.network != common and there:
+        if host.host in chosen and host.network != common and there:
             yield Problem(
                 f"cluster_node_address of {host.host}",
                 f"is not set, and {host.address_source} is {host.address}, while the other nodes are in {common}",
@@ -341,9 +341,9 @@ def _copies(situation: Situation) -> Iterator[str]:
         ),
         ("product_uuid", "Assign unique ones in the hypervisor", [(host, one["product_uuid"]) for host, one in ids]),
     ):
-        for value in dict.fromkeys(value for _host, value in read if value):
+        for value in (value for value, count in Counter(value for _host, value in read if value).items() if count > 1):
             hosts = [host for host, other in read if other == value]
-            if len(hosts) > 1 and not set(new).isdisjoint(hosts):
+            if not set(new).isdisjoint(hosts):
                 yield f"{listed(hosts)} have the same {what}, as cloned machines do: a DHCP server may give them one address. {write}."
 
 
