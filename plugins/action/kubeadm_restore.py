@@ -17,6 +17,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import vau
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.secret_modules import SecretAction
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import RefusedValue
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.snapshot_archive import Archive
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_config import has_external_etcd
 
 
 class ActionModule(SecretAction):
@@ -35,7 +36,7 @@ class ActionModule(SecretAction):
                 for name, document in (("cluster_configuration", documents["cluster"]), ("kubelet_configuration", documents["kubelet"])):
                     arguments[name] = yaml.safe_load(document)
                 # A dedicated etcd may have other addresses now. Its first host gets the data, and the control plane the keys.
-                dedicated = "external" in (arguments["cluster_configuration"].get("etcd") or {})
+                dedicated = has_external_etcd(arguments["cluster_configuration"])
                 if dedicated:
                     arguments["cluster_configuration"]["etcd"] = etcd
                 if arguments["phase"] == "prepared" and not self._task.check_mode:

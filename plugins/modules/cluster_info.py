@@ -164,7 +164,7 @@ cluster:
       description:
         - C(unmanaged) has the pods without a controller, by node.
         - C(protected) has an entry for each C(budget) and C(node) with pods of it - how many of them are C(ready), how many the budget can C(spare), and
-          the C(destinations), the nodes whose taints and labels admit their replacements.
+          the C(destinations), up to 20 nodes whose taints and labels admit their replacements.
       returned: with O(drain_facts)
       type: dict
       sample: {unmanaged: {w1: [shop/debug]}, protected: [{budget: shop/web, node: w1, ready: 2, spare: 1, destinations: [w2]}]}

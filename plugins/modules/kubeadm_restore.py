@@ -169,7 +169,7 @@ def has_hash(snapshot: Path) -> bool:
 
 def has_external_etcd(params: Mapping[str, Any]) -> bool:
     """Tell whether the data go to another host, so that this one needs only the keys."""
-    return "external" in (params["cluster_configuration"].get("etcd") or {})
+    return config.has_external_etcd(params["cluster_configuration"])
 
 
 def prepare(params: Mapping[str, Any], check_mode: bool, runner: Runner, root: Path = ROOT) -> dict[str, Any]:

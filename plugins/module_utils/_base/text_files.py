@@ -38,6 +38,19 @@ def look(path: str) -> FileState:
         return FileState(None, 0, False)
 
 
+def text_of(path: Path) -> str:
+    """Return a file's text, empty if there is no such file."""
+    return path.read_text(encoding="utf-8", errors="replace") if path.is_file() else ""
+
+
+def text_if_readable(path: Path) -> str:
+    """Return a file's text, empty after any error: a file below /proc or /sys may vanish, or refuse to be read."""
+    try:
+        return path.read_text(encoding="utf-8", errors="replace")
+    except OSError:
+        return ""
+
+
 def is_as_wanted(file: TextFile, found: FileState) -> bool:
     """Tell whether there is nothing to do."""
     return found == FileState(file.content, file.mode, True)

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
+from itertools import islice
 from typing import Any, TypedDict
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import MAINTENANCE
@@ -15,6 +16,8 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.node_drain
 CORDON = "node.kubernetes.io/unschedulable"
 # The taints by which the control plane keeps pods from a node that is down.
 DOWN = ("node.kubernetes.io/not-ready", "node.kubernetes.io/unreachable")
+# A list of all would grow with the pods times the nodes.
+ENOUGH_DESTINATIONS = 20
 
 
 class ProtectedPods(TypedDict):
@@ -27,7 +30,7 @@ class ProtectedPods(TypedDict):
     spare: int
     """How many pods the budget lets be missing when all of them are healthy."""
     destinations: list[str]
-    """The nodes that the scheduler could choose for their replacements while this node is cordoned."""
+    """The nodes that the scheduler could choose for their replacements while this node is cordoned; at most ENOUGH_DESTINATIONS."""
 
 
 class DrainFacts(TypedDict):
@@ -61,6 +64,10 @@ def _accepts(node: KubernetesObject, pod: KubernetesObject) -> bool:
     return selected and all(_tolerates(pod["spec"].get("tolerations", []), taint) for taint in taints)
 
 
+def _destinations(nodes: Iterable[KubernetesObject], pods: Sequence[KubernetesObject]) -> list[str]:
+    return list(islice((node["metadata"]["name"] for node in nodes if any(_accepts(node, pod) for pod in pods)), ENOUGH_DESTINATIONS))
+
+
 def _essentials(pod: KubernetesObject) -> KubernetesObject:
     """Return what is read of a pod afterwards: whole pods of a large cluster take gigabytes."""
     spec = {name: pod["spec"][name] for name in ("nodeName", "nodeSelector", "tolerations") if name in pod["spec"]}
@@ -90,7 +97,7 @@ def read_drain_facts(nodes: Sequence[KubernetesObject], pods: Iterable[Kubernete
                 node=name,
                 ready=sum(map(is_ready, there)),
                 spare=max(0, status.get("expectedPods", 0) - status.get("desiredHealthy", 0)),
-                destinations=[node["metadata"]["name"] for node in nodes if any(_accepts(node, pod) for pod in there)],
+                destinations=_destinations(nodes, there),
             )
             for name, there in by_node.items()
         ]

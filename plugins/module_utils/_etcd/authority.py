@@ -10,7 +10,7 @@ from typing import Any, Mapping, Sequence
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_config import Document
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_config import Document, has_external_etcd
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import kubeadm
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import public_key_pin
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state import shared_keys
@@ -41,7 +41,7 @@ def install(authority: Mapping[str, str], check_mode: bool, root: Path) -> bool:
 
 def as_stacked(documents: Sequence[Document]) -> list[Document]:
     """Return kubeadm's documents without etcd.external."""
-    return [{name: value for name, value in one.items() if name != "etcd"} if "external" in (one.get("etcd") or {}) else one for one in documents]
+    return [{name: value for name, value in one.items() if name != "etcd"} if has_external_etcd(one) else one for one in documents]
 
 
 def issue(name: str, path: str, documents: Sequence[Document], runner: Runner, root: Path) -> None:

@@ -16,6 +16,7 @@ from pathlib import Path
 from typing import Iterable, Iterator, Mapping, NamedTuple, Sequence, TypedDict, Union
 from xml.sax.saxutils import escape
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_if_readable
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.node_settings import MANAGED
 
 Network = Union[ipaddress.IPv4Network, ipaddress.IPv6Network]
@@ -201,18 +202,11 @@ def ufw_has(shown: str) -> dict[str, str]:
     return rules
 
 
-def _read(path: Path) -> str:
-    try:
-        return path.read_text(encoding="utf-8", errors="replace")
-    except OSError:
-        return ""
-
-
 def left(root: Path) -> list[str]:
     """Return the firewalls in which there is something of ours."""
     has = {
         "firewalld": any((root / path[1:]).exists() for path in POLICIES.values()),
         "nftables": (root / UNIT_FILE[1:]).exists(),
-        "ufw": any(f"comment={COMMENT.encode().hex()}" in _read(root / path[1:]) for path in UFW_RULES),
+        "ufw": any(f"comment={COMMENT.encode().hex()}" in text_if_readable(root / path[1:]) for path in UFW_RULES),
     }
     return [kind for kind, is_there in has.items() if is_there]

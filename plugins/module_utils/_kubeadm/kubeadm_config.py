@@ -143,6 +143,11 @@ def without_secrets(value: Any, variables: bool = False) -> Any:
     return [without_secrets(item, variables) for item in value] if isinstance(value, (list, tuple)) else value
 
 
+def has_external_etcd(cluster: Mapping[str, Any]) -> bool:
+    """Tell whether the control planes of a ClusterConfiguration have no etcd members of their own."""
+    return "external" in (cluster.get("etcd") or {})
+
+
 def _text_without_secrets(text: str) -> str:
     """Hide the values of environment variables in YAML. Text that may have some and cannot be parsed is hidden completely."""
     if "value" not in text or not any(name in text for name in VARIABLES):

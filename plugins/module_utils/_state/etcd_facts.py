@@ -9,6 +9,7 @@ from pathlib import Path
 from typing import Any, TypedDict
 from urllib.parse import urlsplit
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import CertificateError, public_key_pin
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import (
     API_SERVER_MANIFEST,
@@ -38,10 +39,6 @@ class EtcdFacts(TypedDict):
     """Both are those of a dedicated host's member; None until it has a manifest."""
 
 
-def _text(path: Path) -> str:
-    return path.read_text(encoding="utf-8", errors="replace") if path.is_file() else ""
-
-
 def is_dedicated(root: Path) -> bool:
     """Tell whether the host is set up for an etcd member and nothing else."""
     return (root / STANDALONE_KUBELET).exists()
@@ -50,14 +47,14 @@ def is_dedicated(root: Path) -> bool:
 def read_ca_hash(root: Path) -> str | None:
     """Return the pin of etcd's CA; None if there is none that can be read."""
     try:
-        return public_key_pin(_text(located(root, ETCD_CA)))
+        return public_key_pin(text_of(located(root, ETCD_CA)))
     except CertificateError:
         return None
 
 
 def read_etcd_facts(root: Path) -> EtcdFacts:
     """Read the host below `root`."""
-    manifest = _text(root / ETCD_MANIFEST) if is_dedicated(root) else ""
+    manifest = text_of(root / ETCD_MANIFEST) if is_dedicated(root) else ""
     return EtcdFacts(
         ca_hash=read_ca_hash(root),
         has_ca_key=located(root, ETCD_CA_KEY).exists(),
@@ -69,7 +66,7 @@ def read_etcd_facts(root: Path) -> EtcdFacts:
 
 def read_external(root: Path) -> dict[str, Any] | None:
     """Return kubeadm's etcd.external as this host's API server has it; None without an API server, and with a member beside it."""
-    manifest = _text(root / API_SERVER_MANIFEST)
+    manifest = text_of(root / API_SERVER_MANIFEST)
     servers = flag(manifest, "etcd-servers")
     if not servers or (root / ETCD_MANIFEST).exists():
         return None

@@ -10,6 +10,7 @@ import re
 from pathlib import Path
 from typing import Optional, TypedDict
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_if_readable
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import environment
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.node_settings import HEADER
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import KUBELET_FILES
@@ -38,18 +39,11 @@ class KubeletSetup(TypedDict):
     """Whether kubeadm gives it --node-ip."""
 
 
-def _text(path: Path) -> str:
-    try:
-        return path.read_text(encoding="utf-8", errors="replace")
-    except OSError:
-        return ""
-
-
 def _kubelet_command(root: Path) -> list[str]:
     """Return the command line of the service's kubelet, and not of one in a pod; empty where none runs."""
     for process in (root / "proc").glob("[0-9]*"):
-        if _text(process / "comm") == "kubelet\n" and "kubepods" not in _text(process / "cgroup"):
-            command = _text(process / "cmdline").rstrip("\0").split("\0")
+        if text_if_readable(process / "comm") == "kubelet\n" and "kubepods" not in text_if_readable(process / "cgroup"):
+            command = text_if_readable(process / "cmdline").rstrip("\0").split("\0")
             # Not the `kubelet --version` that runs beside this.
             if any(word.startswith("--kubeconfig") for word in command):
                 return command
@@ -71,17 +65,17 @@ def read_kubelet_setup(root: Path) -> KubeletSetup:
     configs = re.findall(r" --config[= ](\S+)", " ".join(_kubelet_command(root)))
     return KubeletSetup(
         unit=f"/{unit}" if unit else None,
-        managed=unit is not None and _text(root / unit).startswith(HEADER),
+        managed=unit is not None and text_if_readable(root / unit).startswith(HEADER),
         packaged=any((root / directory / "kubelet.service").is_file() for directory in OF_PACKAGES),
         config=configs[-1] if configs else None,
-        has_node_ip="--node-ip=" in _text(root / KUBELET_FILES["kubeadm-flags.env"]),
+        has_node_ip="--node-ip=" in text_if_readable(root / KUBELET_FILES["kubeadm-flags.env"]),
     )
 
 
 def lasting_kubelet_flags(root: Path) -> list[str]:
     """Return the names of the running kubelet's flags that an upgrade leaves, wherever they are written."""
     names = [word[2:].partition("=")[0] for word in _kubelet_command(root) if word.startswith("--")]
-    if PAUSE_FLAG in names and f"--{PAUSE_FLAG}=" in _text(root / KUBELET_FILES["kubeadm-flags.env"]):
+    if PAUSE_FLAG in names and f"--{PAUSE_FLAG}=" in text_if_readable(root / KUBELET_FILES["kubeadm-flags.env"]):
         names.remove(PAUSE_FLAG)
     return sorted(set(names))
 
@@ -89,7 +83,8 @@ def lasting_kubelet_flags(root: Path) -> list[str]:
 def configured_cri_socket(root: Path) -> str | None:
     """Return the runtime's socket as kubeadm has told it to the kubelet: in a file of its own from 1.34 on, before that by a flag."""
     for name in ("instance-config.yaml", "kubeadm-flags.env", "config.yaml"):
-        found = re.search(r"(?:containerRuntimeEndpoint: *[\"']?|--container-runtime-endpoint=)((?:unix://)?/[^\s\"']+)", _text(root / KUBELET_FILES[name]))
+        text = text_if_readable(root / KUBELET_FILES[name])
+        found = re.search(r"(?:containerRuntimeEndpoint: *[\"']?|--container-runtime-endpoint=)((?:unix://)?/[^\s\"']+)", text)
         if found:
             return found[1] if found[1].startswith("unix://") else f"unix://{found[1]}"
     return None

@@ -14,6 +14,7 @@ from typing import TypedDict
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import hosts_file
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import SEARCH_PATH, Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ETCD_DATA, KUBERNETES, MANIFESTS
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_if_readable
 
 HOSTS_FILE = "etc/hosts"
 CNI_CONFIGURATION = "etc/cni/net.d"
@@ -67,10 +68,7 @@ class Condition(TypedDict):
 
 
 def _text(path: Path) -> str:
-    try:
-        return path.read_text(encoding="utf-8", errors="replace").strip()
-    except OSError:
-        return ""
+    return text_if_readable(path).strip()
 
 
 def _listed(directory: Path) -> list[str]:

@@ -8,14 +8,11 @@ from __future__ import annotations
 import re
 from pathlib import Path
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import API_SERVER_MANIFEST, KUBELET_FILES, flag
-
-
-def _text(path: Path) -> str:
-    return path.read_text(encoding="utf-8", errors="replace") if path.is_file() else ""
 
 
 def read_node_ip(root: Path) -> str | None:
     """Return the kubelet's first --node-ip, else the API server's --advertise-address, else None."""
-    found = re.search(r"--node-ip=([0-9A-Fa-f.:]+)", _text(root / KUBELET_FILES["kubeadm-flags.env"]))
-    return found.group(1) if found else flag(_text(root / API_SERVER_MANIFEST), "advertise-address")
+    found = re.search(r"--node-ip=([0-9A-Fa-f.:]+)", text_of(root / KUBELET_FILES["kubeadm-flags.env"]))
+    return found.group(1) if found else flag(text_of(root / API_SERVER_MANIFEST), "advertise-address")

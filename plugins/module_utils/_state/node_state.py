@@ -9,6 +9,7 @@ import re
 from pathlib import Path
 from typing import Literal, NamedTuple, TypedDict
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import yaml_reader
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import CertificateError, common_name, first_certificate, public_key_pin
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import API_SERVER
@@ -114,13 +115,6 @@ def has_node_traces(traces: Traces) -> bool:
     return any((traces.certificates, traces.kubelet_kubeconfig, traces.bootstrap_kubeconfig, traces.api_server, traces.etcd))
 
 
-def _text(path: Path) -> str:
-    try:
-        return path.read_text(encoding="utf-8", errors="replace")
-    except (FileNotFoundError, NotADirectoryError):
-        return ""
-
-
 def flag(manifest: str, name: str) -> str | None:
     """Return the value of a component's flag in its static pod manifest."""
     prefix = f"--{name}="
@@ -136,7 +130,7 @@ def image(manifest: str) -> str | None:
 
 def read_images(root: Path) -> dict[str, str]:
     """Return the images of kubeadm's static pods on this node, as the manifests name them, by component: kube-apiserver, etcd and the others."""
-    manifests = {name: _text(root / MANIFESTS / f"{name}.yaml") for name in STATIC_PODS}
+    manifests = {name: text_of(root / MANIFESTS / f"{name}.yaml") for name in STATIC_PODS}
     return {name: found for name, manifest in manifests.items() if (found := image(manifest))}
 
 
@@ -148,9 +142,9 @@ def kubeconfig_server(kubeconfig: str) -> str | None:
 def certificates_dir(root: Path) -> str:
     """Return kubeadm's certificatesDir on this node, relative to the root directory; PKI also where that is a link to it."""
     # A flag that nobody overrides. A worker has only the CA, which its kubelet names.
-    named = re.search(r"--proxy-client-key-file=/(\S+)/front-proxy-client\.key", _text(root / API_SERVER_MANIFEST))
+    named = re.search(r"--proxy-client-key-file=/(\S+)/front-proxy-client\.key", text_of(root / API_SERVER_MANIFEST))
     if named is None and not (root / CA_CERTIFICATE).exists():
-        named = re.search(r"clientCAFile: *[\"']?/(\S+)/ca\.crt", _text(root / KUBELET_FILES["config.yaml"]))
+        named = re.search(r"clientCAFile: *[\"']?/(\S+)/ca\.crt", text_of(root / KUBELET_FILES["config.yaml"]))
     is_other = named is not None and (root / named[1] / "ca.crt").exists() and (root / named[1]).resolve() != (root / PKI).resolve()
     return named[1] if named and is_other else PKI
 
@@ -162,8 +156,8 @@ def located(root: Path, path: str) -> Path:
 
 def read_traces(root: Path) -> Traces:
     """Look for kubeadm's traces below ``root``."""
-    work = _text(root / UNFINISHED_MARK).strip()
-    manifest = _text(root / API_SERVER_MANIFEST)
+    work = text_of(root / UNFINISHED_MARK).strip()
+    manifest = text_of(root / API_SERVER_MANIFEST)
     pki = root / PKI
     apart = {Path(one).name for one in (CA_CERTIFICATE, CA_KEY, UNFINISHED_MARK)}
     # The CA of a dedicated etcd is there before `init`, like the cluster's.
@@ -186,7 +180,7 @@ def read_traces(root: Path) -> Traces:
 def read_authority(root: Path) -> tuple[str, str] | None:
     """Return the cluster CA's certificate and its pin, or None when there is none."""
     path = located(root, CA_CERTIFICATE)
-    text = _text(path)
+    text = text_of(path)
     if not text:
         return None
     try:
@@ -203,7 +197,7 @@ def read_membership(root: Path) -> Membership:
         ca_certificate=authority[0] if authority else None,
         ca_hash=authority[1] if authority else None,
         # A control plane's kubelet speaks to the API server beside it; the administrator's kubeconfig has the endpoint of the cluster.
-        endpoint=kubeconfig_server(_text(root / ADMIN_KUBECONFIG) or _text(root / KUBELET_KUBECONFIG)),
+        endpoint=kubeconfig_server(text_of(root / ADMIN_KUBECONFIG) or text_of(root / KUBELET_KUBECONFIG)),
         node_name=read_node_name(root),
     )
 
@@ -211,7 +205,7 @@ def read_membership(root: Path) -> Membership:
 def read_node_name(root: Path) -> str | None:
     """Return the name under which the kubelet speaks to the cluster: the CN of its client certificate."""
     try:
-        name = common_name(_text(root / KUBELET_CERTIFICATE)) or ""
+        name = common_name(text_of(root / KUBELET_CERTIFICATE)) or ""
     except CertificateError:
         return None
     return name[len("system:node:") :] if name.startswith("system:node:") else None
@@ -219,7 +213,7 @@ def read_node_name(root: Path) -> str | None:
 
 def read_api_server(root: Path) -> ApiServer | None:
     """Return where this node's API server listens, or None when it has none."""
-    manifest = _text(root / API_SERVER_MANIFEST)
+    manifest = text_of(root / API_SERVER_MANIFEST)
     if not manifest:
         return None
     return ApiServer(flag(manifest, "advertise-address") or "127.0.0.1", int(flag(manifest, "secure-port") or API_SERVER))

@@ -9,7 +9,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, cast
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import Budget
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.drain_facts import DrainFacts
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.drain_facts import ENOUGH_DESTINATIONS, DrainFacts
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
@@ -50,7 +50,8 @@ def check_destinations(situation: Situation, drained: Sequence[Host]) -> Iterato
         # An operator changes such a budget when the node is cordoned.
         if situation.said(DESPITE_BUDGETS) and not pods["spare"]:
             continue
-        if pods["node"] in hosts and pods["ready"] > pods["spare"] and usable.isdisjoint(pods["destinations"]):
+        has_nowhere = usable.isdisjoint(pods["destinations"]) and len(pods["destinations"]) < ENOUGH_DESTINATIONS
+        if pods["node"] in hosts and pods["ready"] > pods["spare"] and has_nowhere:
             yield Problem(
                 hosts[pods["node"]],
                 f"cannot be drained: PodDisruptionBudget {pods['budget']} lets {pods['spare']} of its {pods['ready']} pods there be evicted, and no other node "

@@ -88,6 +88,18 @@ def test_tolerations_and_selectors_decide_where_a_pod_can_go() -> None:
     assert destinations(nodeName="w4") == ["w3"]
 
 
+def test_a_large_cluster_lists_only_some_destinations() -> None:
+    worker = objects("drain/nodes.json")[1]
+    nodes = [{**worker, "metadata": {"name": f"other{number}"}, "spec": {}} for number in range(100)]
+    pods = [{**pod, "spec": {**pod["spec"], "nodeName": "w1"}} for pod in objects("drain/pods.json") if pod["metadata"]["name"].startswith("web")]
+    arguments = asked("reboot")
+    facts = arguments["cluster"]["drain_facts"] = read_drain_facts(nodes, pods, objects("drain/budgets.json"))
+    assert len(facts["protected"][0]["destinations"]) == 20
+    # None of those is Ready, but others may be.
+    assert facts["protected"][0]["ready"] > facts["protected"][0]["spare"]
+    assert plan(**arguments)["drains"]
+
+
 def test_a_strict_budget_counts_only_on_nodes_that_are_drained() -> None:
     def strict(procedure: str, **words: str) -> dict[str, Any]:
         arguments = with_pods(asked(procedure, **words), "web", required=2, on="w2")
