@@ -25,6 +25,14 @@
       when: not (plan.initialise or plan.restore or plan.etcd.joining or inventory_hostname in plan.joining + plan.registering)
       register: __site_compared
 
+    - name: Record the results of an unchanged node for the later plays
+      ansible.builtin.set_fact:
+        containerd_configured: {changed: false}
+        kubeadm_files: "{{ __site_compared.kubeadm_files }}"
+      # kubeadm's documents may contain secrets.
+      no_log: true
+      when: __site_compared.kubeadm_files is defined and __site_compared.differences | length == 0
+
     - name: List the hosts that need work
       quorum.kubeadm.cluster_scope:
         plan: "{{ plan }}"
@@ -332,7 +340,7 @@
       run_once: true
 
     - name: Detect drift in kubeadm's files
-      ansible.builtin.import_tasks: tasks/drift/files.yml
+      ansible.builtin.include_tasks: tasks/drift/files.yml
       when: inventory_hostname not in __site_scope.hosts.unchanged
 
     - name: Detect drift in the control plane files
@@ -342,5 +350,4 @@
       quorum.kubeadm.cluster_summary:
         plan: "{{ plan }}"
         cluster: "{{ living.cluster | default(omit) }}"
-        unchanged: "{{ __site_scope.hosts.unchanged }}"
       run_once: true

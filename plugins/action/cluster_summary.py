@@ -14,8 +14,7 @@ from ansible.utils.display import Display
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import drift_action
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_summary import summary, verify_command
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction, registered
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.drift import compare
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction
 
 COLLECTION = str(Path(__file__).resolve().parents[2])
 
@@ -33,22 +32,15 @@ def verify_as_this_run_was_started() -> str:
     return verify_command(str((arguments.get("args") or ("",))[0]), inventories, COLLECTION, os.getcwd(), vault)
 
 
-def _drift(arguments: dict[str, Any], task_vars: dict[str, Any]) -> list[str]:
-    seen = drift_action.gathered(arguments, task_vars)
-    earlier = registered(task_vars, arguments["unchanged"], "__site_compared", "kubeadm_files")
-    files = {**seen.files, **{host: result["kubeadm_files"] for host, result in earlier.items()}}
-    return compare(seen._replace(files={host: files[host] for host in seen.plan["nodes"] if host in files})).lines
-
-
 class ActionModule(ControllerAction):
     """Changes nothing, so check mode is no different."""
 
-    OPTIONS = {**drift_action.OPTIONS, "unchanged": {"type": "list", "elements": "str", "default": []}}
+    OPTIONS = drift_action.OPTIONS
 
     def work(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         plan, check_mode = arguments["plan"], self._task.check_mode
         # What has left the cluster is compared with nothing.
-        differing = _drift(arguments, task_vars) if not plan["closing"] else []
+        differing = drift_action.compared(arguments, task_vars).lines if not plan["closing"] else []
         done = summary(plan, check_mode, verify_as_this_run_was_started(), is_as_described=not differing)
         for lines, color in ((done, constants.COLOR_OK), (differing, constants.COLOR_WARN)):
             for line in lines:

@@ -41,11 +41,8 @@ def containerd_restarts(hostvars: Mapping[str, Mapping[str, Any]]) -> dict[str, 
     results = {str(host): result for host in hostvars for result in [hostvars[host].get("containerd_configured")] if result}
     plan = hostvars[next(iter(results))]["planned"]["plan"] if results else {}
     nodes = {**plan.get("nodes", {}), **plan.get("etcd_hosts", {})}
-    # A node that an earlier run has broken has the configuration of the inventory, so `site` finds it unchanged.
-    unchanged = hostvars[next(iter(results))].get("__site_scope", {}).get("hosts", {}).get("unchanged", []) if results else []
-    looked_at = [*results, *(str(host) for host in unchanged if host in nodes)]
-    members = sorted((host for host in looked_at if nodes[host]["keeps_containerd"]), key=lambda host: bool(nodes[host]["control_plane"]))
-    pending = [host for host in members if results.get(host, {}).get("changed")]
+    members = sorted((host for host in results if nodes[host]["keeps_containerd"]), key=lambda host: bool(nodes[host]["control_plane"]))
+    pending = [host for host in members if results[host].get("changed")]
     return {"pending": pending, "others": [host for host in members if pending and host not in pending]}
 
 

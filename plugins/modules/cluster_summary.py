@@ -20,13 +20,6 @@ extends_documentation_fragment:
   - quorum.kubeadm.attributes.reads
   - quorum.kubeadm.compared
   - quorum.kubeadm.internal
-options:
-  unchanged:
-    description: The hosts on which M(quorum.kubeadm.host_differences) has compared kubeadm's files, and which nothing has changed since.
-    type: list
-    elements: str
-    default: []
-    version_added: 0.7.0
 seealso:
   - module: quorum.kubeadm.cluster_reconfiguration
 """

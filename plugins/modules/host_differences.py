@@ -63,7 +63,7 @@ def answer(call: dict[str, Any], warn: Warn) -> dict[str, Any]:
     try:
         if call["module"] in PREDICTIONS:
             return {"differences": predict(call["module"], call["arguments"], warn)}
-        return {"differences": [], "kubeadm_files": answer_for(call["arguments"])}
+        return {"differences": [], "kubeadm_files": {"changed": False, **answer_for(call["arguments"])}}
     except Exception:  # pylint: disable=broad-except  # the task itself then runs, and reports the error
         return {"differences": [f'run "{call["task"]}"']}
 

@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-from ansible_collections.quorum.kubeadm.plugins.filter.containerd_restarts import containerd_restarts
 from ansible_collections.quorum.kubeadm.plugins.filter.hostvars import hosts_in_scope
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.site.scope import scope, summary
 
@@ -37,12 +36,6 @@ def test_the_last_play_has_a_host_under_any_limit():
     assert (found["nodes"], found["finish"], found["unchanged"]) == ([], ["w2"], ["w2", "w3"])
     assert hosts_in_scope({"cp1": {}, "w2": {"__site_scope": {"hosts": found}}}, "finish") == ["w2"]
     assert hosts_in_scope({"cp1": {}}, "finish") == []
-
-
-def test_containerd_is_checked_on_unchanged_members_before_another_is_restarted():
-    known = {"planned": {"plan": plan(found=living(), cluster=CLUSTER)}, "__site_scope": {"hosts": {"unchanged": ["cp1", "w1"]}}}
-    hostvars = {"cp1": known, "w1": known, "w2": {**known, "containerd_configured": {"changed": True}}}
-    assert containerd_restarts(hostvars) == {"pending": ["w2"], "others": ["w1", "cp1"]}
 
 
 def test_the_summary_groups_hosts_and_is_short():
