@@ -32,7 +32,7 @@ class ActionModule(SecretAction):
         _validation, arguments = self.validate_argument_spec(argument_spec={"file": {"type": "path", "required": True}})
         self._variables: dict[str, Any] = task_vars or {}
         self._calls: list[dict[str, Any]] = []
-        self._warnings: list[str] = []
+        self._warnings: list[Any] = []
         unpredictable = []
         try:
             scope = Scope(Path(self._task.get_path()).parent, self._variables, extra=load_extra_vars(self._loader))
@@ -41,9 +41,9 @@ class ActionModule(SecretAction):
             Display().vvv(f'cannot predict "{task}": {task.__cause__ or "it would run"}', host=self._variables["inventory_hostname"])
             unpredictable = [f'run "{task}"']
         found = self.secretly("host_differences", {**arguments, "_calls": self._calls}, self._variables) if self._calls else {"differences": []}
-        for warning in self._warnings:
-            Display().warning(warning)
-        return hidden({**result, **found, "changed": False, "differences": [*found["differences"], *unpredictable]})
+        differences, warnings = [*found["differences"], *unpredictable], [*self._warnings, *found.get("warnings", [])]
+        # A host that differs gets the warnings from the tasks themselves.
+        return hidden({**result, **found, "changed": False, "differences": differences, "warnings": [] if differences else warnings})
 
     def _call(self, call: Call) -> Mapping[str, Any]:
         module = call.module.removeprefix("quorum.kubeadm.")
@@ -73,4 +73,5 @@ class ActionModule(SecretAction):
             self._task.check_mode = check_mode
         if found.get("skipped") or (found.get("changed") and not call.reads_only):
             raise Unpredictable(call.task)
+        self._warnings += found.get("warnings", [])
         return found

@@ -41,7 +41,8 @@ def containerd_restarts(hostvars: Mapping[str, Mapping[str, Any]]) -> dict[str, 
     results = {str(host): result for host in hostvars for result in [hostvars[host].get("containerd_configured")] if result}
     plan = hostvars[next(iter(results))]["planned"]["plan"] if results else {}
     nodes = {**plan.get("nodes", {}), **plan.get("etcd_hosts", {})}
-    members = sorted((host for host in results if nodes[host]["keeps_containerd"]), key=lambda host: bool(nodes[host]["control_plane"]))
+    managed = (host for host in results if nodes[host]["keeps_containerd"] and not nodes[host].get("existing_runtime"))
+    members = sorted(managed, key=lambda host: bool(nodes[host]["control_plane"]))
     pending = [host for host in members if results[host].get("changed")]
     return {"pending": pending, "others": [host for host in members if pending and host not in pending]}
 

@@ -137,6 +137,8 @@ def test_without_the_packages_a_node_joins_again_and_keeps_what_others_have_set(
     cluster.run("site", "-vvvv", "--diff")
     assert_converged(cluster)
     assert_corrects(cluster, W3, "apt-mark unhold kubelet", "apt-mark showhold", "hold kubelet")
+    assert_corrects(cluster, W3, "systemctl stop kubelet", "systemctl is-active kubelet", "start and enable kubelet.service")
+    client.wait_for_pods()
     assert_login_is_hidden(cluster)
 
     client.kubectl("label", "node", "w1", "theirs=stays")

@@ -38,7 +38,8 @@ def scope(plan: Mapping[str, Any], run: Sequence[str], differences: Mapping[str,
     return Scope(
         network=among(working | testing, plan["ways"], plan["package_managers"], plan["vrrp_tests"]),
         nodes=among(working, machines),
-        endpoint=among(working, plan["unnamed"], plan["proxies"], plan["reporters"], [plan["primary"]]),
+        # Without proxies the play costs nothing, and may have a notice.
+        endpoint=among(working if plan["proxies"] else {*working, plan["primary"]}, plan["unnamed"], plan["proxies"], plan["reporters"], [plan["primary"]]),
         # The last play also has the tasks for the whole cluster, so it needs a host.
         finish=among(working | control_planes, machines) or machines[:1],
         unchanged=[host for host in run if host not in working],

@@ -21,9 +21,10 @@ class ActionModule(host_differences.ActionModule):
     def secretly(self, module, arguments, task_vars):
         self.asked = getattr(self, "asked", [])
         if module == "host_differences":
-            return {"differences": sorted({*self.asked, *(call["module"] for call in arguments["_calls"])})}
+            return {"differences": [], "asked": sorted({*self.asked, *(call["module"] for call in arguments["_calls"])})}
         self.asked.append(module.rpartition(".")[2] + ("" if self._task.check_mode else " for real"))
-        return {"changed": module == "host_firewall" and task_vars["inventory_hostname"] == "cp3", "missing": False}
+        firewall = module == "host_firewall"
+        return {"changed": firewall and task_vars["inventory_hostname"] == "cp3", "missing": False, "warnings": ["ufw is disabled"] * firewall}
 """
 EL = {"id": "rocky", "version_id": "9.6", "packages": "rpm"}
 
@@ -53,11 +54,12 @@ def test_which_modules_members_are_compared_by(tmp_path):
     (shipped,) = (play for play in read(ROOT / "playbooks/site.yml") if play["name"] == "Compare the hosts with the plan")
     tasks = [
         {"listing": {"file": str(ROOT / "playbooks/tasks/site/compared.yml")}, "register": "found_there"},
-        {"debug": {"msg": "{{ inventory_hostname }}: {{ found_there.differences | join(', ') }}."}},
+        {"debug": {"msg": "{{ inventory_hostname }}: {{ (found_there.differences or found_there.asked) | join(', ') }}."}},
     ]
     (tmp_path / "play.yml").write_text(yaml.safe_dump([{**shipped, "hosts": "all", "tasks": tasks}]))
     done = run_in(tmp_path, "ansible-playbook", "play.yml", "-i", "hosts.json", "-e", "@plan.json", "-c", "local", "-vvv")
     assert done.returncode == 0, done.stdout + done.stderr
+    assert "ufw is disabled" in done.stderr
     for line in (
         "cp1: apt_packages, apt_source, command for real, config_files, find, host_firewall, kubeadm_files, node_settings.",
         "cp2: command for real, config_files, find, host_firewall, kubeadm_files, node_settings, yum_repository.",

@@ -195,6 +195,8 @@ def test_only_members_wait_for_their_restart_and_workers_go_first() -> None:
 
     assert restarts("cp1", "w2", "w3") == {"pending": ["w2", "cp1"], "others": ["w1", "cp2", "cp3"]}
     assert restarts("w3") == containerd_restarts({}) == {"pending": [], "others": []}
+    planned["plan"]["nodes"]["w1"]["existing_runtime"] = "unix:///run/crio/crio.sock"
+    assert restarts("w2")["others"] == ["cp1", "cp2", "cp3"]
 
 
 def test_site_restarts_containerd_on_one_member_at_a_time() -> None:

@@ -25,6 +25,10 @@ def test_only_a_host_that_differs_needs_work():
     assert (found["nodes"], found["endpoint"], found["finish"]) == (["cp2"], ["cp2"], list(CONTROL_PLANES))
 
 
+def test_the_notice_of_a_cluster_without_an_endpoint_has_a_host():
+    assert scope({**plan(found=living(), cluster=CLUSTER), "proxies": {}}, SIX, UNCHANGED)["endpoint"] == ["cp1"]
+
+
 def test_unchanged_hosts_still_test_the_ports_of_a_new_one():
     found = scope(plan(found=living("w3"), cluster=CLUSTER), SIX, {host: [] for host in SIX[:-1]})
     assert found["nodes"] == ["w3"]
