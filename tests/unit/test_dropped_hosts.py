@@ -32,6 +32,7 @@ VARIABLES = {
     "ansible_python_interpreter": "python3",
     "ansible_pipelining": True,
     "planned": {"plan": PLAN},
+    "__site_scope": {"hosts": {"finish": ["cp1", "w1", "w2"]}},
     "procedure": "remove_node",
     "walk": {"visits": {"nodes": ["cp1"]}},
     "visit_began": 1,

@@ -47,7 +47,7 @@ def test_every_included_file_exists_and_every_task_file_is_included() -> None:
     """A syntax check follows no dynamic include."""
     targets = {target: path for path in FILES for task in tasks(read(path)) for target in included(path, task)}
     assert {target: path for target, path in targets.items() if not target.is_file()} == {}
-    assert set(ROOT.glob("playbooks/tasks/**/*.yml")) - set(targets) == set()
+    assert set(ROOT.glob("playbooks/tasks/**/*.yml")) - set(targets) == {ROOT / "playbooks/tasks/site/compared.yml"}, "host_differences reads that one"
 
 
 def test_what_an_assertion_would_say_can_be_said_while_it_holds() -> None:
@@ -114,8 +114,7 @@ def holds(condition: str, **variables: Any) -> bool:
 @pytest.mark.parametrize("restore", [None, {"path": "/srv/a.tar"}])
 def test_only_a_restore_brings_members_to_another_version(restore: dict[str, str] | None) -> None:
     """The role refuses it else, and a snapshot from before an upgrade would be of no use."""
-    plays = yaml.safe_load((ROOT / "playbooks/site.yml").read_text(encoding="utf-8"))
-    (task,) = [task for play in plays for task in tasks(play.get("tasks", [])) if task.get("ansible.builtin.import_tasks") == "tasks/nodes/kubernetes.yml"]
+    (task,) = [task for task in read(ROOT / "playbooks/tasks/site/install.yml") if task.get("ansible.builtin.import_tasks") == "../nodes/kubernetes.yml"]
     assert holds(task.get("vars", {}).get("version_change", "false"), plan={"restore": restore}) is (restore is not None)
 
 

@@ -64,6 +64,9 @@ class TaskWalk:
     def _load(self, path: Path) -> Any:
         return self._loader.load_from_file(str(path), unsafe=True, trusted_as_template=True)
 
+    def _variables_of(self, path: Path) -> Task:
+        return self._load(path) if path.exists() else {}
+
     def _tasks(self, tasks: Iterable[Task], scope: Scope) -> None:
         for task in tasks:
             try:
@@ -103,7 +106,7 @@ class TaskWalk:
     def _role(self, name: str, tasks_from: str, scope: Scope, templar: Templar) -> None:
         """A role gets only the variables with its prefix, as values: every template lookup copies all variables, and the plan grows with the cluster."""
         role = ROLES / name.removeprefix("quorum.kubeadm.")
-        defaults, own = (self._load(path) if path.exists() else {} for path in (role / "defaults/main.yml", role / "vars/main.yml"))
+        defaults, own = self._variables_of(role / "defaults/main.yml"), self._variables_of(role / "vars/main.yml")
         outside = templar.available_variables
         given = resolved(outside, (key for key in outside if key.lstrip("_").startswith(f"{role.name}_")), templar.template)
         variables = {**defaults, **given, **own, **{key: value for key, value in given.items() if key in scope.parameters or key in scope.extra}}

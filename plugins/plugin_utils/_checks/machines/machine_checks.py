@@ -318,7 +318,7 @@ def check_way_to_services(situation: Situation) -> Iterator[Problem]:
 def check_same_network(situation: Situation) -> Iterator[Problem]:
     """A default route through another network than that of the others, such as that of a management network, gives a node an address there."""
     chosen = {host.host: host.network for host in situation.nodes if host.found and host.network and not host.inputs.node_address}
-    common, count = (Counter(chosen.values()).most_common(1) or [(None, 0)])[0]
+    common, count = Counter(chosen.values()).most_common(1)[0] if chosen else (None, 0)
     for host, _found in _newcomers(situation) if count > 1 else ():
         there = next((address for _name, address, network in host.networks() if network == common and address != situation.endpoint_address), None)
         if host.host in chosen and host.network != common and there:
