@@ -796,3 +796,35 @@ releases:
         name: with_etcd_hosts
         namespace: null
     release_date: '2026-12-26'
+  0.7.0:
+    changes:
+      bugfixes:
+      - kubernetes - starts the stopped kubelet of a member that was installed from
+        packages, as it does with a bundle.
+      minor_changes:
+      - The time for a plan grows with the number of nodes, and no longer with its
+        square.
+      - cluster_info - lists at most 20 ``destinations`` for the pods of a PodDisruptionBudget
+        on a node.
+      - pod_probe - tests fewer connections from each pod above 50 nodes, and stops
+        after 100 failures.
+      - site - compares each member with the plan in one task, prints what differs,
+        and runs the roles only on hosts that differ.
+      - verify - names at most 20 hosts in one list.
+      release_summary: Hosts that match the inventory take no part in most plays of
+        ``site``.
+    fragments:
+    - unchanged-hosts.yml
+    modules:
+    - description: List the hosts that need work
+      name: cluster_scope
+      namespace: ''
+    - description: Find what a task file would change on a host
+      name: host_differences
+      namespace: ''
+    plugins:
+      filter:
+      - description: Return the hosts that need the work of a play
+        name: hosts_in_scope
+        namespace: null
+    release_date: '2026-12-27'

@@ -14,7 +14,8 @@ author: Quorum contributors (@quorum)
 description:
   - Creates a namespace C(quorum-verify-...) with one small pod on each node, assigned by node name regardless of taints. The pods connect to each other,
     resolve a Service through the cluster's DNS and connect to it. The namespace is then deleted.
-  - With up to six nodes, every pod tests every other pod. In a larger cluster, each tests the next five.
+  - With up to six nodes, every pod tests every other pod. In a larger cluster, each tests the next five, and above 50 nodes fewer, down to one.
+  - After 100 failures, the remaining connections are not tested until some of these succeed.
   - Failed connections are retried for O(settle) seconds. Problems are reported in the result and do not fail the task, even if no pod can be created.
   - Deletes the namespaces of interrupted tests when they are older than 15 minutes.
   - Runs on a control plane and uses the local API server, so the test does not depend on the endpoint.

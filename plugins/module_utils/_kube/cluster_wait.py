@@ -21,6 +21,8 @@ PAUSE = 0.3
 # Seconds for a question after the deadline; on a slow machine kubectl needs several to start.
 LATE = 20
 NAMES = re.compile(r" restarting failed container=\S+ pod=\S+")
+# kubectl sends one request for each object that it is given by name. More Nodes than this are listed instead.
+NAMED_NODES = 20
 SHOWN_EVENTS = 3
 SHOWN_LINES = 3
 
@@ -47,14 +49,15 @@ def pending(targets: Iterable[Reference], documents: Iterable[KubernetesObject])
 
 
 def read(kubectl: Kubectl, targets: Sequence[Reference]) -> List[Pending]:
-    """One look at all of them, with one call."""
-    if not targets:
-        return []
+    """One look at all of them."""
+    many_nodes = sum(target.kind == "Node" for target in targets) > NAMED_NODES
     asked = [
         {"apiVersion": API_VERSIONS[kind], "kind": kind, "metadata": {"name": name, **({"namespace": namespace} if namespace else {})}}
         for kind, namespace, name, _group in targets
+        if kind != "Node" or not many_nodes
     ]
-    return pending(targets, kubectl.objects("get", "--ignore-not-found", "-f", "-", stdin=as_list(asked)))
+    named = kubectl.objects("get", "--ignore-not-found", "-f", "-", stdin=as_list(asked)) if asked else []
+    return pending(targets, [*named, *(kubectl.pages("/api/v1/nodes") if many_nodes else ())])
 
 
 def counts(targets: Sequence[Reference], missing: Sequence[Pending]) -> Dict[Hashable, int]:
@@ -97,7 +100,7 @@ def watch(missing: Sequence[Pending], seconds: float) -> List[str]:
         return ["wait", "--for=create", timeout, *absent.arguments]
     nodes = [f"node/{entry.target.name}" for entry in missing if entry.target.kind == "Node"]
     if nodes:
-        return ["wait", "--for=condition=Ready", timeout, *nodes]
+        return ["wait", "--for=condition=Ready", timeout, *nodes[:NAMED_NODES]]
     return ["rollout", "status", timeout, *missing[0].target.arguments]
 
 

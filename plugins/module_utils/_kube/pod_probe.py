@@ -22,6 +22,10 @@ PREFIX = "quorum-verify-"
 PORT = 8080
 # The full mesh of six nodes; beyond that every node still tries five others and is tried by five.
 NEIGHBOURS = 5
+# Each connection is one `kubectl exec`. Where there would be more, a pod has fewer neighbours, but at least one.
+CONNECTIONS = 250
+# Each failure may take a timeout, so a broken network of 1,000 nodes would take an hour.
+ENOUGH_FAILURES = 100
 SIDE_BY_SIDE = 4
 CONNECT = 3
 # Name look-up (Go's resolver gives up after 10 s), the connection, and the start of kubectl and agnhost on a slow machine.
@@ -116,10 +120,11 @@ def read_pods(documents: Iterable[KubernetesObject]) -> List[Pod]:
 def pairs(pods: Sequence[Pod]) -> List[Target]:
     """Who reaches for whom: each pod for the addresses of the next few in a ring."""
     running = [pod for pod in pods if pod.addresses]
+    neighbours = min(len(running) - 1, NEIGHBOURS, max(1, CONNECTIONS // max(1, len(running))))
     return [
         Target(source, other.node, _with_port(address, PORT))
         for position, source in enumerate(running)
-        for step in range(1, min(len(running) - 1, NEIGHBOURS) + 1)
+        for step in range(1, neighbours + 1)
         for other in [running[(position + step) % len(running)]]
         for address in other.addresses
     ]
@@ -183,17 +188,32 @@ def try_all(
     clock: Callable[[], float] = time.monotonic,
     sleep: Callable[[float], None] = time.sleep,
 ) -> List[Tuple[Target, str]]:
-    """Each target with its error, or nothing; those that fail are tried again while the cluster may still be settling."""
+    """Each target with its error, or nothing; those that fail are tried again while the cluster may still be settling.
+
+    After ENOUGH_FAILURES the remaining targets wait for the next round, and are left out if it never reaches them.
+    """
+    errors: Dict[int, str] = {}
+    failures: List[int] = []
+
+    def try_one(position: int) -> None:
+        if len(failures) < ENOUGH_FAILURES:
+            errors[position] = connect(targets[position])
+            if errors[position]:
+                failures.append(position)
+
     waiting = list(range(len(targets)))
-    results = [""] * len(targets)
+    deadline = Deadline(settle, clock)
     with ThreadPoolExecutor(SIDE_BY_SIDE) as pool:
-        for _attempt in attempts(Deadline(settle, clock), PAUSE, sleep):
-            for position, error in zip(waiting, pool.map(connect, [targets[position] for position in waiting])):
-                results[position] = error
-            waiting = [position for position in waiting if results[position]]
+        for attempt in attempts(deadline, PAUSE, sleep):
+            failures.clear()
+            list(pool.map(try_one, waiting))
+            waiting = [position for position in waiting if errors.get(position) != ""]
             if not waiting:
                 break
-    return list(zip(targets, results))
+            if attempt == 1:
+                # In a large cluster, the first round alone takes longer.
+                deadline.renew()
+    return [(targets[position], errors[position]) for position in sorted(errors)]
 
 
 def remove(kubectl: Kubectl, namespace: str) -> None:

@@ -15,6 +15,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.drift import
 
 BELOW = "\n    "
 
+SHOWN_NAMES = 20
 NOT_CHECKED = "not checked, because no control plane answers"
 
 ByHost = Mapping[str, Mapping[str, Any]]
@@ -103,7 +104,8 @@ def _needs_cluster(name: str) -> Callable[[Callable[[Evidence], Check]], Callabl
 
 
 def _listed(names: Iterable[str]) -> str:
-    return ", ".join(names)
+    texts = list(names)
+    return ", ".join(texts[:SHOWN_NAMES]) + (f" and {len(texts) - SHOWN_NAMES} more" if len(texts) > SHOWN_NAMES else "")
 
 
 def _is_member(found: Mapping[str, Any] | None) -> bool:

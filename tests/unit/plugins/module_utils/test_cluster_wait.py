@@ -368,3 +368,24 @@ def test_nodes_that_become_ready_one_after_the_other_are_progress() -> None:
 
     answers = Answers(*([node(number, number < ready) for number in range(10)] for ready in range(11)), seconds=30, event_after=20)
     assert wait(answers.kubectl, [Reference("Node", "", f"w{number}") for number in range(10)], answers.sleep) == []
+
+
+def test_many_nodes_are_listed_and_not_requested_one_by_one():
+    nodes = [{**READY_NODE, "metadata": {"name": f"n{number}"}} for number in range(99)]
+    proxy = Reference("DaemonSet", "kube-system", "kube-proxy")
+    named = []
+
+    def run(argv, stdin, _seconds):
+        if "--raw" in argv:
+            return Result(0, json.dumps({"kind": "NodeList", "items": nodes}), "")
+        named.extend(item["kind"] for item in json.loads(stdin)["items"])
+        return Result(0, json.dumps(READY_DAEMON), "")
+
+    missing = read(Kubectl("/admin.conf", Deadline(30), run), [proxy, *(Reference("Node", "", f"n{number}") for number in range(100))])
+    assert [(entry.target.name, entry.reason) for entry in missing] == [("n99", "does not exist")]
+    assert named == ["DaemonSet"]
+
+
+def test_only_some_of_many_nodes_are_watched():
+    missing = [Pending(Reference("Node", "", f"n{number}"), "not ready", READY_NODE) for number in range(100)]
+    assert watch(missing, 5)[3:] == [f"node/n{number}" for number in range(20)]

@@ -243,3 +243,37 @@ def test_pods_are_waited_for_again_when_the_watch_breaks() -> None:
     answers.run = lambda argv, *rest: late.pop() if late and argv[3:5] == ["get", "pods"] else whole(argv, *rest)
     assert [pod["error"] for pod in answers.probe()["pods"]] == ["", ""]
     assert [call[0] for call in answers.calls].count("wait") == 2
+
+
+@pytest.mark.parametrize(("count", "tried"), [(51, 204), (125, 250), (1000, 1000)])
+def test_a_large_cluster_has_fewer_connections_but_every_node_takes_part(count, tried):
+    there = [Pod(f"n{number}", f"probe-{number}", [f"10.{number // 256}.{number % 256}.1"], "") for number in range(count)]
+    targets = pairs(there)
+    assert len(targets) == tried
+    assert {target.source.node for target in targets} == {target.node for target in targets} == {pod.node for pod in there}
+
+
+def slow_network(failures_of_each, count=1000):
+    """Try targets of which each failure takes a second."""
+    targets = [Target(Pod(f"n{number}", "", [], ""), "", "x:1") for number in range(count)]
+    spent, tried = [], []
+
+    def connect(target):
+        tried.append(target.source.node)
+        failed = tried.count(target.source.node) <= failures_of_each(int(target.source.node[1:]))
+        spent.append(int(failed))
+        return "TIMEOUT" if failed else ""
+
+    return [error for _target, error in try_all(targets, connect, 30, lambda: sum(spent), spent.append)], len(tried)
+
+
+def test_a_broken_network_is_not_tested_to_its_end():
+    errors, tried = slow_network(lambda _number: 10**6)
+    assert set(errors) == {"TIMEOUT"}
+    assert 100 <= len(errors) < 110
+    assert tried < 220
+
+
+def test_failures_of_a_long_first_round_are_retried_and_the_rest_is_tested_then():
+    errors, _tried = slow_network(lambda number: int(number < 110))
+    assert errors == [""] * 1000

@@ -601,3 +601,9 @@ def test_evidence_is_only_read() -> None:
     world: Mapping[str, Any] = healthy()._asdict()
     verify(Evidence(**world))
     assert world == healthy()._asdict()
+
+
+def test_a_long_list_of_nodes_is_cut():
+    world = healthy()
+    world.cluster["nodes"] += [{**world.node("w3"), "name": f"s{number}"} for number in range(1, 101)]
+    assert next(check for check in world.verdict() if check.name == NAMES[2]).detail.endswith("s19, s20 and 80 more")
