@@ -1,5 +1,5 @@
 ---
-# Six local containers with systemd and SSH, created by `make demo`. There is nothing to edit here.
+# Six local containers with systemd and SSH, created by `make demo`.
 control_planes:
   hosts:
     cp1: {ansible_host: 198.18.64.11}
