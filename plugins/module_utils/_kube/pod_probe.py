@@ -20,7 +20,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl impor
 LABEL = "quorum.kubeadm/probe"
 PREFIX = "quorum-verify-"
 PORT = 8080
-# The full mesh of six nodes; beyond that every node still tries five others and is tried by five.
+# The full mesh of six nodes.
 NEIGHBOURS = 5
 # Each connection is one `kubectl exec`. Where there would be more, a pod has fewer neighbours, but at least one.
 CONNECTIONS = 250
