@@ -13,6 +13,7 @@ from typing import NamedTuple
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import Groups
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import abridged
 
 # What others call these groups: Kubespray, k3s-ansible, and older guides of kubeadm.
 OTHER_NAMES = {
@@ -51,7 +52,7 @@ def meant(name: str) -> str | None:
 
 
 def _shown(hosts: Sequence[str]) -> str:
-    return ", ".join(hosts[:6]) + (f" and {len(hosts) - 6} more" if len(hosts) > 6 else "")
+    return abridged(hosts, 6)
 
 
 def _renaming(groups: Mapping[str, Sequence[str]]) -> str:

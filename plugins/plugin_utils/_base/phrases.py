@@ -14,6 +14,11 @@ def listed(names: Iterable[str]) -> str:
     return " and ".join([", ".join(texts[:-1]), texts[-1]] if len(texts) > 1 else texts)
 
 
+def abridged(names: Sequence[str], shown: int) -> str:
+    """`a, b`, or `a, b and 3 more`."""
+    return ", ".join(names[:shown]) + (f" and {len(names) - shown} more" if len(names) > shown else "")
+
+
 def shortened(ca_hash: str | None) -> str:
     """A CA's hash as far as a person compares it."""
     return f"CA {ca_hash[:23]}…" if ca_hash else "no CA"

@@ -11,6 +11,7 @@ from types import MappingProxyType
 from typing import Any, NamedTuple
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import MEMBER_STATES
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import abridged
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.drift import Drift
 
 BELOW = "\n    "
@@ -104,8 +105,7 @@ def _needs_cluster(name: str) -> Callable[[Callable[[Evidence], Check]], Callabl
 
 
 def _listed(names: Iterable[str]) -> str:
-    texts = list(names)
-    return ", ".join(texts[:SHOWN_NAMES]) + (f" and {len(texts) - SHOWN_NAMES} more" if len(texts) > SHOWN_NAMES else "")
+    return abridged(list(names), SHOWN_NAMES)
 
 
 def _is_member(found: Mapping[str, Any] | None) -> bool:
