@@ -138,7 +138,7 @@
     - name: Check that no host has failed
       ansible.builtin.import_tasks: tasks/nodes/none_failed.yml
 
-- name: Initialise the cluster
+- name: Initialise the cluster unless it exists
   hosts: "{{ hostvars | default({}) | quorum.kubeadm.with_etcd_hosts('control_planes') }}"
   gather_facts: false
   any_errors_fatal: true

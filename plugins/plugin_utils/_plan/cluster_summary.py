@@ -53,12 +53,15 @@ def summary(plan: Mapping[str, Any], check_mode: bool, verify: str, is_as_descri
     # A control plane that others have built need not have root's copy.
     new = [*([plan["primary"]] if plan["initialise"] else []), *control_planes]
     place = f"/root/.kube/config on {', '.join(new)}" if new else f"/etc/kubernetes/admin.conf on {', '.join(serving)}"
-    kubeconfig = inputs["fetch_kubeconfig_to"] or f"{place}; set cluster_fetch_kubeconfig_to for a copy here"
+    fetched = inputs["fetch_kubeconfig_to"]
+    if os.path.isabs(fetched) and "/../" in fetched:
+        fetched = os.path.realpath(fetched)
+    kubeconfig = fetched or f"{place}; set cluster_fetch_kubeconfig_to for a copy here"
     done = "is built" if plan["initialise"] else "has grown" if plan["joining"] else "is complete again"
     heading = f"{cluster} {'is restored' if plan['restore'] else done}"
     waiting = "; its nodes are NotReady until you bring up a pod network" if plan["initialise"] else "; new nodes are Ready once your pod network runs there"
     ready = waiting if inputs["pod_network"] == "none" else ", and every node of this run is Ready"
     return [
         f"Done: {heading}{ready}.",
-        *aligned([*rows, (["kubeconfig"], kubeconfig), (["verify it by"], verify)]),
+        *aligned([*rows, (["kubeconfig"], kubeconfig), (["to verify it"], verify)]),
     ]

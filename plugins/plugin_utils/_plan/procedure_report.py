@@ -197,7 +197,7 @@ def doubts(client: str, records: Sequence[Record]) -> Iterator[str]:
 
 def lines(found: Costs) -> list[str]:
     """The costs as they are printed: a table, a row for each visit, and the totals in one sentence."""
-    heads = ("", "node", "took", "requests", "lost", "lost twice", "slowest", "writes paused", "watch stalled", "service lost", "lost twice")
+    heads = ("", "node", "took", "requests", "failed", "failed twice", "slowest", "writes paused", "watch stalled", "service failed", "failed twice")
 
     def cells(one: Cost) -> tuple[str, ...]:
         took = f"{one['took']:.0f} s"

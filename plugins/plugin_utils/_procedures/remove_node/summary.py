@@ -46,17 +46,17 @@ def summary(situation: Situation) -> list[str]:
     ]
 
 
-def kept_on_machines(situation: Situation, control_planes: bool) -> str:
-    """What stays on machines that are cleaned; `control_planes`: whether there is one among them."""
+def kept_on_machines(situation: Situation, control_planes: bool, etcd_hosts: bool = False) -> str:
+    """What stays on machines that are cleaned, by whether there are control planes or dedicated etcd hosts among them."""
     programs = [] if situation.said("remove_packages") else ["containerd with its images", "the programs of Kubernetes"]
     logs = f"logs in /var/log/pods{f' and {AUDIT_LOGS}' if situation.inputs.audit_log and control_planes else ''}"
-    return ", ".join([*programs, logs, "snapshots of etcd"])
+    return ", ".join([*programs, logs, *(["snapshots of etcd"] if control_planes or etcd_hosts else [])])
 
 
 def closing(situation: Situation) -> list[str]:
     """What is said at the end of a run that took nodes out of their cluster."""
-    inputs, kept = situation.inputs, kept_on_machines(situation, any(host.control_plane for host in situation.leaving))
-    leaving = in_order(situation)
+    inputs, leaving = situation.inputs, in_order(situation)
+    kept = kept_on_machines(situation, any(host.control_plane for host in leaving), any(host.etcd_only for host in leaving))
     if not leaving:
         # The run that was killed has said nothing, and nobody knows any more what the node was.
         names = ", ".join(situation.request.removed)

@@ -15,6 +15,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certific
     is_due,
 )
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.expired_nodes import _members, expired
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.visits import all_hosts
 
@@ -26,6 +27,17 @@ def _is_renewed(certificate: Certificate, situation: Situation) -> bool:
     return certificate["name"] in RENEWED_BY_KUBEADM or (certificate["name"] == KUBELET_SERVER and certificate["path"] != f"/{SIGNED_BY_CLUSTER}")
 
 
+def renewable(host: Host, situation: Situation) -> list[Certificate]:
+    return [one for one in host.found["certificates"] if _is_renewed(one, situation)] if host.found else []
+
+
+def due(host: Host, situation: Situation) -> list[str]:
+    """The names of the certificates that a visit renews without renew_all."""
+    now = situation.request.now
+    client = [KUBELET_CLIENT] if host.control_plane and KUBELET_CLIENT in host.expired(now) else []
+    return [*(one["name"] for one in renewable(host, situation) if is_due(one, now)), *client]
+
+
 def todo(situation: Situation) -> list[str]:
     """The other nodes on which a certificate is due or a component has not read its new one; all of them where the user says so.
 
@@ -33,16 +45,6 @@ def todo(situation: Situation) -> list[str]:
     """
     if not situation.course.serving:
         return []
-    away, now, every = expired(situation), situation.request.now, situation.said("renew_all")
-    return [
-        host.host
-        for host in _members(situation)
-        if host.found
-        and host.host not in all_hosts(away)
-        and (
-            every
-            or host.found["outdated_components"]
-            or any(is_due(one, now) for one in host.found["certificates"] if _is_renewed(one, situation))
-            or (host.control_plane and KUBELET_CLIENT in host.expired(now))
-        )
-    ]
+    away, every = all_hosts(expired(situation)), situation.said("renew_all")
+    members = [host for host in _members(situation) if host.host not in away]
+    return [host.host for host in members if host.found and (every or host.found["outdated_components"] or due(host, situation))]

@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import TAKEOVER, WALKS, Procedure
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.renew_certificates import checks, plan
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.renew_certificates import checks, plan, summary
 
 RENEW_CERTIFICATES = Procedure(
     name="renew_certificates",
@@ -23,4 +23,6 @@ RENEW_CERTIFICATES = Procedure(
     checks=(checks.check_authorities,),
     refuses_clock=checks.signs_too_early,
     todo=plan.todo,
+    notes=summary.notes,
+    summary=summary.summary,
 )

@@ -9,7 +9,8 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, NamedTuple, Optional
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.balancer import Backend
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import BELOW, Check
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import abridged
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import BELOW, Check, _listed
 
 
 class Evidence(NamedTuple):
@@ -106,10 +107,6 @@ def judge(evidence: Evidence) -> Verdict:
     return Verdict(checks, failure, warning, backed)
 
 
-def _listed(names: Iterable[str]) -> str:
-    return ", ".join(names)
-
-
 def _several(problems: Sequence[str]) -> str:
     return problems[0] if len(problems) == 1 else "".join(f"{BELOW}{problem}" for problem in problems)
 
@@ -171,8 +168,7 @@ def _line(evidence: Evidence, one: Backed) -> Check:
     if one.reached is not False:
         parts.append(f"hairpin {one.hairpin}")
     if one.checks is not None:
-        more = f" and {len(one.checks) - 4} more" if len(one.checks) > 4 else ""
-        parts.append(f"health checks from {_listed(one.checks[:4])}{more}" if one.checks else "no health check arrived")
+        parts.append(f"health checks from {abridged(one.checks, 4)}" if one.checks else "no health check arrived")
     return Check(f"{one.name} ({one.address}:{evidence.backend_port})", one.reached, "; ".join(parts))
 
 

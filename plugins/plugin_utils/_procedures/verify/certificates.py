@@ -54,8 +54,9 @@ def _certificates(evidence: Evidence) -> Iterator[Check]:
     due = [one for one in every if is_due(one[1], evidence.now) and one not in urgent]
     rest = [one for one in every if one not in urgent and one not in due]
     rows = [*_time_left(urgent, evidence.now, advise=True), *_time_left(due, evidence.now, advise=True), *_time_left(rest, evidence.now)]
-    detail = "".join(f"{BELOW}{row}" for row in rows)
-    yield Check(f"No certificate expires within {URGENT.days} days", not urgent, detail, warning=bool(due) and not urgent)
+    warning = bool(due) and not urgent
+    detail = ("but some are due for renewal" if warning else "") + "".join(f"{BELOW}{row}" for row in rows)
+    yield Check(f"No certificate expires within {URGENT.days} days", not urgent, detail, warning=warning)
 
 
 def _time_left(certificates: Iterable[tuple[str, Certificate]], now: datetime, advise: bool = False) -> Iterator[str]:
@@ -65,10 +66,10 @@ def _time_left(certificates: Iterable[tuple[str, Certificate]], now: datetime, a
         days = max(time_left(certificate, now).days, EXPIRED) if certificate["not_after"] else UNREADABLE
         rows.setdefault(days, {}).setdefault(certificate["name"], []).append(host)
     for days, having in sorted(rows.items()):
-        together: dict[str, list[str]] = {}
+        together: dict[tuple[str, ...], list[str]] = {}
         for name, hosts in having.items():
-            together.setdefault(_listed(dict.fromkeys(hosts)), []).append(name)
-        names = "; ".join(f"{_listed(names)} on {hosts}" for hosts, names in together.items())
+            together.setdefault(tuple(dict.fromkeys(hosts)), []).append(name)
+        names = "; ".join(f"{_listed(names)} on {_listed(hosts)}" for hosts, names in together.items())
         said = {UNREADABLE: "cannot be read", EXPIRED: "expired"}.get(days, f"{days} day{'' if days == 1 else 's'} left")
         advice = [word for word, concerned in ADVICE.items() if advise and any((name in AUTHORITIES) is concerned for name in having)]
         yield f"{said}: {names}" + (f" ({'; '.join(advice)})" if advice else "")

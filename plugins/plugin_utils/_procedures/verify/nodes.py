@@ -99,7 +99,8 @@ def _ports(evidence: Evidence) -> Iterator[Check]:
 def _tokens(evidence: Evidence) -> Check:
     ours = [token["id"] for token in evidence.cluster["bootstrap_tokens"] if token["ours"]]
     problems = [f"{_listed(ours)}: left by an interrupted run; the next run of quorum.kubeadm.site deletes it"] if ours else []
-    return _judge("No bootstrap token of this collection remains", problems, f"{len(evidence.cluster['bootstrap_tokens'])} of others")
+    others = len(evidence.cluster["bootstrap_tokens"])
+    return _judge("No bootstrap token of this collection remains", problems, f"{others} created by others" if others else "the cluster has none")
 
 
 def _encryption(evidence: Evidence) -> Iterator[Check]:

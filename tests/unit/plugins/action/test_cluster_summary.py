@@ -31,9 +31,9 @@ PLAN: dict[str, Any] = {
 @pytest.mark.parametrize(
     ("options", "line"),
     [
-        (["-i", "cp1,"], "  verify it by  ansible-playbook quorum.kubeadm.verify -i cp1,"),
-        (["-i", "hosts"], "  verify it by  ansible-playbook quorum.kubeadm.verify -i hosts"),
-        (["-i", "hosts", "--vault-pass-file=hosts"], "  verify it by  ansible-playbook quorum.kubeadm.verify -i hosts --vault-password-file={directory}/hosts"),
+        (["-i", "cp1,"], "  to verify it  ansible-playbook quorum.kubeadm.verify -i cp1,"),
+        (["-i", "hosts"], "  to verify it  ansible-playbook quorum.kubeadm.verify -i hosts"),
+        (["-i", "hosts", "--vault-pass-file=hosts"], "  to verify it  ansible-playbook quorum.kubeadm.verify -i hosts --vault-password-file={directory}/hosts"),
         (
             ["-i", "hosts", "--check"],
             "Checked: nothing was changed. A run would do what the plan says, and make the changes shown above.",

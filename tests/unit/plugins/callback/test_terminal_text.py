@@ -51,7 +51,7 @@ def test_the_clock():
         ["- w1: is not Ready; see", "  `kubectl describe node w1`"],
         ["  endpoint  api.lab, port 8443:", "            a virtual IP"],
         ["[WARNING]: the clock of w1 is", "           two seconds late"],
-        ["  verify it by  ansible-playbook quorum.kubeadm.verify -i hosts"],
+        ["  to verify it  ansible-playbook quorum.kubeadm.verify -i hosts"],
     ],
 )
 def test_a_line_continues_below_its_text_and_keeps_commands_whole(lines):

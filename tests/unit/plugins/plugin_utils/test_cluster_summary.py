@@ -44,13 +44,18 @@ def test_a_cluster_that_was_built() -> None:
         "  cp2, cp3      joined as control planes",
         "  w1, w2        joined as workers",
         "  kubeconfig    /root/.kube/config on cp1, cp2, cp3; set cluster_fetch_kubeconfig_to for a copy here",
-        "  verify it by  ansible-playbook quorum.kubeadm.verify -i inventory",
+        "  to verify it  ansible-playbook quorum.kubeadm.verify -i inventory",
     ]
 
 
 def test_roots_kubeconfig_is_named_only_where_the_run_has_written_it() -> None:
     assert summary(plan(joining_control_planes=["cp3"]), False, COMMAND)[2].startswith("  kubeconfig    /root/.kube/config on cp3; ")
     assert summary(plan(joining_workers=["w2"]), False, COMMAND)[2].startswith("  kubeconfig    /etc/kubernetes/admin.conf on cp1, cp2, cp3; ")
+
+
+def test_the_path_of_the_kubeconfig_has_no_detour() -> None:
+    fetched = plan(joining_workers=["w2"], inputs={"fetch_kubeconfig_to": "/home/me/inventory/../kubeconfig", "pod_network": "none"})
+    assert summary(fetched, False, COMMAND)[2] == "  kubeconfig    /home/me/kubeconfig"
 
 
 def test_a_cluster_that_has_grown() -> None:

@@ -50,10 +50,10 @@ def test_nothing_lost() -> None:
     assert found["visits"][0]["writes_paused"] == pytest.approx(0.5)
     assert (found["clients"], found["silent"], found["doubts"]) == (["w1", "w2"], [], [])
     assert lines(found) == [
-        "   node    took  requests  lost  lost twice  slowest  writes paused  watch stalled",
-        "✓  cp2     10 s       100     0           0   0.02 s         0.50 s         0.01 s",
-        "✓  cp1      8 s        80     0           0   0.02 s         0.50 s         0.01 s",
-        "✓  w1, w2   9 s        90     0           0   0.02 s         0.50 s         0.01 s",
+        "   node    took  requests  failed  failed twice  slowest  writes paused  watch stalled",
+        "✓  cp2     10 s       100       0             0   0.02 s         0.50 s         0.01 s",
+        "✓  cp1      8 s        80       0             0   0.02 s         0.50 s         0.01 s",
+        "✓  w1, w2   9 s        90       0             0   0.02 s         0.50 s         0.01 s",
         "0 requests failed twice, 0 once, of 400; no acknowledged write is lost of 160; writes paused for 0.50 s at most, "
         "a watch stalled for 0.01 s at most; seen from w1 and w2.",
     ]
@@ -136,7 +136,7 @@ def test_a_service_has_columns_of_its_own() -> None:
         (["before, between, after"], 0, 66, 1, 0),
     ]
     shown = lines(found)
-    assert shown[0].endswith("watch stalled  service lost  lost twice") and shown[1].endswith("0.01 s             2           1")
+    assert shown[0].endswith("watch stalled  service failed  failed twice") and shown[1].endswith("0.01 s               2             1")
     assert shown[-1].endswith(" seen from w3. Of 203 requests to the Service, 1 failed twice, 2 once.")
 
 

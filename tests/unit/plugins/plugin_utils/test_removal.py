@@ -96,7 +96,7 @@ def test_a_worker_changes_nothing_for_the_endpoint() -> None:
     assert made["closing"] == [
         "Done: w2 left the cluster kubernetes.",
         "  delete from the inventory  w2, or the next `ansible-playbook quorum.kubeadm.site` lets it join again",
-        "  kept on w2                 containerd with its images, the programs of Kubernetes, logs in /var/log/pods, snapshots of etcd",
+        "  kept on w2                 containerd with its images, the programs of Kubernetes, logs in /var/log/pods",
     ]
 
 
@@ -185,7 +185,7 @@ def test_a_balancer_that_is_not_ours_is_named_its_backend(kind: str) -> None:
 
 def test_programs_that_go_too_are_not_said_to_stay() -> None:
     made = removing("w2", words={"remove": "w2", "remove_packages": "yes"})
-    assert made["closing"][2] == "  kept on w2                 logs in /var/log/pods, snapshots of etcd"
+    assert made["closing"][2] == "  kept on w2                 logs in /var/log/pods"
 
 
 @pytest.mark.parametrize(("host", "stays"), [("cp3", True), ("w2", False)])

@@ -55,6 +55,26 @@ def test_nothing_is_due() -> None:
     assert (made["todo"], made["expired"]) == ([], NOBODY)
 
 
+def test_the_plan_says_why_nothing_is_due() -> None:
+    said = "No certificate is due: the first, etcd-server on cp2, expires in 31 days. To renew all of them now, add -e renew_all=yes."
+    # A kubelet renews its own client certificate.
+    assert plan(found({"cp2": {"etcd-server": 31}, "w1": {"kubelet-client": 20}}))["summary"] == [said]
+
+
+def test_the_plan_says_what_each_visit_renews() -> None:
+    made = plan(found({"w1": {"kubelet-server": 20}, "cp2": {"etcd-server": 5, "kubelet-server": 5}}, cp3={"outdated_components": ["etcd"]}))
+    assert made["summary"] == []
+    assert made["notes"]["w1"] == "gets new certificates: kubelet-server"
+    assert made["notes"]["cp2"].endswith("gets new certificates: etcd-server, kubelet-server")
+    assert made["notes"]["cp3"].endswith("restarts components that still use an old certificate")
+    assert plan(found({}), words={"renew_all": True})["notes"]["w2"] == "gets new certificates"
+
+
+def test_the_plan_names_the_nodes_that_it_recovers() -> None:
+    made = plan(found({host: {"apiserver": -1} for host in CONTROL_PLANES}, ready=False))
+    assert made["summary"] == ["Plan: renew the expired certificates of cp1, cp2, cp3 first."]
+
+
 @pytest.mark.parametrize(
     ("days", "todo"),
     [

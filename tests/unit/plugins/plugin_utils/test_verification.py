@@ -13,6 +13,7 @@ import pytest
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.drift import Difference, Drift
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import NOT_CHECKED, Check, Evidence
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.verification import lines, verify
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.certificates import _time_left
 
 CONTROL_PLANES = ("cp1", "cp2", "cp3")
 HOSTS = (*CONTROL_PLANES, "w1", "w2", "w3")
@@ -175,7 +176,7 @@ def test_a_healthy_cluster() -> None:
         "✓ Pods reach pods on other nodes: 30 connections",
         "✓ Pod addresses are inside the pod network: 6 in 10.244.0.0/16",
         "✓ DNS and Services work in a pod: the API server's Service is found by name and answers in 6 pods",
-        "✓ No bootstrap token of this collection remains: 1 of others",
+        "✓ No bootstrap token of this collection remains: 1 created by others",
         "✓ The cluster is what the inventory describes: no drift",
         (
             "✓ No certificate expires within 7 days:"
@@ -412,13 +413,20 @@ def test_kubelets_with_certificates_of_the_cluster() -> None:
     )
 
 
+def test_certificates_of_hosts_that_differ_beyond_the_shown_names_are_listed_apart() -> None:
+    many = [f"w{number}" for number in range(30)]
+    held = [*((host, certificate("ca", 40)) for host in many[:-1]), *((host, certificate("kubelet-client", 40)) for host in [*many[:-2], many[-1]])]
+    (row,) = _time_left(held, NOW)
+    assert row.count(" and 9 more") == 2
+
+
 def test_a_certificate_that_expires_within_a_month_is_a_warning() -> None:
     world = healthy()
     world.found["cp2"]["certificates"] = [certificate("apiserver", 29)]
     verdict = world.verdict()
     assert all(check.passed for check in verdict)
     assert [check.name for check in verdict if check.warning] == [NAMES[18]]
-    said = "! No certificate expires within 7 days:\n    29 days left: apiserver on cp2 (run quorum.kubeadm.renew_certificates)\n"
+    said = "! No certificate expires within 7 days: but some are due for renewal\n    29 days left: apiserver on cp2 (run quorum.kubeadm.renew_certificates)\n"
     assert lines(verdict)[-1].startswith(said)
 
 
