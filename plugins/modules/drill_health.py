@@ -52,8 +52,8 @@ from pathlib import Path
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl
-from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_health import look_at_etcd, node_problems
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import CLIENT_CERTIFICATE, asker
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_health import LOCAL, look_at_etcd, node_problems
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import CLIENT_CERTIFICATE, asker, local_endpoints
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import KubectlError
 
 PAUSE = 0.5
@@ -80,7 +80,7 @@ def main() -> None:
             problems = node_problems(kubectl.objects("get", "nodes"), module.params["nodes"])
         except KubectlError as error:
             problems = [str(error)]
-        more, leader = look_at_etcd(ask, module.params["voters"]) if ask else ([], "")
+        more, leader = look_at_etcd(ask, module.params["voters"], local_endpoints() or LOCAL) if ask else ([], "")
         if not problems and not more:
             module.exit_json(changed=False, etcd_leader=leader)
     module.fail_json(msg=f"after {module.params['timeout']:g} s the cluster is not healthy: {'; '.join([*problems, *more])}")

@@ -33,11 +33,11 @@ def leader_of(members: Sequence[Member], status: Mapping[str, Any]) -> str:
     return next((member["name"] for member in members if member["id"] == leader), "")
 
 
-def look_at_etcd(ask: Ask, voters: int) -> tuple[list[str], str]:
+def look_at_etcd(ask: Ask, voters: int, endpoints: Sequence[str] = tuple(LOCAL)) -> tuple[list[str], str]:
     """What is wrong with etcd, and who leads it."""
     try:
-        members = with_health(ask, list_members(ask, LOCAL))
-        leader = leader_of(members, ask(f"{LOCAL[0]}/v3/maintenance/status", {}))
+        members = with_health(ask, list_members(ask, endpoints))
+        leader = leader_of(members, ask(f"{endpoints[0]}/v3/maintenance/status", {}))
     except EtcdError as error:
         return [f"etcd does not answer: {error}"], ""
     problems = member_problems(members, voters)

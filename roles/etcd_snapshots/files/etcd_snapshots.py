@@ -24,8 +24,11 @@ from typing import Any, Callable, Iterator
 # Beside this file; it is plugins/module_utils/etcd_snapshot.py of the collection.
 from etcd_snapshot import SnapshotError, fetch, surplus
 
-# kubeadm lets etcd listen here, too, and makes this certificate for the probes of its pod (cmd/kubeadm/app/phases/etcd/local.go).
+# kubeadm lets etcd listen on the loopback address of its IP family, too, and makes this certificate for the probes of its pod
+# (cmd/kubeadm/app/phases/etcd/local.go).
 ENDPOINT = "https://127.0.0.1:2379"
+IPV6_ENDPOINT = "https://[::1]:2379"
+MANIFEST = Path("/etc/kubernetes/manifests/etcd.yaml")
 PKI = "/etc/kubernetes/pki/etcd"
 # The names of the files begin so; those of procedures have other names, and are kept apart.
 PREFIX = "timer-"
@@ -39,12 +42,17 @@ UNANSWERED = (OSError, ValueError, http.client.HTTPException)
 Ask = Callable[[str, "dict[str, Any]", float], Any]
 
 
-def asker(context: ssl.SSLContext) -> Ask:
+def endpoint_of(manifest: str) -> str:
+    """Return the loopback URL of the member that has this manifest."""
+    return IPV6_ENDPOINT if IPV6_ENDPOINT in manifest else ENDPOINT
+
+
+def asker(context: ssl.SSLContext, endpoint: str) -> Ask:
     """Return what asks etcd's JSON gateway: a path, what is posted, and for how many seconds the answer is waited for."""
     opener = urllib.request.build_opener(urllib.request.ProxyHandler({}), urllib.request.HTTPSHandler(context=context))
 
     def ask(path: str, body: dict[str, Any], seconds: float) -> Any:
-        request = urllib.request.Request(ENDPOINT + path, json.dumps(body).encode(), {"Content-Type": "application/json"})
+        request = urllib.request.Request(endpoint + path, json.dumps(body).encode(), {"Content-Type": "application/json"})
         with opener.open(request, timeout=seconds) as answer:
             return json.load(answer)
 
@@ -104,10 +112,11 @@ def main(directory: Path, keep: int, metrics_file: Path) -> None:
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     context.load_verify_locations(f"{PKI}/ca.crt")
     context.load_cert_chain(f"{PKI}/healthcheck-client.crt", f"{PKI}/healthcheck-client.key")
-    with turn(asker(context)):
+    endpoint = endpoint_of(MANIFEST.read_text(encoding="utf-8"))
+    with turn(asker(context, endpoint)):
         began = time.time()
         path = directory / f"{PREFIX}{time.strftime('%Y%m%dT%H%M%SZ', time.gmtime(began))}.db"
-        size = fetch(ENDPOINT, path, context).size
+        size = fetch(endpoint, path, context).size
         now = time.time()
     for old in surplus(directory, PREFIX, keep):
         old.unlink()

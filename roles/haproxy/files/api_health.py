@@ -330,6 +330,11 @@ def listen(address: str, port: int) -> socket.socket:
     return listener
 
 
+def loopback(address: str) -> str:
+    """Return where kubeadm lets etcd serve its metrics on a host with this address."""
+    return "::1" if ":" in address else "127.0.0.1"
+
+
 def main(address: str, port: str, api_port: str, etcd_port: str, interval: str, timeout: str, ca_file: str, certificate_file: str = "") -> None:
     """Check and report for ever."""
     context = ssl.create_default_context(cafile=ca_file)
@@ -342,7 +347,7 @@ def main(address: str, port: str, api_port: str, etcd_port: str, interval: str, 
     os.setgroups([])
     os.setgid(nobody.pw_gid)
     os.setuid(nobody.pw_uid)
-    api, etcd = Check((address, int(api_port)), "/readyz", context, AFTER_START), ("127.0.0.1", int(etcd_port))
+    api, etcd = Check((address, int(api_port)), "/readyz", context, AFTER_START), (loopback(address), int(etcd_port))
     health = Health(listener, api, Check(etcd, "/livez"), Check(etcd, "/metrics"), Check(etcd, PING), int(timeout) / 1000)
     for number in itertools.count():
         health.round(with_etcd=number % ETCD_ROUNDS == 0)

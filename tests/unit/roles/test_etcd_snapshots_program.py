@@ -99,3 +99,8 @@ def test_what_is_known_of_them_on_a_host(tmp_path: Path) -> None:
         path.touch()
     found = scheduled_snapshots.read_scheduled(runner, tmp_path)
     assert found["scheduled"] and found["failed"] and found["last"]
+
+
+@pytest.mark.parametrize(("loopback", "own"), [("127.0.0.1", "192.0.2.11"), ("[::1]", "[2001:db8::11]")])
+def test_etcd_is_asked_on_the_loopback_address_of_its_family(loopback: str, own: str) -> None:
+    assert program.endpoint_of(f"    - --listen-client-urls=https://{loopback}:2379,https://{own}:2379\n") == f"https://{loopback}:2379"

@@ -223,3 +223,8 @@ def test_other_requests_learn_nothing(ask: Ask, sent: bytes, expected: bytes) ->
 )
 def test_has_leader(answer: tuple[Any, ...], waiting: float, expected: bool) -> None:
     assert reporter.has_leader(reporter.State(reporter.Answer(*answer), 9), state(waiting=waiting)) is expected
+
+
+@pytest.mark.parametrize(("address", "loopback"), [("192.0.2.11", "127.0.0.1"), ("2001:db8::11", "::1")])
+def test_etcd_is_asked_on_the_loopback_address_of_the_hosts_family(address: str, loopback: str) -> None:
+    assert reporter.loopback(address) == loopback

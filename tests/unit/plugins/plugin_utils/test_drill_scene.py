@@ -195,6 +195,17 @@ def test_the_leader_is_told_by_number() -> None:
     assert leader_of(members, {"leader": "0"}) == leader_of(members, {}) == ""
 
 
+def test_etcd_is_asked_where_the_member_listens() -> None:
+    own, asked = "https://[2001:db8::11]:2379", []
+
+    def ask(url: str, body: Any) -> Any:
+        asked.append(url)
+        return {"members": [{"name": "n1", "ID": "1", "clientURLs": [own]}], "health": "true", "leader": "1"}
+
+    assert look_at_etcd(ask, 1, [own]) == ([], "n1")
+    assert {url.startswith(own) for url in asked} == {True}
+
+
 def test_etcd_is_asked() -> None:
     members = [{"name": "n1", "ID": "1", "clientURLs": ["https://192.0.2.11:2379"]}]
 
