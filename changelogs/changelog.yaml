@@ -828,3 +828,23 @@ releases:
         name: hosts_in_scope
         namespace: null
     release_date: '2026-12-27'
+  0.7.1:
+    changes:
+      bugfixes:
+      - On control planes with an IPv6 address, the health reporter, the snapshot
+        timer and the drill connected to etcd at ``127.0.0.1``, where it does not
+        listen. The next run of ``site`` replaces the reporter and the timer's program
+        on all control planes.
+      - The report of a procedure calls requests without an answer ``failed``, in
+        the table as in the totals. The keys of its result are unchanged.
+      - remove_node - the summary no longer mentions snapshots of etcd when only workers
+        leave.
+      - renew_certificates - the plan lists the certificates that each node gets or,
+        if none is due, the one that expires first.
+      release_summary: Clearer plans and reports, and a fix for control planes with
+        IPv6 addresses.
+    fragments:
+    - 0.7.1.yml
+    - ipv6-etcd.yml
+    - terminal-wording.yml
+    release_date: '2026-12-27'
