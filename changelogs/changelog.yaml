@@ -841,10 +841,13 @@ releases:
         leave.
       - renew_certificates - the plan lists the certificates that each node gets or,
         if none is due, the one that expires first.
+      - verify - no longer fails when the playbook that imports it has registered
+        a variable named ``node``.
       release_summary: Clearer plans and reports, and a fix for control planes with
         IPv6 addresses.
     fragments:
     - 0.7.1.yml
     - ipv6-etcd.yml
+    - node.yml
     - terminal-wording.yml
     release_date: '2026-12-27'
