@@ -32,9 +32,11 @@ def summary(situation: Situation) -> list[str]:
     recovered = all_hosts(expired(situation))
     if recovered:
         return [f"Plan: renew the expired certificates of {', '.join(recovered)} first."]
+    if todo(situation):
+        return []
     now = situation.request.now
     left = [(time_left(one, now).days, one["name"], host.host) for host in _members(situation) for one in renewable(host, situation)]
-    if todo(situation) or not left:
+    if not left:
         return []
     days, name, host = min(left)
     first = f"the first, {name} on {host}, expires in {days} day{'' if days == 1 else 's'}"
