@@ -44,6 +44,13 @@ options:
         type: bool
         default: false
         version_added: 0.3.0
+      shared:
+        description:
+          - Whether other programs put their own builds there, as pod networks do with CNI plugins.
+          - Such a file is installed if it is missing. It is replaced only when a file that is not shared is installed, and never makes a unit stale.
+        type: bool
+        default: false
+        version_added: 0.8.0
   texts:
     description:
       - Text files that go with them, such as the units that run them. They are written before the files of the bundle.
@@ -82,7 +89,7 @@ options:
     default: []
   _wanted:
     description:
-      - Each file's path in the bundle, its path on the node, and its checksum, from the bundle's list.
+      - Each file's path in the bundle, its path on the node, its checksum from the bundle's list, and whether it is shared.
         The action plugin of this name sets it; a task does not.
     type: list
     elements: list
@@ -94,7 +101,7 @@ EXAMPLES = r"""
     path: /srv/bundle-1.37
     files:
       - {src: bin/containerd, dest: /usr/local/bin/}
-      - {src: bin/cni, dest: /opt/cni/bin}
+      - {src: bin/cni, dest: /opt/cni/bin, shared: true}
   become: true
 """
 
@@ -139,7 +146,7 @@ texts:
 import os
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.backups import back_up
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_files import OPTIONS, Wanted, differing, has_mode, install
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_files import OPTIONS, Wanted, has_mode, install, to_install
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.config_files import SilentModule, content_of, mode_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import TextFile, difference, unwritten, write
@@ -158,12 +165,12 @@ def main() -> None:
     mode = int(module.params["mode"], 8)
     texts = [TextFile(text["path"], content_of(text), mode_of(text)) for text in module.params["texts"]]
     hidden = {text["path"]: text["hidden"] for text in module.params["texts"]}
-    missing = differing(files)
+    missing, own = to_install(files), [file for file in files if not file.shared]
     installed = [file.dest for file in missing]
     staging = module.params["_staging"]
     try:
-        units = look_at_units(run, module.params["run_units"], [*(file.dest for file in files), *(text.path for text in texts)])
-        inspected = look_at_units(run, module.params["units"], [file.dest for file in files])
+        units = look_at_units(run, module.params["run_units"], [*(file.dest for file in own), *(text.path for text in texts)])
+        inspected = look_at_units(run, module.params["units"], [file.dest for file in own])
         disabled = look_at_units(run, module.params["boot_units"], []).disabled
         pending = unwritten(texts)
         # Where the action has files to bring, it asks again, and nothing is written before they are there.
@@ -177,7 +184,7 @@ def main() -> None:
                 install(os.path.join(staging, file.sha256), file, mode)
                 module.set_default_selinux_context(file.dest, False)
             missing = []
-        for file in files:
+        for file in own:
             if file not in missing and not has_mode(file.dest, mode):
                 if not module.check_mode:
                     os.chown(file.dest, 0, 0)

@@ -52,11 +52,11 @@ def _config_files(given: Arguments, _warn: Warn) -> Iterator[str]:
 
 def _bundle_files(given: Arguments, _warn: Warn) -> Iterator[str]:
     files, texts = [bundle_files.Wanted(*file) for file in given["_wanted"]], _texts(given["texts"])
-    differing = bundle_files.differing(files)
-    changes = [f"install {file.dest}" for file in files if file in differing or not bundle_files.has_mode(file.dest, int(given["mode"], 8))]
+    missing, own = bundle_files.to_install(files), [file.dest for file in files if not file.shared]
+    changes = [f"install {file.dest}" for file in files if file in missing or not (file.shared or bundle_files.has_mode(file.dest, int(given["mode"], 8)))]
     changes += _written(texts)
     yield from changes
-    yield from _units(given["run_units"], given["boot_units"], [*(file.dest for file in files), *(text.path for text in texts)], bool(changes))
+    yield from _units(given["run_units"], given["boot_units"], [*own, *(text.path for text in texts)], bool(changes))
 
 
 def _bundle_images(given: Arguments, _warn: Warn) -> Iterator[str]:

@@ -24,7 +24,12 @@ OPTIONS: Mapping[str, Any] = {
         "type": "list",
         "elements": "dict",
         "required": True,
-        "options": {"src": {"type": "str", "required": True}, "dest": {"type": "str", "required": True}, "optional": {"type": "bool", "default": False}},
+        "options": {
+            "src": {"type": "str", "required": True},
+            "dest": {"type": "str", "required": True},
+            "optional": {"type": "bool", "default": False},
+            "shared": {"type": "bool", "default": False},
+        },
     },
     "texts": {"type": "list", "elements": "dict", "default": [], "options": config_files.OPTIONS, **config_files.RULES},
     "mode": {"type": "str", "default": "0755"},
@@ -46,6 +51,7 @@ class Wanted(NamedTuple):
     src: str
     dest: str
     sha256: str
+    shared: bool = False
 
 
 def parse_sums(text: str) -> dict[str, str]:
@@ -87,7 +93,7 @@ def select(bundle: str, sums: Mapping[str, str], files: Iterable[Mapping[str, An
             found = [Wanted(path, os.path.join(dest, os.path.relpath(path, src)), sums[path]) for path in sorted(sums) if path.startswith(src + "/")]
         if not found and not entry.get("optional"):
             raise BundleError(f"Bundle {bundle} has no {entry['src']}: {SUMS} names neither such a file nor files below it.")
-        wanted += found
+        wanted += [file._replace(shared=bool(entry.get("shared"))) for file in found]
     for file in wanted:
         if not os.path.isfile(os.path.join(bundle, file.src)):
             raise BundleError(f"Bundle {bundle} lacks {file.src}, which its {SUMS} names. Make or copy the bundle again.")
@@ -110,6 +116,12 @@ def differing(files: Sequence[Wanted]) -> list[Wanted]:
     """Return the files whose destination is missing or has other contents."""
     with ThreadPoolExecutor(max_workers=os.cpu_count()) as pool:
         return [file for file, found in zip(files, pool.map(sha256_of, (file.dest for file in files))) if found != file.sha256]
+
+
+def to_install(files: Sequence[Wanted]) -> list[Wanted]:
+    """Return the files that differ. Another build of a shared file is replaced only with the others, and first, so that a killed run is completed."""
+    own, shared = differing([file for file in files if not file.shared]), [file for file in files if file.shared]
+    return (differing(shared) if own else [file for file in shared if not os.path.exists(file.dest)]) + own
 
 
 def has_mode(path: str, mode: int) -> bool:

@@ -37,7 +37,8 @@ __kubernetes_bundle_kubeadm:
 __kubernetes_bundle_others:
   - {src: bin/kubelet, dest: /usr/bin/}
   - {src: bin/kubectl, dest: /usr/bin/}
-  - {src: bin/cni, dest: /opt/cni/bin}
+  # Calico replaces host-local, loopback and portmap whenever its pod starts.
+  - {src: bin/cni, dest: /opt/cni/bin, shared: true}
 
 # On control planes: the API server is told of a shutdown at once, and serves on while it is out of every proxy.
 __kubernetes_leaving_files: "{{ __kubernetes_api_server_leaves if kubernetes_control_plane else [] }}"

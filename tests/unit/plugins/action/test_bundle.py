@@ -74,8 +74,8 @@ def test_files(bundle: Path) -> None:
         ("quorum.kubeadm.bundle_files", STAGING, 1),
     ]
     assert node.asked[0]["_wanted"] == [
-        ["bin/kubeadm", "/usr/bin/kubeadm", SUMS["bin/kubeadm"]],
-        ["bin/kubelet", "/usr/bin/kubelet", SUMS["bin/kubelet"]],
+        ["bin/kubeadm", "/usr/bin/kubeadm", SUMS["bin/kubeadm"], False],
+        ["bin/kubelet", "/usr/bin/kubelet", SUMS["bin/kubelet"], False],
     ]
 
 

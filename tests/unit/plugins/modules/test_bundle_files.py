@@ -71,6 +71,22 @@ def test_wrong_mode(run_module: RunModule, arguments: dict[str, Any], tmp_path: 
     assert (tmp_path / "kubelet").stat().st_mode & 0o7777 == (0o700 if check_mode else 0o755)
 
 
+def test_another_build_of_a_shared_file_is_replaced_only_with_the_others(run_module, arguments, tmp_path, monkeypatch):
+    watched = set()
+    monkeypatch.setattr(bundle_files, "look_at_units", lambda _run, _units, paths: watched.update(paths) or Units([], [], [], []))
+    plugin = tmp_path / "portmap"
+    arguments["_wanted"][1] = ["bin/cni/portmap", str(plugin), SUMS["kubeadm"], True]
+    assert run_module("bundle_files", **arguments)["installed"] == [str(plugin)]
+
+    plugin.write_text("Calico's build")
+    plugin.chmod(0o4755)
+    assert run_module("bundle_files", **arguments)["changed"] is False
+    assert watched == {str(tmp_path / "kubelet")}
+
+    (tmp_path / "kubelet").write_text("an older kubelet")
+    assert run_module("bundle_files", **arguments)["installed"] == [str(plugin), str(tmp_path / "kubelet")]
+
+
 class Systemd:
     """What bundle_files learns of units, and what it asks for."""
 
