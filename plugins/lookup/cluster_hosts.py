@@ -97,7 +97,7 @@ class LookupModule(LookupBase):  # type: ignore[misc]  # the base class is untyp
             started = self._started(options, groups)
             problems = [*version_problems(__version__), *inventory_groups.problems(groups, started), *self._unreadable(groups, started.sources)]
             if problems:
-                heading = "This run would not do what its playbook says; nothing on any host was changed."
+                heading = "The run cannot start; nothing on any host was changed."
                 Display().display("\n".join([heading, *(f"- {problem}" for problem in problems)]), color=constants.COLOR_ERROR)
                 raise AnsibleLookupError(f"{len(problems)} problem{'s' if len(problems) > 1 else ''}; the lines above say what to write or do")
             for warning in [*inventory_groups.warnings(groups), *self._unread(groups, started.sources)]:

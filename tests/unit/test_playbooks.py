@@ -43,6 +43,13 @@ def test_nothing_reads_inputs_beside_the_plan_but_what_it_must_not_hold() -> Non
     assert {name for path in WIRING for name in read_in(path)} == {PREFIX + name for name in (*SECRETS, "etcd_topology")}
 
 
+def test_no_playbook_registers_what_another_one_defines() -> None:
+    """A registered variable lasts for the whole run, and takes precedence: playbooks must work one after the other."""
+    every = [task for path in FILES if "playbooks" in path.parts for task in tasks(read(path))]
+    lasting = {name for task in every for name in [task.get("register"), *task.get("ansible.builtin.set_fact", {})]}
+    assert lasting & {name for task in every for name in task.get("vars", {})} == set()
+
+
 def test_every_included_file_exists_and_every_task_file_is_included() -> None:
     """A syntax check follows no dynamic include."""
     targets = {target: path for path in FILES for task in tasks(read(path)) for target in included(path, task)}

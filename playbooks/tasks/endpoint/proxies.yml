@@ -31,8 +31,8 @@
     # As for the roles that prepare the nodes: the plan has checked it.
     rolespec_validate: false
   vars:
-    proxy: "{{ plan.proxies[inventory_hostname] }}"
-    haproxy_address: "{{ proxy.listen_address }}"
+    __proxy: "{{ plan.proxies[inventory_hostname] }}"
+    haproxy_address: "{{ __proxy.listen_address }}"
     haproxy_port: "{{ plan.endpoint.port }}"
     haproxy_backends: "{{ plan.backends }}"
     haproxy_ca_certificate: "{{ plan.ca_certificate or hostvars[plan.primary].kubeadm_init_authority.ca_certificate }}"
@@ -45,7 +45,7 @@
     haproxy_connect_timeout: "{{ plan.proxy_timings.connect_timeout }}"
     # Like the password, past the plan, which holds no secret.
     haproxy_check_certificate: "{{ cluster_proxy_check_certificate | default('', true) }}"
-    haproxy_statistics_address: "{{ proxy.statistics_address }}"
+    haproxy_statistics_address: "{{ __proxy.statistics_address }}"
     haproxy_statistics_port: "{{ plan.proxy_ports.statistics }}"
     haproxy_statistics_user: "{{ plan.inputs.statistics_user }}"
     haproxy_statistics_password: "{{ cluster_statistics_password }}"

@@ -12,13 +12,13 @@
     # As for the roles that prepare the nodes: the plan has checked it.
     rolespec_validate: false
   vars:
-    proxy: "{{ plan.proxies[inventory_hostname] }}"
+    __proxy: "{{ plan.proxies[inventory_hostname] }}"
     keepalived_vip: "{{ plan.inputs.endpoint_address }}"
-    keepalived_interface: "{{ proxy.interface }}"
-    keepalived_address: "{{ proxy.address }}"
-    keepalived_peers: "{{ proxy.peers }}"
+    keepalived_interface: "{{ __proxy.interface }}"
+    keepalived_address: "{{ __proxy.address }}"
+    keepalived_peers: "{{ __proxy.peers }}"
     keepalived_router_id: "{{ plan.vrrp.router_id }}"
-    keepalived_priority: "{{ proxy.priority }}"
+    keepalived_priority: "{{ __proxy.priority }}"
     keepalived_advert_interval: "{{ plan.inputs.vrrp_advert_interval }}"
     keepalived_state_file: "{{ plan.vrrp.state_file }}"
     keepalived_node: "{{ found.node }}"

@@ -32,6 +32,8 @@ def summary(situation: Situation) -> list[str]:
     recovered = all_hosts(expired(situation))
     if recovered:
         return [f"Plan: renew the expired certificates of {', '.join(recovered)} first."]
+    if not situation.course.serving:
+        return ["Nothing is renewed: no API server is ready, and no control plane has an expired certificate. Repair the control planes first."]
     if todo(situation):
         return []
     now = situation.request.now

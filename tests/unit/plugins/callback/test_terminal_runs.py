@@ -181,9 +181,9 @@ def test_a_refusal_of_the_plan(tmp_path, callback):
 def test_a_refusal_before_the_first_play(tmp_path):
     status, output, result = run(tmp_path, "quorum.kubeadm.verify", hosts=[])
     assert status != 0
-    assert output.count("This run would not do") == 1 and "[ERROR]" not in output and "look.yml" not in output
+    assert output.count("The run cannot start") == 1 and "[ERROR]" not in output and "look.yml" not in output
     assert result["status"] == "failed"
-    assert [error["message"].split(";")[0] for error in result["errors"]] == ["This run would not do what its playbook says"]
+    assert [error["message"].split(";")[0] for error in result["errors"]] == ["The run cannot start"]
 
 
 SAY = [{"name": "Mine", "tasks": [named("Say", debug={"msg": "hello"})]}]

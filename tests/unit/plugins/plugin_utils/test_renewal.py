@@ -61,6 +61,11 @@ def test_the_plan_says_why_nothing_is_due() -> None:
     assert plan(found({"cp2": {"etcd-server": 31}, "w1": {"kubelet-client": 20}}))["summary"] == [said]
 
 
+def test_the_plan_does_not_call_an_outage_nothing_due() -> None:
+    (said,) = plan(found({host: {"apiserver": 3} for host in CONTROL_PLANES}, ready=False))["summary"]
+    assert said.startswith("Nothing is renewed: no API server is ready")
+
+
 def test_the_plan_says_what_each_visit_renews() -> None:
     made = plan(found({"w1": {"kubelet-server": 20}, "cp2": {"etcd-server": 5, "kubelet-server": 5}}, cp3={"outdated_components": ["etcd"]}))
     assert made["summary"] == []
