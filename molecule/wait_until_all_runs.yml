@@ -7,5 +7,5 @@
     workloads:
       - {kind: Deployment, namespace: kube-system, name: coredns}
       - {kind: DaemonSet, namespace: kube-system, name: kube-proxy}
-      - {kind: DaemonSet, namespace: kube-system, name: podnet}
+      - {kind: DaemonSet, namespace: kube-system, name: "{{ 'calico-node' if cluster_pod_network == 'calico' else 'podnet' }}"}
   run_once: true
