@@ -20,6 +20,10 @@ DISK_BYTES = 20 << 30
 EMULATED_KERNEL = "norandmaps tsc=reliable no_timer_check mitigations=off init_on_alloc=0 nowatchdog cryptomgr.notests"
 # The image has its caches already, and a guest has no vsock.
 SYSTEMD = "systemd.condition_needs_update=0 systemd.ssh_auto=no"
+# Guests' clocks run this many times slower than the host's, so that an emulated processor meets Kubernetes' timeouts and has time beside periodic work.
+SLOWDOWN = 3
+# Not the command faketime, which would stay as QEMU's parent. The dynamic linker expands $LIB.
+SLOW_CLOCK = ("env", "LD_PRELOAD=/usr/$LIB/faketime/libfaketimeMT.so.1", f"FAKETIME=+0 x{1 / SLOWDOWN:.4f}")
 
 
 def has_kvm() -> bool:
@@ -86,7 +90,8 @@ class Guest:
         size = str(max(DISK_BYTES, base["virtual-size"]))
         run("qemu-img", "create", "-f", "qcow2", "-b", image.disk, "-F", base["format"], self.directory / "disk.qcow2", size)
         seed.write(self.directory / "seed.iso", self.name, self.address, self.mac, proxied=not image.boot)
-        self.qemu.start(*self.command_line(image, network.add_tap(self.name), has_kvm()))
+        kvm = has_kvm()
+        self.qemu.start(*(() if kvm else SLOW_CLOCK), *self.command_line(image, network.add_tap(self.name), kvm))
 
     def wait_until_booted(self) -> None:
         def answers() -> bool:

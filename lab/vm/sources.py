@@ -18,6 +18,8 @@ from .processes import Daemon, LabError, run, wait_for
 DAY = 86400
 # So that the key can have expired.
 KEY_AGE_DAYS = 30
+# Signatures are this old, because the clocks of emulated guests fall behind.
+LAG = DAY // 2
 KEY = STATE / "key"
 SERVER = Daemon(STATE / "server.pid")
 PROXY = Daemon(STATE / "proxy.pid")
@@ -66,7 +68,7 @@ def exported_key(home: Path, days: int) -> str:
         try:
             fingerprint = next(line.split(":")[9] for line in _gpg(copy, "--with-colons", "--list-keys").splitlines() if line.startswith("fpr:"))
             expiry = now + days * DAY
-            _gpg(copy, "--quick-set-expire", fingerprint, time.strftime("%Y%m%dT%H%M%S", time.gmtime(expiry)), at=min(now, expiry) - 3600)
+            _gpg(copy, "--quick-set-expire", fingerprint, time.strftime("%Y%m%dT%H%M%S", time.gmtime(expiry)), at=min(now, expiry) - LAG)
             return _gpg(copy, "--armor", "--export")
         finally:
             _stop_agent(copy)
@@ -96,7 +98,8 @@ def make_repositories(system: Sequence[str]) -> None:
     create_key(KEY)
     try:
         for what in ("kubernetes", "containerd"):
-            run(sys.executable, ROOT / "molecule/package_repository/make.py", what, BUNDLE, SERVED, "--key", KEY, "--system", *system, seconds=900)
+            make = (sys.executable, ROOT / "molecule/package_repository/make.py", what, BUNDLE, SERVED, "--key", KEY, "--system", *system)
+            run("faketime", "-f", f"-{LAG}", *make, seconds=900)
     finally:
         _stop_agent(KEY)
     publish_key(days=365)
