@@ -8,7 +8,7 @@ from __future__ import annotations
 import os
 import shutil
 from pathlib import Path
-from typing import Any, Callable, Iterable, Sequence
+from typing import Any, Callable, Sequence
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import packet_filter
@@ -137,7 +137,9 @@ class Cleaning:
             if change.edits:
                 self.changes.append(f"remove the lines of {owner} from /{HOSTS_FILE}")
 
-    def _remove_all(self, paths: Iterable[Path]) -> None:
+    def _remove_all(self, paths: Sequence[Path]) -> None:
+        for point in node_remains.mounts_in(self._root, paths):
+            self._change(f"unmount {point}", self._must, ["umount", "--lazy", str(point)])
         for path in paths:
             self._change(f"remove {path}", self._remove, path)
 

@@ -132,6 +132,13 @@ def files(root: Path, given: Iterable[str] = ()) -> list[Path]:
     return [*files_of_pod_network(root), *_found(root, [*FILES, *(path.lstrip("/") for path in given), f"{SYSTEMD}/quorum-*", *of_proxies])]
 
 
+def mounts_in(root: Path, paths: Sequence[Path]) -> list[Path]:
+    """Return the mount points at or below these paths, the latest first. Calico mounts the host's cgroups at /run/calico/cgroup."""
+    table = root / "proc/self/mounts"
+    points = [root / line.split()[1].lstrip("/") for line in table.read_text(errors="replace").splitlines()] if paths and table.exists() else []
+    return [point for point in reversed(points) if any(point.is_relative_to(path) for path in paths)]
+
+
 def has_node(root: Path) -> bool:
     """Tell whether there is any file of a node; packages leave empty directories."""
     return any(not path.is_dir() for directory in (KUBERNETES, KUBELET_DATA, ETCD_DATA) for path in (root / directory).rglob("*"))

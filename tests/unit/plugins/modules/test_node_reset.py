@@ -95,6 +95,8 @@ class Host:
             self.routes.remove(argv[-1])
         elif said.startswith("kubeadm reset"):
             return self.reset(stdin or "")
+        elif argv[0] == "umount":
+            assert Path(argv[-1]).exists()
         else:
             assert said == "systemctl daemon-reload"
         return Result(0, "", "")
@@ -148,6 +150,16 @@ def test_everything_goes_but_programs_and_what_is_somebody_elses(host: Host) -> 
     # HAProxy hands the address over, which needs keepalived and a network.
     assert host.changed[0] == "systemctl disable --now haproxy.service"
     assert {"run kubeadm reset", "remove interface vxlan.calico", "remove the route to 10.244.2.0/24"} < set(done["changes"])
+
+
+def test_what_calico_has_mounted_is_unmounted_before_its_directory_goes(host: Host) -> None:
+    mounts = "tmpfs /run tmpfs rw 0 0\nnone /run/calico/cgroup cgroup2 rw,relatime 0 0\ntmpfs /run/calico-other tmpfs rw 0 0\n"
+    (host.root / "run/calico/cgroup").mkdir(parents=True)
+    (host.root / "proc/self").mkdir(parents=True)
+    (host.root / "proc/self/mounts").write_text(mounts)
+    node_cleaning.Cleaning(False, host, host.root).pod_network(PARAMS["pod_subnets"])
+    assert [said for said in host.changed if said.startswith("umount")] == [f"umount --lazy {host.root}/run/calico/cgroup"]
+    assert not (host.root / "run/calico").exists()
 
 
 def test_a_second_run_finds_nothing(host: Host) -> None:
