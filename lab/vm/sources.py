@@ -68,7 +68,8 @@ def exported_key(home: Path, days: int) -> str:
         try:
             fingerprint = next(line.split(":")[9] for line in _gpg(copy, "--with-colons", "--list-keys").splitlines() if line.startswith("fpr:"))
             expiry = now + days * DAY
-            _gpg(copy, "--quick-set-expire", fingerprint, time.strftime("%Y%m%dT%H%M%S", time.gmtime(expiry)), at=min(now, expiry) - LAG)
+            # sqv accepts a signature only if the key's own one is older.
+            _gpg(copy, "--quick-set-expire", fingerprint, time.strftime("%Y%m%dT%H%M%S", time.gmtime(expiry)), at=now - (KEY_AGE_DAYS - 1) * DAY)
             return _gpg(copy, "--armor", "--export")
         finally:
             _stop_agent(copy)
