@@ -17,7 +17,8 @@ BOOT_SECONDS = 900
 DISK_BYTES = 20 << 30
 # QEMU translates code once for each address at which it runs, so with random addresses every start of Python is a first one. Every other clock
 # than the TSC is an emulated device, which Go programs would read all the time. On a busy host, the kernel's test of its timer fails.
-EMULATED_KERNEL = "norandmaps tsc=reliable no_timer_check mitigations=off init_on_alloc=0 nowatchdog cryptomgr.notests"
+# With QEMU 7.2, cmpxchg16b can leave invalid flags, at which the kernel panics.
+EMULATED_KERNEL = "norandmaps tsc=reliable no_timer_check clearcpuid=cx16 mitigations=off init_on_alloc=0 nowatchdog cryptomgr.notests"
 # The image has its caches already, and a guest has no vsock.
 SYSTEMD = "systemd.condition_needs_update=0 systemd.ssh_auto=no"
 # Guests' clocks run this many times slower than the host's, so that an emulated processor meets Kubernetes' timeouts and has time beside periodic work.

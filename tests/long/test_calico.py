@@ -26,10 +26,13 @@ POLICY = {
     "spec": {"podSelector": {"matchLabels": {"app": "served"}}, "ingress": [{"from": [{"podSelector": {"matchLabels": {"run": "admitted"}}}]}]},
 }
 
-pytestmark = pytest.mark.skipif(
-    not all((STATE / f"bundles/{version}/manifests/calico.yaml").exists() for version in (PREVIOUS_VERSION, VERSION)),
-    reason="the lab's bundles have no Calico; see docs/development/lab.md",
-)
+
+def in_bundle(version):
+    missing = not (STATE / f"bundles/{version}/manifests/calico.yaml").exists()
+    return pytest.mark.skipif(missing, reason=f"the lab's bundle of {version} has no Calico; see docs/development/lab.md")
+
+
+pytestmark = in_bundle(VERSION)
 
 
 @pytest.fixture(autouse=True)
@@ -81,19 +84,20 @@ def traces_of_calico(node):
     return files + links + [line for line in node.run("ip", "route").splitlines() if "10.244." in line]
 
 
-@pytest.mark.needs(BEFORE, reusable=True)
-def test_it_is_built_and_enforces_a_network_policy(cluster):
-    (pool,) = client.get("ippools.crd.projectcalico.org")["items"]
-    assert (pool["spec"]["cidr"], pool["spec"]["vxlanMode"]) == ("10.244.0.0/16", "Always")
-    assert_converged(cluster)
-    assert_policy_is_enforced(W1)
-
-
+@in_bundle(PREVIOUS_VERSION)
 @pytest.mark.needs(BEFORE, reusable=True)
 def test_it_is_upgraded(cluster):
     cluster.inventory.describe(CALICO)
     assert_service_lost_nothing(cluster.run("upgrade", **SERVICE))
     assert_upgraded(cluster)
+
+
+@pytest.mark.needs(CALICO, reusable=True)
+def test_it_is_verified_and_unchanged_and_enforces_a_network_policy(cluster):
+    (pool,) = client.get("ippools.crd.projectcalico.org")["items"]
+    assert (pool["spec"]["cidr"], pool["spec"]["vxlanMode"]) == ("10.244.0.0/16", "Always")
+    assert_converged(cluster)
+    assert_policy_is_enforced(W1)
 
 
 @pytest.mark.needs(CALICO, reusable=True)
