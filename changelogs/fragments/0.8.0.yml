@@ -1,0 +1,2 @@
+---
+release_summary: Fixes for clusters with Calico.
