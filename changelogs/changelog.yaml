@@ -851,3 +851,24 @@ releases:
     - node.yml
     - terminal-wording.yml
     release_date: '2026-12-27'
+  0.8.0:
+    changes:
+      bugfixes:
+      - With Calico and a bundle, ``site`` replaced the CNI plugins that Calico installs
+        and restarted the kubelet, on every node where Calico's pod had started since
+        the last run. Another build of a CNI plugin is now replaced only together
+        with the Kubernetes programs.
+      - remove_node, reset - unmount what is mounted in a directory before they remove
+        it. With Calico, they failed at ``/run/calico/cgroup``.
+      - renew_certificates - no longer says that no certificate is due when it renews
+        nothing because no API server is ready.
+      - site - no longer fails in a playbook that has imported ``verify`` before it.
+      minor_changes:
+      - bundle_files - the new option ``files[].shared`` marks files of which other
+        programs install their own builds.
+      release_summary: Fixes for clusters with Calico.
+    fragments:
+    - 0.8.0.yml
+    - calico.yml
+    - review.yml
+    release_date: '2026-12-27'

@@ -1,2 +1,0 @@
----
-release_summary: Fixes for clusters with Calico.
