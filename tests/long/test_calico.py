@@ -11,12 +11,12 @@ import pytest
 from harness import client, machines
 from harness.checks import assert_converged, assert_no_request_lost, assert_upgraded
 from harness.commands import STATE, report
-from harness.inventory import PREVIOUS, PREVIOUS_VERSION, VERSION
+from harness.inventory import PREVIOUS_VERSION, VERSION
 from harness.machines import CONTROL_PLANES, CP1, NODES, W1
 from harness.waiting import wait_for
 
 CALICO = {"cluster_pod_network": "calico", "cluster_pod_network_manifests": []}
-BEFORE = {**PREVIOUS, **CALICO}
+BEFORE = {"cluster_kubernetes_version": PREVIOUS_VERSION, **CALICO}
 SERVICE = {"measured_service_port": client.SERVED_PORT}
 NAMESPACE = "--namespace=served-pods"
 POLICY = {
@@ -86,9 +86,9 @@ def traces_of_calico(node):
 
 @in_bundle(PREVIOUS_VERSION)
 @pytest.mark.needs(BEFORE, reusable=True)
-def test_it_is_upgraded(cluster):
+def test_it_is_upgraded_without_a_tag_of_etcd(cluster):
     cluster.inventory.describe(CALICO)
-    assert_service_lost_nothing(cluster.run("upgrade", **SERVICE))
+    assert_service_lost_nothing(cluster.run("upgrade", **SERVICE).says("etcd is first raised to"))
     assert_upgraded(cluster)
 
 
