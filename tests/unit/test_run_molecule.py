@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import contextlib
 import os
+import re
 import select
 import shutil
 import signal
@@ -92,3 +93,15 @@ def test_the_older_version_is_made_as_its_user_would(clone: Path) -> None:
         said, _nothing = run.communicate(timeout=30)
     assert run.returncode == 0 and said.endswith("molecule: 1 passed, 0 failed\n")
     assert (clone / "told").read_text(encoding="utf-8") == f"/home/user {clone.parent}/cache compile\n"
+
+
+def test_a_failure_is_reported_with_the_use_of_the_processors(clone: Path) -> None:
+    (clone / ".venv/bin/molecule").write_text("#!/bin/bash\nexit 1\n", encoding="utf-8")
+    # /proc/stat before and after: user, nice, system, idle, iowait, irq, softirq, steal, and guests, which user includes.
+    (clone / "stat").write_text("cpu  100 0 100 100 100 0 0 100 0 0\ncpu  140 0 110 105 105 0 0 140 30 0\n", encoding="utf-8")
+    (clone / ".venv/bin/head").write_text("#!/bin/bash\nsed -n 1p stat; sed -i 1d stat\n", encoding="utf-8")
+    (clone / ".venv/bin/head").chmod(0o755)
+    with start(clone, "haproxy") as run:
+        said, _nothing = run.communicate(timeout=30)
+    assert run.returncode == 1
+    assert re.search(r"\nmolecule: 0 passed, 1 failed\nmolecule: haproxy failed after \d+ s; CPU time was 10% idle and 40% stolen by the hypervisor\n$", said)
