@@ -12,8 +12,8 @@ short_description: Create or delete temporary credentials for the clients of a d
 version_added: 0.1.0
 author: Quorum contributors (@quorum)
 description:
-  - Creates a namespace with a ServiceAccount that may use only the ConfigMaps in it, and returns a short-lived token. Or deletes the namespace with its
-    contents, which also revokes the token.
+  - Creates a namespace with a ServiceAccount that may use only the ConfigMaps in it, and returns a short-lived token. Or deletes the ServiceAccount,
+    which revokes the token, and the namespace. It only warns if the namespace is not gone within O(timeout).
   - Runs on a control plane and uses the local API server.
 extends_documentation_fragment:
   - quorum.kubeadm.attributes.anew
@@ -60,7 +60,7 @@ token:
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl
-from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_access import ACCOUNT, objects
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_access import ACCOUNT, objects, revoke
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import KubectlError, as_list
 
 
@@ -79,8 +79,10 @@ def main() -> None:
     try:
         kubectl = local_kubectl(Deadline(module.params["timeout"]))
         if module.params["state"] == "absent":
-            said = kubectl("delete", "namespace", namespace, "--ignore-not-found")
-            module.exit_json(changed=bool(said.strip()))
+            existed, problem = revoke(kubectl, namespace)
+            if problem:
+                module.warn(problem)
+            module.exit_json(changed=existed)
         kubectl("apply", "--server-side", "--force-conflicts", "-f", "-", stdin=as_list(objects(namespace)))
         token = kubectl("--namespace", namespace, "create", "token", ACCOUNT, f"--duration={max(600, module.params['seconds'])}s").strip()
     except (KubectlError, NoControlPlane) as error:

@@ -7,6 +7,8 @@ from __future__ import annotations
 
 from typing import Any
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError
+
 ACCOUNT = "probe"
 
 
@@ -31,3 +33,15 @@ def objects(namespace: str) -> list[dict[str, Any]]:
             "subjects": [{"kind": "ServiceAccount", "name": ACCOUNT, "namespace": namespace}],
         },
     ]
+
+
+def revoke(kubectl: Kubectl, namespace: str) -> tuple[bool, str]:
+    """Revoke the tokens and delete the namespace; return whether it existed, and a warning if it still does.
+
+    Deleting a namespace takes the controller manager and every aggregated API. Deleting the account takes neither, and invalidates its tokens.
+    """
+    kubectl("delete", "serviceaccount", ACCOUNT, f"--namespace={namespace}", "--ignore-not-found")
+    try:
+        return bool(kubectl("delete", "namespace", namespace, "--ignore-not-found").strip()), ""
+    except KubectlError as error:
+        return True, f"The probes' credentials are revoked, but their namespace is not gone yet: {error}. See `kubectl describe namespace {namespace}`"
