@@ -9,7 +9,7 @@ from collections.abc import Iterable, Mapping
 from pathlib import Path
 from typing import Any
 
-from .guests import Guest
+from .guests import Guest, has_kvm
 from .places import KEYS, ROOT, SERVER, VIP
 
 
@@ -44,6 +44,8 @@ def write(directory: Path, guests: Iterable[Guest], source: str, bundle: Path) -
     connection = {"ansible_ssh_private_key_file": str(KEYS / "id_ed25519"), "ansible_ssh_common_args": f"-o UserKnownHostsFile={KEYS / 'known_hosts'}"}
     # It also limits the wait for sudo, for which a busy emulated guest needs more than the default of 10 seconds.
     connection["ansible_ssh_timeout"] = "60"
+    # An emulated API server cannot complete the TLS handshakes of the default rates.
+    measuring = {} if has_kvm() else {"measured_rate": 1, "measured_write_rate": 1}
     # Ansible reads it after cluster.yml and connection.yml.
-    _write(directory / "group_vars/all/lab.yml", inputs(source, bundle) | connection)
+    _write(directory / "group_vars/all/lab.yml", inputs(source, bundle) | connection | measuring)
     _write(directory / "group_vars/all/vault.yml", {"vault_statistics_password": secrets.token_hex(12)})
