@@ -18,7 +18,8 @@ description:
     change, unless O(evict_unmanaged) is set.
   - An annotation records that this collection cordoned the node, so that the next run can uncordon it after an interrupted one. A cordon without the
     annotation is an administrator's, and is kept.
-  - Afterwards it waits until the evicted workloads have as many ready pods as before, on any node.
+  - Afterwards it waits until the evicted workloads have as many ready pods as before, on any node, and until the node's DaemonSet pods that were
+    ready before are ready again. It waits up to a minute for the DaemonSet pods before it uncordons the node, so that new pods find a working pod network.
   - On a node that is not Ready, it does not wait for terminating pods, because the kubelet cannot confirm that they have stopped.
   - Runs on a working control plane and uses the local API server.
 extends_documentation_fragment:
@@ -45,6 +46,13 @@ options:
     description: Whether pods without a controller are evicted too. Nothing recreates them.
     type: bool
     default: false
+  booted:
+    description:
+      - With O(state=left), when the node booted, in seconds since the epoch by its own clock.
+      - A pod whose containers were started earlier is not ready, whatever its status says.
+    type: float
+    default: 0
+    version_added: 0.9.0
   timeout:
     default: 600
 """
@@ -88,11 +96,13 @@ from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import MAINTENANCE, parse_node
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.daemon_pods import unready_daemon_pods, with_ready_daemon_sets
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError, KubernetesObject, as_list
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.node_drain import (
     CORDONED_BY,
     COUNTING,
+    DAEMON_SETS,
     EVICTED,
     Pod,
     controller,
@@ -111,6 +121,8 @@ PAUSE = 1.0
 SIDE_BY_SIDE = 4
 # The deadline is for the pods; what is asked afterwards, to say what keeps them, has a bound of its own.
 LAST_QUESTION = 15.0
+# Not longer: a DaemonSet pod may need a pod that can run only on this node, as calico-node needs Typha.
+DAEMONS_BEFORE_UNCORDON = 60.0
 
 DrainError = Refused  # its name in earlier releases
 
@@ -136,18 +148,21 @@ class Drain:
         body = {"metadata": {"annotations": annotations}, **({"spec": spec} if spec else {})}
         self._kubectl("patch", "node", self.node, "--type=merge", "--patch", json.dumps(body))
 
-    def cordon(self, node: KubernetesObject) -> None:
+    def cordon(self, node: KubernetesObject, marks: dict[str, str | None]) -> None:
         """Keep new pods away, and remember that it was us; a cordon that somebody else has set is not ours to remember."""
-        ours: dict[str, str | None] = {MAINTENANCE: self.run}
+        ours = dict(marks)
         taken = node["spec"].get("unschedulable") and CORDONED_BY not in self.annotations(node)
         if not taken:
             ours[CORDONED_BY] = self.run
         self.patch(ours, **({} if taken else {"unschedulable": True}))
 
+    def all_pods(self) -> list[KubernetesObject]:
+        """Return the pods of the node."""
+        return self._kubectl.at_least(LAST_QUESTION).objects("get", "pods", "--all-namespaces", f"--field-selector=spec.nodeName={self.node}")
+
     def pods(self) -> list[KubernetesObject]:
         """Return the pods that have to leave."""
-        found = self._kubectl.at_least(LAST_QUESTION).objects("get", "pods", "--all-namespaces", f"--field-selector=spec.nodeName={self.node}")
-        return [pod for pod in found if leaves(pod)]
+        return [pod for pod in self.all_pods() if leaves(pod)]
 
     def evict(self, pod: Pod) -> str:
         """Ask the API server to evict a pod; return why it does not."""
@@ -219,7 +234,8 @@ class Drain:
         node = self.look()
         annotations = self.annotations(node)
         others = bool(node["spec"].get("unschedulable")) and CORDONED_BY not in annotations
-        pods = self.pods() if drain else []
+        present = self.all_pods()
+        pods = [pod for pod in present if drain and leaves(pod)]
         bare = lost_for_ever(pods)
         if bare and not evict_unmanaged:
             raise Refused(
@@ -227,11 +243,12 @@ class Drain:
                 "another workload have it"
             )
         if not check_mode:
+            marks = {MAINTENANCE: self.run, DAEMON_SETS: with_ready_daemon_sets(annotations.get(DAEMON_SETS, ""), present) or None}
             if drain:
-                self.cordon(node)
+                self.cordon(node, marks)
                 self.note(pods, annotations)
                 return {"changed": True, "evicted": self.drain(), "cordoned_by_others": others}
-            self.patch({MAINTENANCE: self.run})
+            self.patch(marks)
         would = bool(pods) or annotations.get(MAINTENANCE) != self.run
         return {"changed": would, "evicted": [str(identity(pod)) for pod in pods], "cordoned_by_others": others}
 
@@ -248,6 +265,15 @@ class Drain:
                 break
         return missing
 
+    def unready_daemons(self, annotations: dict[str, str], booted: float, deadline: Deadline) -> list[str]:
+        """Wait until the DaemonSet pods that were ready are ready again; return those that are not."""
+        wanted = annotations.get(DAEMON_SETS, "")
+        for _attempt in attempts(deadline, PAUSE, self._sleep):
+            unready = unready_daemon_pods(wanted, self.all_pods(), booted) if wanted else []
+            if not unready:
+                break
+        return unready
+
     def moved(self, check_mode: bool) -> dict[str, Any]:
         """Wait until what was evicted runs elsewhere."""
         node = self.look()
@@ -259,16 +285,23 @@ class Drain:
             )
         return {"changed": False, "evicted": [], "cordoned_by_others": bool(node["spec"].get("unschedulable")) and CORDONED_BY not in self.annotations(node)}
 
-    def leave(self, check_mode: bool) -> dict[str, Any]:
-        """Let pods back, wait for those that were evicted, and take the marks off."""
+    def leave(self, check_mode: bool, booted: float = 0.0) -> dict[str, Any]:
+        """Let pods back, wait for those that were evicted and for the DaemonSets, and take the marks off."""
         node = self.look()
         annotations = self.annotations(node)
         ours = CORDONED_BY in annotations
         others = bool(node["spec"].get("unschedulable")) and not ours
-        changed = any(name in annotations for name in (MAINTENANCE, CORDONED_BY, EVICTED))
+        changed = any(name in annotations for name in (MAINTENANCE, CORDONED_BY, EVICTED, DAEMON_SETS))
         if changed and not check_mode:
+            deadline = self._kubectl.deadline
+            unready = self.unready_daemons(annotations, booted, deadline.anew(min(DAEMONS_BEFORE_UNCORDON, deadline.seconds / 2)))
             if ours:
                 self.patch({CORDONED_BY: None}, unschedulable=None)
+            if unready and (unready := self.unready_daemons(annotations, booted, deadline)):
+                raise Refused(
+                    f"after {deadline.seconds:g} s these DaemonSet pods on {self.node} are not ready, and were before: {', '.join(unready)}. See "
+                    f"`kubectl describe pod`. To continue without them, run `kubectl annotate node {self.node} {DAEMON_SETS}-` and repeat the run"
+                )
             missing = self.missing_at_last(annotations)
             if missing:
                 raise Refused(
@@ -276,7 +309,7 @@ class Drain:
                     f"{'; '.join(missing)}. See "
                     "`kubectl get events`"
                 )
-            self.patch({MAINTENANCE: None, EVICTED: None})
+            self.patch({MAINTENANCE: None, EVICTED: None, DAEMON_SETS: None})
         return {"changed": changed, "evicted": [], "cordoned_by_others": others}
 
 
@@ -288,6 +321,7 @@ def main() -> None:
             "state": {"type": "str", "choices": ["entered", "drained", "left", "moved"], "required": True},
             "run": {"type": "str", "default": "by hand"},
             "evict_unmanaged": {"type": "bool", "default": False},
+            "booted": {"type": "float", "default": 0},
             "timeout": {"type": "float", "default": 600},
         },
         supports_check_mode=True,
@@ -295,8 +329,10 @@ def main() -> None:
     given = module.params
     try:
         drain = Drain(given["node"], given["run"], local_kubectl(Deadline(given["timeout"])))
-        if given["state"] in ("left", "moved"):
-            result = (drain.leave if given["state"] == "left" else drain.moved)(module.check_mode)
+        if given["state"] == "left":
+            result = drain.leave(module.check_mode, given["booted"])
+        elif given["state"] == "moved":
+            result = drain.moved(module.check_mode)
         else:
             result = drain.enter(given["state"] == "drained", module.check_mode, given["evict_unmanaged"])
     except (Refused, KubectlError, NoControlPlane, OSError) as error:

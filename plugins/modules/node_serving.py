@@ -43,6 +43,11 @@ seconds:
   description: How long that took; nothing in check mode, which does not wait.
   returned: success
   type: float
+booted:
+  description: When the node booted, in seconds since the epoch by its own clock; 0 in check mode.
+  returned: success
+  type: float
+  version_added: 0.9.0
 """
 
 import time
@@ -89,6 +94,13 @@ def look(node: str, version: str, kubectl: Kubectl, ask: Ask | None) -> list[str
     return said + (behind(ask, list_members(ask, local_endpoints()), node, with_health) if ask else [])
 
 
+def booted() -> float:
+    """Return when systemd started, which in a container is later than the kernel."""
+    shown = run(["systemctl", "show", "--property=UserspaceTimestamp"], extra_environment={"TZ": "UTC"})
+    manager = next(iter(unit_properties(shown.stdout)), {})
+    return when_started(manager, started(1), "UserspaceTimestamp") if manager.get("UserspaceTimestamp") else started(1)
+
+
 def main() -> None:
     """Entry point."""
     module = AnsibleModule(
@@ -102,7 +114,7 @@ def main() -> None:
     )
     given, deadline = module.params, Deadline(module.params["timeout"])
     if module.check_mode:
-        module.exit_json(changed=False, seconds=0.0)
+        module.exit_json(changed=False, seconds=0.0, booted=0.0)
     try:
         # A kubelet may read its own node.
         kubectl = local_kubectl(deadline) if given["control_plane"] else Kubectl(str(ROOT / KUBELET_KUBECONFIG), deadline)
@@ -116,7 +128,7 @@ def main() -> None:
         except (EtcdError, KubectlError, OSError) as error:
             problems = [str(error)]
         if not problems:
-            module.exit_json(changed=False, seconds=round(time.monotonic() - began, 1))
+            module.exit_json(changed=False, seconds=round(time.monotonic() - began, 1), booted=booted())
         # After a boot the components of a control plane come up one after the other.
         progress.note({"solved": -len(problems)})
     module.fail_json(

@@ -15,6 +15,8 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl impor
 CORDONED_BY = f"{OURS}cordoned-by"
 # Of a node, JSON: the workloads whose pods were evicted, with the number of pods that were ready before.
 EVICTED = f"{OURS}evicted"
+# Of a node: the DaemonSets, as namespace/name and separated by spaces, whose pods were ready there before the maintenance.
+DAEMON_SETS = f"{OURS}daemon-sets"
 MIRROR = "kubernetes.io/config.mirror"
 COUNTING = ("Deployment", "ReplicaSet", "StatefulSet", "ReplicationController")
 

@@ -15,12 +15,12 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import A
 LAG = 100
 
 
-def when_started(unit: Mapping[str, str], by_age: float) -> float:
+def when_started(unit: Mapping[str, str], by_age: float, timestamp: str = "ExecMainStartTimestamp") -> float:
     """Return when a unit was started, in seconds since the epoch, by the clock that was behind, should it have been set since.
 
     unit: its properties, where systemd has noted the time by the clock of then, in UTC. by_age: the same by the process's age and today's clock.
     """
-    day, time = unit["ExecMainStartTimestamp"].split()[1:3]
+    day, time = unit[timestamp].split()[1:3]
     return min(datetime.fromisoformat(f"{day}T{time}+00:00").timestamp(), by_age)
 
 

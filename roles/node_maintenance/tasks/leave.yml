@@ -37,6 +37,7 @@
     node: "{{ node_maintenance_node }}"
     state: left
     run: "{{ node_maintenance_run }}"
+    booted: "{{ __node_maintenance_leave_serves.booted | default(0) }}"
     timeout: "{{ node_maintenance_drain_timeout }}"
   delegate_to: "{{ node_maintenance_serving }}"
   become: true
