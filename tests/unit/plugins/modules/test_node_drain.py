@@ -8,6 +8,7 @@ from __future__ import annotations
 import copy
 import json
 from collections.abc import Callable, Sequence
+from datetime import datetime, timezone
 from typing import Any
 
 import pytest
@@ -19,7 +20,7 @@ from ansible_collections.quorum.kubeadm.plugins.modules.node_drain import Drain,
 from ...machines import objects
 
 REFUSED = "Error from server (TooManyRequests): Cannot evict pod as it would violate the pod's disruption budget.\n"
-OURS = ("quorum.kubeadm/maintenance", "quorum.kubeadm/cordoned-by", "quorum.kubeadm/evicted")
+OURS = ("quorum.kubeadm/maintenance", "quorum.kubeadm/cordoned-by", "quorum.kubeadm/evicted", "quorum.kubeadm/daemon-sets")
 
 
 class World:
@@ -107,10 +108,11 @@ def test_pods_leave_one_after_the_other_as_the_budget_lets_them() -> None:
     assert world.node["spec"]["unschedulable"] and world.ours == {
         "maintenance": "this",
         "cordoned-by": "this",
+        "daemon-sets": "kube-system/kube-proxy",
         "evicted": '[{"kind": "Deployment", "namespace": "shop", "name": "web", "ready": 2}]',
     }
     # Cordon and mark are one request: a run that is killed leaves both or none.
-    assert "unschedulable" in world.patches[0]["spec"] and len(world.patches[0]["metadata"]["annotations"]) == 2
+    assert "unschedulable" in world.patches[0]["spec"] and len(world.patches[0]["metadata"]["annotations"]) == 3
 
 
 def test_what_comes_back_in_spite_of_the_cordon_stays() -> None:
@@ -217,7 +219,7 @@ def test_what_does_not_run_again_is_named_and_the_mark_stays_for_the_next_run() 
     expected = "w3 is uncordoned, but after 30 s not all evicted pods are running again: Deployment shop/web has 0 ready pods, and had 2"
     with pytest.raises(DrainError, match=expected):
         world.drain().leave(False)
-    assert set(world.ours) == {"maintenance", "evicted"} and world.node["spec"] == {}
+    assert set(world.ours) == {"maintenance", "evicted", "daemon-sets"} and world.node["spec"] == {}
 
 
 def test_an_older_run_evicts_nothing_more_once_another_one_works_on_the_node() -> None:
@@ -254,7 +256,7 @@ def test_a_node_that_is_not_ready_confirms_nothing(status: str, waits: bool) -> 
 def test_a_node_may_be_entered_without_being_drained() -> None:
     world = World()
     assert world.drain().enter(False, False) == {"changed": True, "evicted": [], "cordoned_by_others": False}
-    assert world.ours == {"maintenance": "this"} and world.node["spec"] == {} and world.evicted == []
+    assert world.ours == {"maintenance": "this", "daemon-sets": "kube-system/kube-proxy"} and world.node["spec"] == {} and world.evicted == []
     world.drain().leave(False)
     assert world.ours == {}
 
@@ -278,3 +280,67 @@ def test_a_node_that_there_is_not() -> None:
 def test_a_pod_without_a_controller_is_evicted_with_consent() -> None:
     world = World(pods=lambda name: name == "bare")
     assert world.drain().enter(True, False, evict_unmanaged=True)["evicted"] == ["shop/bare"] and world.pods == []
+
+
+# The kubelet of rebooted.json started its containers at 00:11:01.
+BOOTED, BOOTED_AGAIN = (datetime(2026, 12, 28, 0, minute, tzinfo=timezone.utc).timestamp() for minute in (10, 20))
+
+
+def with_daemon_pods():
+    """A node with the ready pods of kube-proxy and of the pod network, in this order."""
+    world = World()
+    world.pods = objects("drain/rebooted.json")[1:]
+    return world
+
+
+def set_ready(pod, status):
+    next(one for one in pod["status"]["conditions"] if one["type"] == "Ready")["status"] = status
+
+
+def test_a_rebooted_node_stays_cordoned_until_its_daemon_pods_have_started_again():
+    world = with_daemon_pods()
+    world.drain().enter(True, False)
+    assert world.ours["daemon-sets"] == "kube-system/kube-proxy kube-system/podnet"
+    cordoned = []
+
+    def starts(pod):
+        cordoned.append("unschedulable" in world.node["spec"])
+        pod["status"]["containerStatuses"][0]["state"]["running"]["startedAt"] = "2026-12-28T00:20:30Z"
+
+    # Their status still says Ready, from before the reboot.
+    world.on_sleep = [lambda pod=pod: starts(pod) for pod in world.pods]
+    world.drain().leave(False, BOOTED_AGAIN)
+    assert cordoned == [True, True] and world.now == 2 and world.ours == {} and world.node["spec"] == {}
+
+
+def test_a_daemon_pod_may_need_the_node_uncordoned():
+    world = with_daemon_pods()
+    world.drain().enter(True, False)
+    world.on_sleep = [lambda: set_ready(world.pods[1], str("unschedulable" not in world.node["spec"]))] * 600
+    set_ready(world.pods[1], "False")
+    world.drain(timeout=600).leave(False, BOOTED)
+    assert world.now == 61 and world.ours == {}
+
+
+@pytest.mark.parametrize("drained", [True, False])
+def test_a_daemon_pod_that_is_not_ready_again_stops_this_run_and_the_next(drained):
+    world = with_daemon_pods()
+    for run in ("this", "next"):
+        world.drain(run).enter(drained, False)
+        set_ready(world.pods[1], "False")
+        with pytest.raises(DrainError, match=r"on w3 are not ready, and were before: kube-system/podnet-jzgk8\. .*node w3 quorum.kubeadm/daemon-sets-`"):
+            world.drain(run).leave(False, BOOTED)
+    # As advised.
+    del world.annotations["quorum.kubeadm/daemon-sets"]
+    world.drain("last").enter(drained, False)
+    world.drain("last").leave(False, BOOTED)
+    assert world.ours == {} and world.node["spec"] == {}
+
+
+def test_daemon_pods_that_were_not_ready_or_are_gone_are_not_waited_for():
+    world = with_daemon_pods()
+    set_ready(world.pods[1], "False")
+    world.drain().enter(True, False)
+    del world.pods[0]
+    world.drain().leave(False, BOOTED)
+    assert world.now == 0 and world.ours == {}
