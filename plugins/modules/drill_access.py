@@ -60,8 +60,8 @@ token:
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl
-from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_access import ACCOUNT, objects, revoke
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import KubectlError, as_list
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_access import ACCOUNT, grant, revoke
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import KubectlError
 
 
 def main() -> None:
@@ -83,7 +83,7 @@ def main() -> None:
             if problem:
                 module.warn(problem)
             module.exit_json(changed=existed)
-        kubectl("apply", "--server-side", "--force-conflicts", "-f", "-", stdin=as_list(objects(namespace)))
+        grant(kubectl, namespace)
         token = kubectl("--namespace", namespace, "create", "token", ACCOUNT, f"--duration={max(600, module.params['seconds'])}s").strip()
     except (KubectlError, NoControlPlane) as error:
         module.fail_json(msg=str(error))

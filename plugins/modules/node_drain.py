@@ -265,7 +265,7 @@ class Drain:
                 break
         return missing
 
-    def unready_daemons(self, annotations: dict[str, str], booted: float, deadline: Deadline) -> list[str]:
+    def unready_daemons(self, annotations: dict[str, str], booted: float, deadline: Deadline) -> list[Pod]:
         """Wait until the DaemonSet pods that were ready are ready again; return those that are not."""
         wanted = annotations.get(DAEMON_SETS, "")
         for _attempt in attempts(deadline, PAUSE, self._sleep):
@@ -299,8 +299,9 @@ class Drain:
                 self.patch({CORDONED_BY: None}, unschedulable=None)
             if unready and (unready := self.unready_daemons(annotations, booted, deadline)):
                 raise Refused(
-                    f"after {deadline.seconds:g} s these DaemonSet pods on {self.node} are not ready, and were before: {', '.join(unready)}. See "
-                    f"`kubectl describe pod`. To continue without them, run `kubectl annotate node {self.node} {DAEMON_SETS}-` and repeat the run"
+                    f"{self.node} is {'cordoned' if others else 'not cordoned'}, and after {deadline.seconds:g} s these DaemonSet pods are not ready "
+                    f"there again: {', '.join(map(str, unready))}. See `kubectl describe pod -n {unready[0].namespace} {unready[0].name}`. To continue "
+                    f"without them, run `kubectl annotate node {self.node} {DAEMON_SETS}-` and repeat the run"
                 )
             missing = self.missing_at_last(annotations)
             if missing:

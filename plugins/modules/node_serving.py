@@ -68,7 +68,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import (
     with_health,
 )
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.node_serving import behind, node_problems, when_started
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.node_serving import behind, node_problems, when_booted, when_started
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import KUBELET_KUBECONFIG
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import COMPONENTS, has, started, why_unhealthy
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.unit_files import unit_properties
@@ -95,10 +95,9 @@ def look(node: str, version: str, kubectl: Kubectl, ask: Ask | None) -> list[str
 
 
 def booted() -> float:
-    """Return when systemd started, which in a container is later than the kernel."""
+    """Return when the node booted."""
     shown = run(["systemctl", "show", "--property=UserspaceTimestamp"], extra_environment={"TZ": "UTC"})
-    manager = next(iter(unit_properties(shown.stdout)), {})
-    return when_started(manager, started(1), "UserspaceTimestamp") if manager.get("UserspaceTimestamp") else started(1)
+    return when_booted(next(iter(unit_properties(shown.stdout)), {}), started(1))
 
 
 def main() -> None:

@@ -11,7 +11,7 @@ from __future__ import annotations
 from datetime import datetime
 from typing import Any, Iterable, Mapping
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.node_drain import controller, identity, is_ready
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.node_drain import Pod, controller, identity, is_ready
 
 
 def _daemon_set(pod: Mapping[str, Any]) -> str:
@@ -31,10 +31,10 @@ def with_ready_daemon_sets(noted: str, pods: Iterable[Mapping[str, Any]]) -> str
     return " ".join(sorted({*noted.split(), *(_daemon_set(pod) for pod in pods if is_ready(pod))} - {""}))
 
 
-def unready_daemon_pods(noted: str, pods: Iterable[Mapping[str, Any]], booted: float) -> list[str]:
+def unready_daemon_pods(noted: str, pods: Iterable[Mapping[str, Any]], booted: float) -> list[Pod]:
     """Return the pods of the noted DaemonSets that are not ready. A DaemonSet that has no pod here any more is not waited for."""
     wanted = set(noted.split())
     own = [pod for pod in pods if _daemon_set(pod) in wanted]
     # During a rollout with maxSurge there are two.
-    served = {_daemon_set(pod) for pod in own if _is_ready_since(pod, booted)}
-    return [str(identity(pod)) for pod in own if _daemon_set(pod) not in served]
+    served = {_daemon_set(pod) for pod in own if _is_ready_since(pod, booted) and not pod["metadata"].get("deletionTimestamp")}
+    return [identity(pod) for pod in own if _daemon_set(pod) not in served]

@@ -24,6 +24,11 @@ def when_started(unit: Mapping[str, str], by_age: float, timestamp: str = "ExecM
     return min(datetime.fromisoformat(f"{day}T{time}+00:00").timestamp(), by_age)
 
 
+def when_booted(manager: Mapping[str, str], by_age: float) -> float:
+    """Return when systemd started, which in a container is later than the kernel; the arguments are those of when_started."""
+    return when_started(manager, by_age, "UserspaceTimestamp") if manager.get("UserspaceTimestamp") else by_age
+
+
 def node_problems(node: Mapping[str, Any], version: str, began: float, boot: str) -> list[str]:
     """Say what is wrong with a node by its own object.
 

@@ -5,11 +5,14 @@
 
 from __future__ import annotations
 
+import re
 from typing import Any
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import PASSING, Kubectl, KubectlError, as_list
 
 ACCOUNT = "probe"
+TERMINATING = "because it is being terminated"
+PASSING_OR_TERMINATING = re.compile(f"{PASSING.pattern}|{TERMINATING}", PASSING.flags)
 
 
 def objects(namespace: str) -> list[dict[str, Any]]:
@@ -33,6 +36,16 @@ def objects(namespace: str) -> list[dict[str, Any]]:
             "subjects": [{"kind": "ServiceAccount", "name": ACCOUNT, "namespace": namespace}],
         },
     ]
+
+
+def grant(kubectl: Kubectl, namespace: str) -> None:
+    """Create the objects, after waiting for the namespace of an earlier run to go."""
+    try:
+        kubectl("apply", "--server-side", "--force-conflicts", "-f", "-", stdin=as_list(objects(namespace)), passing=PASSING_OR_TERMINATING)
+    except KubectlError as error:
+        if TERMINATING not in str(error):
+            raise
+        raise KubectlError(f"the namespace of an earlier run is still terminating. `kubectl describe namespace {namespace}` shows why") from None
 
 
 def revoke(kubectl: Kubectl, namespace: str) -> tuple[bool, str]:

@@ -242,8 +242,8 @@ class ClusterInputs(ProxyInputs, NetworkInputs, SoftwareInputs, IdentityInputs, 
     )
     drain_timeout: int = option(
         600,
-        "Timeout in seconds for draining a node in a rolling procedure, such as `upgrade`. If a PodDisruptionBudget still blocks the drain, the procedure "
-        "stops; a budget is never overridden.",
+        "Timeout in seconds for draining a node in a rolling procedure, such as `upgrade`, and again for the evicted pods and the node's DaemonSet pods "
+        "to be ready afterwards. If a PodDisruptionBudget still blocks the drain, the procedure stops; a budget is never overridden.",
         check=_positive,
     )
     workers_at_once: int | str = option(

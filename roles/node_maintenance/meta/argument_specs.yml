@@ -35,7 +35,7 @@ argument_specs:
         type: bool
         default: false
       node_maintenance_drain_timeout:
-        description: Timeout in seconds for evicting the pods, and again for them to run afterwards.
+        description: Timeout in seconds for evicting the pods, and again for them and the node's DaemonSet pods to be ready afterwards.
         type: int
         default: 600
       node_maintenance_timeout:

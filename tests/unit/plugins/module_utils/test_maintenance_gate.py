@@ -14,7 +14,7 @@ import pytest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import parse_node
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import NO_STATUS, EtcdError, Member
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.maintenance_gate import api_server_problems, etcd_verdict, majority, others_serve
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.node_serving import behind, node_problems, when_started
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.node_serving import behind, node_problems, when_booted, when_started
 
 from ...machines import objects
 
@@ -98,6 +98,11 @@ def test_a_clock_that_was_set_after_the_kubelet_has_reported() -> None:
     then = datetime(2026, 12, 19, 1, 56, 54, tzinfo=timezone.utc).timestamp()
     unit = {"MainPID": "812", "ExecMainStartTimestamp": "Sat 2026-12-19 01:56:54 UTC"}
     assert when_started(unit, then + 3600) == then and when_started(unit, then - 3600) == then - 3600
+
+
+def test_the_boot_time_is_that_of_the_clock_that_was_behind():
+    then = datetime(2026, 12, 28, 0, 9, 59, tzinfo=timezone.utc).timestamp()
+    assert when_booted({"UserspaceTimestamp": "Mon 2026-12-28 00:09:59 UTC"}, then + 3600) == then and when_booted({}, then) == then
 
 
 class Etcd:

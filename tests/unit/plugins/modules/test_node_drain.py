@@ -328,13 +328,21 @@ def test_a_daemon_pod_that_is_not_ready_again_stops_this_run_and_the_next(draine
     for run in ("this", "next"):
         world.drain(run).enter(drained, False)
         set_ready(world.pods[1], "False")
-        with pytest.raises(DrainError, match=r"on w3 are not ready, and were before: kube-system/podnet-jzgk8\. .*node w3 quorum.kubeadm/daemon-sets-`"):
+        with pytest.raises(DrainError, match=r"w3 is not cordoned, .* again: kube-system/podnet-jzgk8\. .*node w3 quorum.kubeadm/daemon-sets-`"):
             world.drain(run).leave(False, BOOTED)
     # As advised.
     del world.annotations["quorum.kubeadm/daemon-sets"]
     world.drain("last").enter(drained, False)
     world.drain("last").leave(False, BOOTED)
     assert world.ours == {} and world.node["spec"] == {}
+
+
+def test_a_terminating_daemon_pod_is_not_ready():
+    world = with_daemon_pods()
+    world.drain().enter(True, False)
+    world.pods[0]["metadata"]["deletionTimestamp"] = "2026-12-28T00:21:00Z"
+    with pytest.raises(DrainError, match="`kubectl describe pod -n kube-system kube-proxy-6qqxx`"):
+        world.drain().leave(False, BOOTED)
 
 
 def test_daemon_pods_that_were_not_ready_or_are_gone_are_not_waited_for():
