@@ -872,3 +872,18 @@ releases:
     - calico.yml
     - review.yml
     release_date: '2026-12-27'
+  0.9.0:
+    changes:
+      bugfixes:
+      - Procedures and the drill no longer fail when the namespace of their probes
+        is not deleted within a minute. They revoke the probes' credentials and warn.
+      - Procedures wait until the DaemonSet pods of a node that were ready before
+        are ready again, before they continue with the next node. With Calico, ``reboot``
+        moved pods to a node whose routes were not programmed yet, and requests to
+        their Services failed.
+      release_summary: Procedures wait for the DaemonSet pods of each node. The default
+        settings have been tested on virtual machines.
+    fragments:
+    - 0.9.0.yml
+    - maintenance.yml
+    release_date: '2026-12-28'
