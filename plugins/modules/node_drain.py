@@ -104,6 +104,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.node_drain
     COUNTING,
     DAEMON_SETS,
     EVICTED,
+    MAINTENANCE_ANNOTATIONS,
     Pod,
     controller,
     controllers_of,
@@ -148,9 +149,9 @@ class Drain:
         body = {"metadata": {"annotations": annotations}, **({"spec": spec} if spec else {})}
         self._kubectl("patch", "node", self.node, "--type=merge", "--patch", json.dumps(body))
 
-    def cordon(self, node: KubernetesObject, marks: dict[str, str | None]) -> None:
+    def cordon(self, node: KubernetesObject, marks: dict[str, str | None] | None = None) -> None:
         """Keep new pods away, and remember that it was us; a cordon that somebody else has set is not ours to remember."""
-        ours = dict(marks)
+        ours: dict[str, str | None] = dict(marks or {MAINTENANCE: self.run})
         taken = node["spec"].get("unschedulable") and CORDONED_BY not in self.annotations(node)
         if not taken:
             ours[CORDONED_BY] = self.run
@@ -291,7 +292,7 @@ class Drain:
         annotations = self.annotations(node)
         ours = CORDONED_BY in annotations
         others = bool(node["spec"].get("unschedulable")) and not ours
-        changed = any(name in annotations for name in (MAINTENANCE, CORDONED_BY, EVICTED, DAEMON_SETS))
+        changed = any(name in annotations for name in MAINTENANCE_ANNOTATIONS)
         if changed and not check_mode:
             deadline = self._kubectl.deadline
             unready = self.unready_daemons(annotations, booted, deadline.anew(min(DAEMONS_BEFORE_UNCORDON, deadline.seconds / 2)))

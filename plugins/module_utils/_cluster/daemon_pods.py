@@ -8,10 +8,10 @@ A rebooted node is Ready as soon as the pod network's configuration file exists,
 
 from __future__ import annotations
 
-from datetime import datetime
 from typing import Any, Iterable, Mapping
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.node_drain import Pod, controller, identity, is_ready
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import epoch_seconds
 
 
 def _daemon_set(pod: Mapping[str, Any]) -> str:
@@ -23,7 +23,7 @@ def _daemon_set(pod: Mapping[str, Any]) -> str:
 def _is_ready_since(pod: Mapping[str, Any], booted: float) -> bool:
     """Until the kubelet reports anew, a pod keeps the status that it had before the reboot."""
     starts = [one.get("state", {}).get("running", {}).get("startedAt") for one in pod.get("status", {}).get("containerStatuses", [])]
-    return is_ready(pod) and all(start and datetime.fromisoformat(start.replace("Z", "+00:00")).timestamp() >= int(booted) for start in starts)
+    return is_ready(pod) and all(start and epoch_seconds(start) >= int(booted) for start in starts)
 
 
 def with_ready_daemon_sets(noted: str, pods: Iterable[Mapping[str, Any]]) -> str:

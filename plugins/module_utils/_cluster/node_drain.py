@@ -8,7 +8,7 @@ from __future__ import annotations
 import json
 from typing import Any, Iterable, Mapping, NamedTuple, Sequence, TypedDict
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import OURS
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import MAINTENANCE, OURS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import KubernetesObject
 
 # Of a node that this collection has cordoned: the run that did so. Without it, an unschedulable node is an administrator's business.
@@ -17,6 +17,7 @@ CORDONED_BY = f"{OURS}cordoned-by"
 EVICTED = f"{OURS}evicted"
 # Of a node: the DaemonSets, as namespace/name and separated by spaces, whose pods were ready there before the maintenance.
 DAEMON_SETS = f"{OURS}daemon-sets"
+MAINTENANCE_ANNOTATIONS = (MAINTENANCE, CORDONED_BY, EVICTED, DAEMON_SETS)
 MIRROR = "kubernetes.io/config.mirror"
 COUNTING = ("Deployment", "ReplicaSet", "StatefulSet", "ReplicationController")
 

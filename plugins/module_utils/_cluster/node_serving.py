@@ -10,6 +10,7 @@ from typing import Any, Callable, Iterable, Mapping, Sequence
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import parse_node
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import Ask, EtcdError, Member
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import epoch_seconds
 
 # Entries of etcd's log that a member may be behind the one that is furthest: some are always on their way.
 LAG = 100
@@ -40,7 +41,7 @@ def node_problems(node: Mapping[str, Any], version: str, began: float, boot: str
     told = next((one["lastHeartbeatTime"] for one in node["status"].get("conditions", []) if one["type"] == "Ready"), "")
     # A node that was rebooted reads Ready for the better part of a minute. A kubelet that was started always writes its conditions anew, in whole seconds.
     since_boot = node["status"]["nodeInfo"]["bootID"] == boot
-    if not told or not since_boot or datetime.fromisoformat(told.replace("Z", "+00:00")).timestamp() < int(began):
+    if not told or not since_boot or epoch_seconds(told) < int(began):
         return [f"the kubelet of {parsed['name']} has not reported since it was started"]
     return [] if parsed["ready"] else [f"{parsed['name']} is not Ready"]
 

@@ -5,14 +5,13 @@
 
 from __future__ import annotations
 
-import calendar
 import time
 from collections.abc import Callable, Iterator, Sequence
 from typing import Any, NamedTuple
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import attempts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_wait import LATE, crashed, pod_troubles
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubernetesObject
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubernetesObject, epoch_seconds
 
 PROXY, DNS = "kube-proxy", "kube-dns"
 LISTING = ("get", "daemonsets,deployments,pods", "--namespace=kube-system", f"--selector=k8s-app in ({PROXY},{DNS})")
@@ -32,10 +31,6 @@ class Scope(NamedTuple):
     pod_network: bool
     """Without one CoreDNS cannot start, and only its crashes count."""
     new_nodes: bool
-
-
-def _seconds(timestamp: str) -> int:
-    return calendar.timegm(time.strptime(timestamp, "%Y-%m-%dT%H:%M:%SZ"))
 
 
 def _addon(document: KubernetesObject) -> str:
@@ -68,9 +63,10 @@ def has_just_started(pod: KubernetesObject, first_seen: dict[tuple[str, str], fl
     for container in _containers(pod):
         started = container.get("state", {}).get("running", {}).get("startedAt")
         last = container.get("lastState", {}).get("terminated", {})
-        lasted = _seconds(last["finishedAt"]) - _seconds(last["startedAt"]) if last.get("exitCode") and last.get("startedAt") and last.get("finishedAt") else 0
+        has_crashed = last.get("exitCode") and last.get("startedAt") and last.get("finishedAt")
+        lasted = epoch_seconds(last["finishedAt"]) - epoch_seconds(last["startedAt"]) if has_crashed else 0
         needed = STABLE + (lasted if 0 < lasted <= LONGEST_CRASH else 0)
-        if started and now - first_seen.setdefault((pod["metadata"]["name"], started), min(now, _seconds(started))) < needed:
+        if started and now - first_seen.setdefault((pod["metadata"]["name"], started), min(now, epoch_seconds(started))) < needed:
             return True
     return False
 

@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import calendar
 import copy
 import json
 import re
@@ -172,6 +173,11 @@ def parse_objects(text: str) -> List[KubernetesObject]:
         items: List[KubernetesObject] = document["items"]
         return items
     return [document]
+
+
+def epoch_seconds(timestamp: str) -> int:
+    """A timestamp of the API, in seconds since the epoch."""
+    return calendar.timegm(time.strptime(timestamp, "%Y-%m-%dT%H:%M:%SZ"))
 
 
 def as_list(objects: Sequence[KubernetesObject]) -> str:

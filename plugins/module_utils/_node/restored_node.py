@@ -19,7 +19,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates i
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import LEASE, MAINTENANCE, parse_node
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import client, local_endpoints
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.node_drain import CORDONED_BY, DAEMON_SETS, EVICTED
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.node_drain import CORDONED_BY, MAINTENANCE_ANNOTATIONS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ETCD_DATA, ETCD_MANIFEST, UNFINISHED_MARK, read_authority
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import is_dedicated, read_ca_hash
 
@@ -225,5 +225,5 @@ def forget_the_past(kubectl: Kubectl, own_name: str) -> None:
         if node["name"] not in gone and MAINTENANCE in node["annotations"]:
             # As the procedure would have done that was at work on it then.
             cordoned = {"spec": {"unschedulable": None}} if CORDONED_BY in node["annotations"] else {}
-            patch = {"metadata": {"annotations": dict.fromkeys((MAINTENANCE, CORDONED_BY, EVICTED, DAEMON_SETS))}, **cordoned}
+            patch = {"metadata": {"annotations": dict.fromkeys(MAINTENANCE_ANNOTATIONS)}, **cordoned}
             kubectl("patch", "node", node["name"], "--type=merge", "--patch", json.dumps(patch))
