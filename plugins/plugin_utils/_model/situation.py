@@ -180,12 +180,11 @@ class Situation:
 
     def ports(self, host: Host) -> list[Port]:
         """The ports that a host must have for itself, as the inputs say them, with the address that each listens on; `*`: all of them."""
-        proxy = host in self.proxies
         has: dict[On, bool] = {
             "node": host.node,
             "control_plane": host.control_plane,
             "etcd_member": host in self.etcd_members,
-            "proxy": proxy,
+            "proxy": self.is_proxy(host),
             "proxied": host.control_plane and bool(self.proxies),
         }
         given: dict[int, dict[str, Any]] = {
@@ -244,6 +243,13 @@ class Situation:
     def proxies(self) -> list[Host]:
         """The hosts on which our HAProxy serves the endpoint."""
         return [self.hosts[name] for name in self.endpoint_type.proxies(self.request.groups)]
+
+    @cached_property
+    def _proxy_names(self) -> frozenset[str]:
+        return frozenset(proxy.host for proxy in self.proxies)
+
+    def is_proxy(self, host: Host) -> bool:
+        return host.host in self._proxy_names
 
     @cached_property
     def proxies_left_out(self) -> dict[str, bool]:

@@ -41,7 +41,7 @@ def _proxies(situation: Situation) -> dict[str, Proxy]:
             address=addresses[proxy.host],
             listen_address=_listen_address(situation),
             interface=carrier[0] if carrier else "",
-            peers=[address for host, address in addresses.items() if host != proxy.host],
+            peers=[address for host, address in addresses.items() if host != proxy.host] if situation.endpoint_type.floating else [],
             priority=priority,
             owns_first=position == 0,
             statistics_address=proxy.inputs.statistics_address or str(proxy.address),
@@ -63,7 +63,7 @@ def _clients(situation: Situation) -> dict[str, str]:
         [
             host.host
             for host in situation.nodes
-            if host.in_run is in_run and host.found and host.control_plane is control_plane and (host in situation.proxies) is proxy
+            if host.in_run is in_run and host.found and host.control_plane is control_plane and situation.is_proxy(host) is proxy
         ]
         for in_run in (True, False)
         for control_plane, proxy in places

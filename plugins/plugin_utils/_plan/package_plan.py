@@ -10,7 +10,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation im
 
 
 def _daemons(situation: Situation, host: Host) -> list[str]:
-    proxy = host in situation.proxies
+    proxy = situation.is_proxy(host)
     runs = {
         "containerd": (host.node or host.etcd_only) and not host.has_own_runtime,
         "kubelet": host.node or host.etcd_only,

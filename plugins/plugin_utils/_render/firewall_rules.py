@@ -147,7 +147,8 @@ def plan_places(situation: Situation) -> dict[str, list[Place]]:
         "proxies": {host.host for host in situation.proxies},
         "etcd hosts": {host.host for host in dedicated.hosts(situation)},
     }
-    serving = peers["control planes"] | peers["proxies"] | peers["etcd hosts"]
+    # A node's own HAProxy serves no other host.
+    serving = peers["control planes"] | peers["etcd hosts"] | (peers["proxies"] if situation.endpoint_type.proxy_address == "*" else set())
     places: dict[str, list[Place]] = {host.host: [] for host in hosts}
     if not procedure.tests_all_ports and not procedure.gives_steps:
         return places
@@ -188,7 +189,7 @@ def check_firewall(situation: Situation) -> Iterator[Problem]:
     old = [host.host for host in situation.proxies if host.found and (host.found["system"]["id"], host.found["system"]["version_id"]) == UFW_WITHOUT_VRRP]
     if situation.inputs.firewall == "ufw" and situation.endpoint_type.floating and old:
         yield Problem(f"cluster_firewall: ufw on {listed(old)}", "ufw before 0.36.2 cannot let VRRP in", "write nftables")
-    serving = [host.host for host in _unaware(situation) if host.found and (host.control_plane or host in situation.proxies or _lets_in(host, situation))]
+    serving = [host.host for host in _unaware(situation) if host.found and (host.control_plane or situation.is_proxy(host) or _lets_in(host, situation))]
     if serving:
         yield Problem(
             listed(_joining(situation)),

@@ -355,7 +355,7 @@ def _firewalls(situation: Situation, new: list[Host]) -> Iterator[str]:
         if running and running != situation.inputs.firewall:
             alike.setdefault(running, []).append(host)
     for running, those in alike.items():
-        hosts, moves = [host.host for host in those], situation.endpoint_type.mover == "keepalived" and any(host in situation.proxies for host in those)
+        hosts, moves = [host.host for host in those], situation.endpoint_type.mover == "keepalived" and any(situation.is_proxy(host) for host in those)
         if situation.inputs.firewall != "none" and running != "nftables":
             yield f"{listed(hosts)}: {running} runs there, beside the {situation.inputs.firewall} of cluster_firewall. Stop it, or write {running} there."
             continue

@@ -50,7 +50,7 @@ def plan_vrrp(situation: Situation) -> dict[str, VrrpTest]:
 
 
 def _distribution_packages(situation: Situation, host: Host) -> list[str]:
-    proxy = (situation.request.procedure.gives_steps or situation.request.procedure.changes_endpoint) and host in situation.proxies
+    proxy = (situation.request.procedure.gives_steps or situation.request.procedure.changes_endpoint) and situation.is_proxy(host)
     without_runtime = (host.node or host.etcd_only) and not host.has_own_runtime and host.found is not None and not host.found["containerd"]["version"]
     needed = {
         "haproxy": proxy and _lacks(host, "haproxy"),

@@ -90,7 +90,7 @@ def _daemons(change: Change) -> Iterator[Problem]:
     for one in daemons.named(HAPROXY):
         backends = daemons.other_backends(one)
         # A static pod with other ports and files is in nobody's way.
-        if one.host in situation.proxies and backends and (not one.daemon["manifest"] or not change.endpoints.ports.isdisjoint(one.daemon["ports"])):
+        if situation.is_proxy(one.host) and backends and (not one.daemon["manifest"] or not change.endpoints.ports.isdisjoint(one.daemon["ports"])):
             wrong = f"its {one} also forwards to {listed(backends)}, where this cluster has no API server, and the run would replace it"
             yield Problem(one.host.host, wrong, f"remove servers that are gone from its configuration; otherwise {elsewhere}")
     for one in daemons.displaced:

@@ -78,7 +78,7 @@ def _stages(change: Change) -> dict[str, list[str]]:
     """The hosts of each stage, by the name of its task file."""
     situation, daemons, every = change.situation, change.daemons, change.endpoints.hosts
     primary, holders = [situation.hosts[situation.course.primary]], daemons.holders
-    serving = [host for host in every if situation.proxies and (host in situation.proxies or host.control_plane)]
+    serving = [host for host in every if situation.proxies and (situation.is_proxy(host) or host.control_plane)]
     last = not change.keeps_old
     stages = {
         "record": every,
