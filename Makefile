@@ -64,8 +64,10 @@ adoption: setup ## Adopt a control plane that was built by hand, and make it hig
 molecule: setup ## Every role and the whole cluster, on real machines made of containers
 	tests/run_molecule
 
-bench: setup ## The playbook against a shell script of bare commands
+bench: setup ## The playbooks against shell scripts of bare commands, and the controller with simulated nodes
 	.venv/bin/python bench/run
+	.venv/bin/python bench/run workers
+	.venv/bin/python bench/run reconfigure
 
 compat: setup ## The Python tests on every ansible-core and Python that are supported, those of targets' code on Python 3.9
 	tests/run_compat

@@ -38,9 +38,9 @@ def command(*words: str, log: Path, **environment: str) -> None:
         sys.exit(f"bench: {' '.join(words)} failed; its output is in {log}\n{log.read_text(errors='replace')[-3000:]}")
 
 
-def fresh_machines(logs: Path) -> None:
+def fresh_machines(logs: Path, *options: str) -> None:
     command("lab/as_root", ".venv/bin/ansible-playbook", "lab/destroy.yml", log=logs / "destroy.log")
-    command("lab/as_root", ".venv/bin/ansible-playbook", "lab/create.yml", log=logs / "create.log")
+    command("lab/as_root", ".venv/bin/ansible-playbook", "lab/create.yml", *options, log=logs / "create.log")
 
 
 def memory(pid: int) -> float:
