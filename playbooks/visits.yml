@@ -2,6 +2,7 @@
 # A building block of procedures, to be imported and not run by itself: quorum.kubeadm.visits.
 # Between begin.yml and end.yml: takes each node out of service, runs the task file `work` on it, and returns it to service.
 # `work` is an absolute path, or relative to tasks/maintenance/. The importing playbook passes the variables that it needs besides the plan.
+# `visit_keeps_probes: true` says that the work does not reboot the node, so the clients that measure from it need no restart.
 - name: Work on the control planes, one at a time
   hosts: "{{ groups['visited_control_planes' ~ round | default('')] | default([]) }}"
   gather_facts: false

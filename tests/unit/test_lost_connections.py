@@ -164,7 +164,7 @@ def test_a_node_stays_out_of_service_after_lost_work_and_a_lost_proxy_leaves_non
 
 @pytest.mark.parametrize(
     ("procedure", "number", "module"),
-    [("upgrade", 3, "config_files"), ("remove_node", 2, "address_handover:away"), ("reconfigure", 7, "apply_manifests"), ("reboot", 2, "apt_packages:updated")],
+    [("upgrade", 3, "config_files"), ("remove_node", 2, "address_handover:away"), ("reconfigure", 5, "apply_manifests"), ("reboot", 2, "apt_packages:updated")],
 )
 def test_nothing_follows_a_lost_connection_in_the_work_or_its_roles(tmp_path: Path, procedure: str, number: int, module: str) -> None:
     done = run(tmp_path, [visits(procedure), END], inventory([number]))

@@ -66,7 +66,7 @@
       vars:
         step: resume
         serving: "{{ visit.serving }}"
-      when: visit.returns
+      when: visit.returns and not visit_keeps_probes | default(false)
 
     - name: Record the success
       ansible.builtin.set_fact:

@@ -39,6 +39,7 @@
     procedure: reconfigure
     work: ../reconfigure/work.yml
     etcd_work: ../reconfigure/etcd_host.yml
+    visit_keeps_probes: true
     change: "{{ changes.hosts[inventory_hostname] }}"
     components: "{{ change.components }}"
     files: "{{ node.files + encryption_files + own_files }}"

@@ -24,6 +24,7 @@
     rolespec_validate: false
   vars:
     kubeadm_patches_files: "{{ node.patches }}"
+  when: (node.patches + found.node.patches) | length > 0
 
 # Before any API server restarts: its kubelet then needs up to a minute to watch ConfigMaps again, and gives a new pod the old settings meanwhile.
 - name: Apply the kube-proxy configuration

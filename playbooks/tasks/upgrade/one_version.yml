@@ -46,6 +46,7 @@
         procedure: upgrade
         work: ../upgrade/etcd.yml
         visit_keeps_pods: true
+        visit_keeps_probes: true
       when:
         - plan.upgrade.etcd is not none and inventory_hostname in plan.upgrade.etcd.images
         - walk.visits.nodes | quorum.kubeadm.failed_visits(hostvars) | length == 0
@@ -56,6 +57,7 @@
     procedure: upgrade
     work: ../upgrade/work.yml
     etcd_work: ../upgrade/etcd_host.yml
+    visit_keeps_probes: true
     # A node on which nothing was done, or that is again what it was, goes back into service with the kubelet that it has.
     node_maintenance_version: "{{ (visit_stage == 'work' and visit_failed is not defined) | ternary(node.version, '') }}"
 

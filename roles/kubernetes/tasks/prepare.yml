@@ -10,6 +10,10 @@
   vars:
     __kubernetes_programs: [kubeadm]
 
+- name: Install the new crictl
+  ansible.builtin.include_tasks: crictl.yml
+  when: kubernetes_source == 'bundle' and not kubernetes_existing and __kubernetes_outdated
+
 - name: Download cri-tools, which is installed after the drain
   quorum.kubeadm.apt_packages:
     packages: [cri-tools]
@@ -36,6 +40,6 @@
 # For a user's own play that ignores unreachable hosts.
 - name: Check that no connection was lost
   ansible.builtin.assert:
-    that: not query('quorum.kubeadm.lost_connections', '__kubernetes_(crictl_downloaded|loaded|pulled)')
+    that: not query('quorum.kubeadm.lost_connections', '__kubernetes_(crictl_copied|crictl_downloaded|loaded|pulled)')
     fail_msg: "The connection to {{ inventory_hostname }} was lost while it received its images; run again."
     quiet: true
