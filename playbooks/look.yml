@@ -11,7 +11,11 @@
     - name: Gather facts about the hosts
       quorum.kubeadm.cluster_host_info:
       # An inventory may have a group etcd that is not ours to connect to.
-      when: "'etcd' not in group_names or group_names | intersect(__look_groups + ['workers']) | length > 0"
+      when: "'etcd' not in group_names or __look_host.is_ours"
+      vars:
+        # Within a mapping, it is evaluated only where it is needed.
+        __look_host:
+          is_ours: "{{ group_names | intersect(__look_groups + ['workers']) | length > 0 }}"
       register: found
 
     - name: Gather facts about control planes and proxies outside --limit
@@ -45,6 +49,10 @@
       run_once: true
       register: planned
 
+    # Evaluated once, where the condition of the next task would cost a process for each host.
+    - name: End the play if no host installs packages
+      ansible.builtin.meta: end_play
+      when: planned.plan.repository_tests | length == 0
+
     - name: Test the package repositories from the hosts that install from them
-      ansible.builtin.include_tasks: tasks/nodes/repository_test.yml
-      when: planned.plan.repository_tests | length > 0
+      ansible.builtin.import_tasks: tasks/nodes/repository_test.yml

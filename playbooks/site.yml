@@ -18,24 +18,28 @@
     node: "{{ plan.nodes[inventory_hostname] | default(plan.etcd_hosts[inventory_hostname]) }}"
     ways: "{{ plan.ways[inventory_hostname] | default([]) }}"
   tasks:
+    - name: Evaluate the roles for the workers
+      quorum.kubeadm.worker_expectations:
+        file: tasks/site/compared.yml
+      run_once: true
+      register: __site_expected
+
     - name: Find what differs on the host
       quorum.kubeadm.host_differences:
         file: tasks/site/compared.yml
-      # These need every host, or have work for this one anyway.
-      when: not (plan.initialise or plan.restore or plan.etcd.joining or inventory_hostname in plan.joining + plan.registering)
-      register: __site_compared
+        expected_variable: __site_expected
+      when: inventory_hostname not in __site_expected.not_compared
+      # For an unchanged node, this takes the place of tasks/drift/files.yml.
+      register: kubeadm_files
 
-    - name: Record the results of an unchanged node for the later plays
+    - name: Record containerd as unchanged until its role runs
       ansible.builtin.set_fact:
         containerd_configured: {changed: false}
-        kubeadm_files: "{{ __site_compared.kubeadm_files }}"
-      # kubeadm's documents may contain secrets.
-      no_log: true
-      when: __site_compared.kubeadm_files is defined and __site_compared.differences | length == 0
+      run_once: true
 
     - name: List the hosts that need work
       quorum.kubeadm.cluster_scope:
-        plan: "{{ plan }}"
+        differences_variable: kubeadm_files
       run_once: true
       register: __site_scope
 
@@ -119,6 +123,9 @@
     - name: Install Kubernetes and its files
       ansible.builtin.import_tasks: tasks/site/install.yml
 
+    - name: Create the cluster CA
+      ansible.builtin.import_tasks: tasks/endpoint/authority.yml
+
 - name: Set up the control plane endpoint
   hosts: "{{ hostvars | default({}) | quorum.kubeadm.hosts_in_scope('endpoint') }}"
   gather_facts: false
@@ -126,7 +133,22 @@
   vars:
     plan: "{{ planned.plan }}"
   tasks:
-    # The one place that branches on cluster_endpoint_type.
+    - name: Set up the endpoint
+      ansible.builtin.include_tasks: tasks/endpoint/{{ plan.inputs.endpoint_type }}.yml
+
+# In a new cluster, instead of the play above. No client uses the endpoint yet, so its hosts need not keep in step.
+- name: Set up the endpoint and prepare the workers
+  hosts: "{{ hostvars | default({}) | quorum.kubeadm.hosts_in_scope('building') }}"
+  gather_facts: false
+  strategy: ansible.builtin.free
+  vars:
+    plan: "{{ planned.plan }}"
+    node: "{{ plan.nodes[inventory_hostname] }}"
+  tasks:
+    - name: Prepare the operating system and containerd
+      ansible.builtin.include_tasks: tasks/site/prepare.yml
+      when: inventory_hostname in __site_scope.hosts.deferred
+
     - name: Set up the endpoint
       ansible.builtin.include_tasks: tasks/endpoint/{{ plan.inputs.endpoint_type }}.yml
 
@@ -139,7 +161,7 @@
       ansible.builtin.import_tasks: tasks/nodes/none_failed.yml
 
 - name: Initialise the cluster unless it exists
-  hosts: "{{ hostvars | default({}) | quorum.kubeadm.with_etcd_hosts('control_planes') }}"
+  hosts: "{{ hostvars | default({}) | quorum.kubeadm.hosts_in_scope('initialise') }}"
   gather_facts: false
   any_errors_fatal: true
   vars:
@@ -154,29 +176,27 @@
       ansible.builtin.include_tasks: tasks/etcd/members.yml
       when: plan.restore is none and plan.etcd.joining | length > 0
 
-    - name: Initialise the first control plane
-      ansible.builtin.include_role:
-        name: quorum.kubeadm.kubeadm_init
-      vars:
-        kubeadm_init_cluster_configuration: "{{ plan.kubeadm.cluster_configuration }}"
-        kubeadm_init_configuration: "{{ node.init_configuration }}"
-        kubeadm_init_kubelet_configuration: "{{ plan.kubeadm.kubelet_configuration }}"
-        kubeadm_init_kube_proxy_configuration: "{{ plan.kubeadm.kube_proxy_configuration }}"
-        kubeadm_init_fetch_kubeconfig_to: "{{ plan.inputs.fetch_kubeconfig_to }}"
-        kubeadm_init_fetch_kubeconfig_server: "{{ plan.fetch_kubeconfig_server }}"
-        kubeadm_init_keep_kubeconfig: "{{ plan.inputs.kubeadm_defaults and not plan.initialise }}"
-        # Those who join get them with their credentials.
-        kubeadm_init_upload_certificates: false
-        kubeadm_init_reset: "{{ node.reset }}"
-      # A check of a restore has left what is there as it is.
-      when: inventory_hostname == plan.primary and not (ansible_check_mode and plan.restore is not none)
+    - name: Initialise the primary
+      ansible.builtin.include_tasks: tasks/site/initialise.yml
+      when: inventory_hostname == plan.primary and __site_scope.hosts.deferred | length == 0
 
-    # Without a certificate a kubelet shows no logs, which say why a pod network does not come up.
-    - name: Set up approval of kubelet serving certificates
-      ansible.builtin.include_role:
-        name: quorum.kubeadm.kubelet_certificates
-        rolespec_validate: false
-      when: plan.initialise and inventory_hostname == plan.primary and plan.kubelet_certificates.requested
+- name: Initialise the cluster and install the workers
+  hosts: "{{ hostvars | default({}) | quorum.kubeadm.hosts_in_scope('primary_and_deferred') }}"
+  gather_facts: false
+  strategy: ansible.builtin.free
+  vars:
+    plan: "{{ planned.plan }}"
+    node: "{{ plan.nodes[inventory_hostname] }}"
+  tasks:
+    - name: Initialise the primary, or install Kubernetes and its files
+      ansible.builtin.include_tasks: "tasks/site/{{ node.control_plane | ternary('initialise', 'install') }}.yml"
+
+- name: Check that the cluster is initialised
+  hosts: "{{ hostvars | default({}) | quorum.kubeadm.hosts_in_scope('building') }}"
+  gather_facts: false
+  tasks:
+    - name: Check that no host has failed
+      ansible.builtin.import_tasks: tasks/nodes/none_failed.yml
 
 - name: Prepare for nodes to join
   hosts: "{{ hostvars | default({}) | quorum.kubeadm.planned_hosts('joining') }}"
@@ -236,7 +256,7 @@
 
 # The role lets them in one after the other. Not in the play above, since a host that waits for its turn keeps all others of strategy free waiting.
 - name: Join the remaining control planes, one at a time
-  hosts: control_planes
+  hosts: "{{ hostvars | default({}) | quorum.kubeadm.planned_hosts('joining_control_planes') }}"
   gather_facts: false
   vars:
     plan: "{{ planned.plan }}"
@@ -348,6 +368,5 @@
 
     - name: Print the summary
       quorum.kubeadm.cluster_summary:
-        plan: "{{ plan }}"
         cluster: "{{ living.cluster | default(omit) }}"
       run_once: true

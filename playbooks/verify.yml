@@ -89,7 +89,6 @@
 
     - name: Evaluate the checks
       quorum.kubeadm.cluster_verdict:
-        plan: "{{ plan }}"
         cluster: "{{ living.cluster | default(omit) }}"
         pods: "{{ pods }}"
         balancer: "{{ balancer_test_result | default({}) }}"

@@ -5,11 +5,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
-from typing import Any
-
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_files import OPTIONS, read_sums, select
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.bundle_action import BundleAction, Offer
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_files import OPTIONS
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.bundle_action import BundleAction
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources.bundle_offers import files_offer
 
 
 class ActionModule(BundleAction):
@@ -17,9 +15,4 @@ class ActionModule(BundleAction):
 
     MODULE = "quorum.kubeadm.bundle_files"
     OPTIONS = OPTIONS
-
-    @staticmethod
-    def offer(bundle: str, args: Mapping[str, Any]) -> Offer:
-        """Return the files, by their checksums: what has the same contents travels once."""
-        files = select(bundle, read_sums(bundle), args["files"])
-        return Offer({file.sha256: file for file in files}, {"_wanted": [list(file) for file in files]})
+    offer = staticmethod(files_offer)

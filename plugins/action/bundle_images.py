@@ -5,13 +5,9 @@
 
 from __future__ import annotations
 
-import os
-from collections.abc import Mapping
-from typing import Any
-
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_files import read_sums, select
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_images import DIRECTORY, OPTIONS, component, read_archive
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.bundle_action import BundleAction, Offer
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_images import OPTIONS
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.bundle_action import BundleAction
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources.bundle_offers import images_offer
 
 
 class ActionModule(BundleAction):
@@ -19,14 +15,4 @@ class ActionModule(BundleAction):
 
     MODULE = "quorum.kubeadm.bundle_images"
     OPTIONS = OPTIONS
-
-    @staticmethod
-    def offer(bundle: str, args: Mapping[str, Any]) -> Offer:
-        """Return the archives, by their names in the directory of images."""
-        files = {os.path.basename(file.src): file for file in select(bundle, read_sums(bundle), [{"src": DIRECTORY, "dest": ""}])}
-        archives = {name: read_archive(os.path.join(bundle, file.src)) for name, file in files.items()}
-        wanted = {name: images for name, images in archives.items() if any(component(image.name) not in args["exclude"] for image in images)}
-        repository = args["repository"]
-        elsewhere = repository and not any(image.name.startswith(f"{repository}/") for images in archives.values() for image in images)
-        warning = f"No image of bundle {bundle} is below {repository}, where this node will look for Kubernetes' images: it must be able to pull them."
-        return Offer(files, {"_archives": wanted}, [warning] if elsewhere else [])
+    offer = staticmethod(images_offer)

@@ -13,6 +13,7 @@ from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import PATIENCE
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import forks
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.ansible_values import resolved
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.connections import diagnosed, said
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import CHOSEN_BY
@@ -20,6 +21,9 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_quest
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.registry import PROCEDURES
 
 MODULE = "quorum.kubeadm.node_info"
+
+# This is the first task of every playbook.
+forks.prepare()
 
 
 class ActionModule(ActionBase):  # type: ignore[misc]  # the base class is untyped

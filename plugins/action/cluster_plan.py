@@ -19,6 +19,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import inv
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.ansible_values import plain, resolved
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.secret_modules import hidden
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.stored_results import stored
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_conversion import to_bool, to_int
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import Groups
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import read_inputs
@@ -32,6 +33,8 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.registry import PROCEDURES
 
 HOSTS = {"type": "list", "elements": "str"}
+# Every host has these variables, which grow with the cluster and contain no templates.
+OF_ALL_HOSTS = ("groups", "living", "planned")
 
 
 def _differ(value: Any, other: Any) -> bool:
@@ -70,16 +73,18 @@ class ActionModule(ControllerAction):
         hosts = [host for group in groups for host in group]
         etcd_hosts = self._etcd_hosts(hosts, task_vars)
         hosts += etcd_hosts
-        looked = {host: plain(task_vars["hostvars"][host].get(arguments["facts_variable"])) or {} for host in hosts}
+        raw = {host: task_vars["hostvars"].raw_get(host) for host in hosts}
+        looked = {host: plain(stored(task_vars["hostvars"], host, arguments["facts_variable"])) or {} for host in hosts}
         looked |= {str(item["item"]): plain(item) for item in arguments["found_elsewhere"]}
         own, living, on_command_line = this_run(), plain(arguments["cluster"]), frozenset(load_extra_vars(self._loader))
-        others = {name: meant for host in hosts for name, meant in unread(task_vars["hostvars"].raw_get(host), on_command_line, procedure.words).items()}
+        written = ({name: value for name, value in variables.items() if name not in OF_ALL_HOSTS} for variables in raw.values())
+        others = {name: meant for variables in written for name, meant in unread(variables, on_command_line, procedure.words).items()}
         run = task_vars.get("ansible_play_hosts_all", hosts) if procedure.needs_hosts else ()
         request = Request(
             groups=groups,
             etcd_hosts=etcd_hosts,
             run=frozenset(run if arguments["run_hosts"] is None else arguments["run_hosts"]),
-            variables=self._variables(hosts, task_vars, others),
+            variables=self._variables(raw, task_vars, others),
             unread=others,
             found={host: result["node"] for host, result in looked.items() if result.get("node")},
             # Ansible's own message is that of a task which could not even begin.
@@ -116,7 +121,8 @@ class ActionModule(ControllerAction):
         group = [str(host) for host in task_vars["groups"].get("etcd", [])]
         if not group or not hosts:
             return []
-        topology = read_inputs(self._variables([hosts[0], group[0]], task_vars, ())).cluster.etcd_topology
+        raw = {host: task_vars["hostvars"].raw_get(host) for host in (hosts[0], group[0])}
+        topology = read_inputs(self._variables(raw, task_vars, ())).cluster.etcd_topology
         return group if ETCD_TOPOLOGIES[topology].dedicated else []
 
     def _text(self, path: str) -> str:
@@ -125,7 +131,7 @@ class ActionModule(ControllerAction):
         except AnsibleError:
             return ""
 
-    def _variables(self, hosts: list[str], task_vars: dict[str, Any], others: Collection[str]) -> dict[str, dict[str, Any]]:
+    def _variables(self, hosts: dict[str, dict[str, Any]], task_vars: dict[str, Any], others: Collection[str]) -> dict[str, dict[str, Any]]:
         """The variables of each host that the plan reads, templated as that host sees them."""
         hostvars = task_vars["hostvars"]
         # What the play itself sets, hostvars does not show; it counts for all hosts.
@@ -133,7 +139,7 @@ class ActionModule(ControllerAction):
         set_by_play = [name for name in task_vars if name.startswith(PREFIX) and (name not in raw or _differ(task_vars[name], raw[name]))]
         by_play = resolved(task_vars, set_by_play, self._templar.template)
         # A value may be that of another host, such as "{{ hostvars['lb1'].ansible_host }}", which Ansible's own view of a host does not know.
-        seen = {host: HostVarsVars({**hostvars.raw_get(host), "hostvars": hostvars}, loader=self._loader, host=host) for host in hosts}
+        seen = {host: HostVarsVars({**own, "hostvars": hostvars}, loader=self._loader, host=host) for host, own in hosts.items()}
         further = ("ansible_host", "ansible_port", "ip", *others)
         read = {host: [name for name in own if name.startswith(PREFIX) or name in further] for host, own in seen.items()}
         return {host: {**resolved(own, read[host]), **by_play} for host, own in seen.items()}

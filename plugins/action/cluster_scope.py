@@ -16,11 +16,12 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.site.sc
 class ActionModule(ControllerAction):
     """Changes nothing, so check mode is no different."""
 
-    OPTIONS = {"plan": {"type": "dict", "required": True}}
+    OPTIONS = {"plan": {"type": "dict"}, "differences_variable": {"type": "str", "default": "__site_compared"}}
 
     def work(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         run = [str(host) for host in task_vars["ansible_play_hosts_all"]]
-        differences = {host: list(result["differences"]) for host, result in registered(task_vars, run, "__site_compared", "differences").items()}
+        compared = registered(task_vars, run, arguments["differences_variable"], "differences")
+        differences = {host: list(result["differences"]) for host, result in compared.items()}
         for line in summary(differences):
             Display().display(line)
         return {"changed": False, "hosts": scope(arguments["plan"], run, differences)}

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import json
 from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
@@ -13,15 +14,12 @@ from ansible.errors import AnsibleActionFail
 from ansible.utils.display import Display
 from ansible.utils.vars import load_extra_vars
 
-from ansible_collections.quorum.kubeadm.plugins.action import bundle_files, bundle_images
-from ansible_collections.quorum.kubeadm.plugins.module_utils._comparison.predictions import PREDICTIONS
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_files import BundleError
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.expectations import SEPARATE, Evaluation, Expected, as_worker
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.secret_modules import SecretAction, hidden
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.task_walk import Call, Scope, TaskWalk, Unpredictable
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.task_walk import Call, Unpredictable
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.worker_view import filled_in
 
-OFFERS = {"bundle_files": bundle_files.ActionModule.offer, "bundle_images": bundle_images.ActionModule.offer}
-# Modules that only some hosts need. Each runs by itself, in check mode.
-SEPARATE = frozenset({"containerd_registries", "host_firewall", "package_proxy", "ansible.builtin.find", "ansible.builtin.yum_repository"})
+OPTIONS = {"file": {"type": "path", "required": True}, "expected_variable": {"type": "str"}}
 
 
 class ActionModule(SecretAction):
@@ -29,49 +27,44 @@ class ActionModule(SecretAction):
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         result: dict[str, Any] = super().run(tmp, task_vars)
-        _validation, arguments = self.validate_argument_spec(argument_spec={"file": {"type": "path", "required": True}})
+        _validation, arguments = self.validate_argument_spec(argument_spec=OPTIONS)
         self._variables: dict[str, Any] = task_vars or {}
-        self._calls: list[dict[str, Any]] = []
-        self._warnings: list[Any] = []
-        unpredictable = []
+        evaluation = Evaluation(self._loader, self._templar, self._separately)
+        shared = self._shared(arguments["expected_variable"])
+        expected, unpredictable = shared or evaluation.expected, []
+        self._warnings = expected["warnings"]
         try:
-            scope = Scope(Path(self._task.get_path()).parent, self._variables, extra=load_extra_vars(self._loader))
-            TaskWalk(self._loader, self._templar, self._call).file(arguments["file"], scope)
+            if not shared:
+                evaluation.of(Path(self._task.get_path()).parent / arguments["file"], self._variables, load_extra_vars(self._loader))
+            for call in expected["calls"]:
+                if call["module"] in SEPARATE:
+                    self._separately(Call(**call, reads_only=False))
         except Unpredictable as task:
             Display().vvv(f'cannot predict "{task}": {task.__cause__ or "it would run"}', host=self._variables["inventory_hostname"])
             unpredictable = [f'run "{task}"']
-        found = self.secretly("host_differences", {**arguments, "_calls": self._calls}, self._variables) if self._calls else {"differences": []}
+        calls = [call for call in expected["calls"] if call["module"] not in SEPARATE]
+        found = self.secretly("host_differences", {**arguments, "_calls": calls}, self._variables) if calls else {"differences": []}
         differences, warnings = [*found["differences"], *unpredictable], [*self._warnings, *found.get("warnings", [])]
+        result |= {**found, **found.get("kubeadm_files", {}), "changed": False, "differences": differences}
         # A host that differs gets the warnings from the tasks themselves.
-        return hidden({**result, **found, "changed": False, "differences": differences, "warnings": [] if differences else warnings})
+        return hidden({**result, "warnings": [] if differences else warnings})
 
-    def _call(self, call: Call) -> Mapping[str, Any]:
-        module = call.module.removeprefix("quorum.kubeadm.")
-        if module in SEPARATE or (module == "ansible.builtin.command" and call.reads_only):
-            return self._separately(module, call)
-        prediction = PREDICTIONS.get(module)
-        arguments = dict(call.arguments)
-        if module != "kubeadm_files" and (prediction is None or not set(arguments) <= set(prediction.options)):
-            raise Unpredictable(call.task)
-        if prediction and module in OFFERS:
-            try:
-                offer = OFFERS[module](self._loader.path_dwim(arguments["path"]), {**prediction.options, **arguments})
-            except BundleError as error:
-                raise Unpredictable(call.task) from error
-            arguments |= offer.arguments
-            self._warnings += offer.warnings
-        self._calls.append({"task": call.task, "module": module, "arguments": arguments})
-        return {"changed": False, **(prediction.unchanged if prediction else {})}
+    def _shared(self, variable: str | None) -> Expected | None:
+        """What worker_expectations has evaluated for workers like this host."""
+        known = self._variables.get(variable or "", {}).get("expected")
+        worker = as_worker(self._variables, self._templar) if known else None
+        return filled_in(json.loads(known[worker.key]), worker.view.identity) if worker and worker.key in known else None
 
-    def _separately(self, module: str, call: Call) -> Mapping[str, Any]:
+    def _separately(self, call: Call) -> Mapping[str, Any]:
         check_mode, self._task.check_mode = self._task.check_mode, not call.reads_only
         try:
-            found = self.secretly(module, call.arguments, self._variables)
+            found = self.secretly(call.module, call.arguments, self._variables)
         except AnsibleActionFail as error:
             raise Unpredictable(call.task) from error
         finally:
             self._task.check_mode = check_mode
-        if found.get("skipped") or (found.get("changed") and not call.reads_only):
+        is_as_assumed = all(found.get(name, value) == value for name, value in SEPARATE.get(call.module, {}).items())
+        if found.get("skipped") or (found.get("changed") and not call.reads_only) or not is_as_assumed:
             raise Unpredictable(call.task)
         self._warnings += found.get("warnings", [])
         return found

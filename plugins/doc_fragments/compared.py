@@ -17,9 +17,8 @@ seealso:
   - module: quorum.kubeadm.kubeadm_files
 options:
   plan:
-    description: The C(plan) that M(quorum.kubeadm.cluster_plan) returned.
+    description: The C(plan) that M(quorum.kubeadm.cluster_plan) returned; by default the one that is registered as C(planned).
     type: dict
-    required: true
   cluster:
     description: The C(cluster) that M(quorum.kubeadm.cluster_info) returned, when a control plane could be asked.
     type: dict

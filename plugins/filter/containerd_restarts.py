@@ -35,13 +35,15 @@ _value:
 from collections.abc import Callable, Mapping
 from typing import Any
 
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.stored_results import stored
+
 
 def containerd_restarts(hostvars: Mapping[str, Mapping[str, Any]]) -> dict[str, list[str]]:
     """Workers come first: a configuration that does not work costs least there."""
-    results = {str(host): result for host in hostvars for result in [hostvars[host].get("containerd_configured")] if result}
-    plan = hostvars[next(iter(results))]["planned"]["plan"] if results else {}
+    results = {str(host): result for host in hostvars for result in [stored(hostvars, host, "containerd_configured")] if result}
+    plan = stored(hostvars, next(iter(results)), "planned")["plan"] if results else {}
     nodes = {**plan.get("nodes", {}), **plan.get("etcd_hosts", {})}
-    managed = (host for host in results if nodes[host]["keeps_containerd"] and not nodes[host].get("existing_runtime"))
+    managed = (host for host in results if host in nodes and nodes[host]["keeps_containerd"] and not nodes[host].get("existing_runtime"))
     members = sorted(managed, key=lambda host: bool(nodes[host]["control_plane"]))
     pending = [host for host in members if results[host].get("changed")]
     return {"pending": pending, "others": [host for host in members if pending and host not in pending]}

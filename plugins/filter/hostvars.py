@@ -9,6 +9,7 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import MAINTENANCE
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.stored_results import stored, stored_once
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.visits import failures
 
 
@@ -16,13 +17,12 @@ def serving(
     hosts: Iterable[str], hostvars: Mapping[str, Mapping[str, Any]], facts_variable: str = "found", elsewhere: Iterable[Mapping[str, Any]] = ()
 ) -> list[str]:
     """The hosts of which the registered result of node_info says api_ready."""
-    results = {host: hostvars[host].get(facts_variable, {}) for host in hosts} | {str(result["item"]): result for result in elsewhere}
+    results = {host: stored(hostvars, host, facts_variable) or {} for host in hosts} | {str(result["item"]): result for result in elsewhere}
     return [host for host, result in results.items() if result.get("node", {}).get("api_ready", False)]
 
 
 def _plan(hostvars: Mapping[str, Mapping[str, Any]]) -> Mapping[str, Any]:
-    plans = (hostvars[host].get("planned") for host in hostvars)
-    plan: Mapping[str, Any] = next((planned["plan"] for planned in plans if planned), {})
+    plan: Mapping[str, Any] = stored_once(hostvars, "planned").get("plan", {})
     return plan
 
 
@@ -35,8 +35,8 @@ def planned_hosts(hostvars: Mapping[str, Mapping[str, Any]], *fields: str) -> li
 
 def hosts_in_scope(hostvars: Mapping[str, Mapping[str, Any]], play: str) -> list[str]:
     """The hosts of a play of `site`, by what cluster_scope returned."""
-    scopes = (hostvars[host].get("__site_scope") for host in hostvars)
-    return next(([str(host) for host in scope["hosts"][play]] for scope in scopes if scope), [])
+    scope = stored_once(hostvars, "__site_scope")
+    return [str(host) for host in scope["hosts"][play]] if scope else []
 
 
 def with_etcd_hosts(hostvars: Mapping[str, Mapping[str, Any]], pattern: str = "control_planes:workers:proxies") -> list[str]:
@@ -46,8 +46,8 @@ def with_etcd_hosts(hostvars: Mapping[str, Mapping[str, Any]], pattern: str = "c
 
 def visited_at_once(hostvars: Mapping[str, Mapping[str, Any]]) -> int:
     """How many workers are visited at the same time, by what `playbooks/begin.yml` registered."""
-    walks = (hostvars[host].get("walk") for host in hostvars)
-    return next((int(walk["visits"]["at_once"]) for walk in walks if walk), 1)
+    walk = stored_once(hostvars, "walk")
+    return int(walk["visits"]["at_once"]) if walk else 1
 
 
 def failed_visits(hosts: Sequence[str], hostvars: Mapping[str, Mapping[str, Any]], at_end: bool = False) -> list[str]:

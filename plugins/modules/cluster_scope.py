@@ -12,16 +12,20 @@ short_description: List the hosts that need work
 version_added: 0.7.0
 author: Quorum contributors (@quorum)
 description:
-  - Prints the differences that M(quorum.kubeadm.host_differences) has registered as C(__site_compared), and lists the hosts for the later plays of C(site).
+  - Prints the differences that M(quorum.kubeadm.host_differences) has found, and lists the hosts for the later plays of C(site).
   - A host that was not compared needs work.
 extends_documentation_fragment:
   - quorum.kubeadm.attributes.reads
   - quorum.kubeadm.internal
 options:
   plan:
-    description: What M(quorum.kubeadm.cluster_plan) returned as C(plan).
+    description: What M(quorum.kubeadm.cluster_plan) returned as C(plan); by default the one that is registered as C(planned).
     type: dict
-    required: true
+  differences_variable:
+    description: The variable in which each host has the result of M(quorum.kubeadm.host_differences).
+    type: str
+    default: __site_compared
+    version_added: 0.10.0
 """
 
 EXAMPLES = r"""
@@ -34,7 +38,9 @@ EXAMPLES = r"""
 
 RETURN = r"""
 hosts:
-  description: The hosts of the plays, as C(network), C(nodes), C(endpoint) and C(finish); and as C(unchanged) the hosts without differences.
+  description:
+    - The hosts of the plays, as C(network), C(nodes), C(endpoint), C(initialise) and C(finish); and as C(unchanged) the hosts without differences.
+    - The workers of a new cluster are C(deferred) to the plays C(building) and C(primary_and_deferred).
   returned: always
   type: dict
   sample: {network: [], nodes: [w1], endpoint: [], finish: [cp1, w1], unchanged: [cp1]}

@@ -22,6 +22,10 @@ options:
     description: The task file, relative to the file of this task.
     type: path
     required: true
+  expected_variable:
+    description: The variable with the result of M(quorum.kubeadm.worker_expectations) for the same file. A worker that it covers needs no evaluation.
+    type: str
+    version_added: 0.10.0
   _calls:
     description: Set by the action plugin.
     type: list
@@ -45,7 +49,7 @@ differences:
   elements: str
   sample: [rewrite /etc/containerd/config.toml, hold kubelet]
 kubeadm_files:
-  description: The result of M(quorum.kubeadm.kubeadm_files).
+  description: The result of M(quorum.kubeadm.kubeadm_files). Its keys are also returned at the top level.
   returned: if the task file calls that module
   type: dict
 """
@@ -70,7 +74,8 @@ def answer(call: dict[str, Any], warn: Warn) -> dict[str, Any]:
 
 def main() -> None:
     """Entry point."""
-    module = SilentModule(argument_spec={"file": {"type": "path", "required": True}, "_calls": {"type": "list", "elements": "dict"}}, supports_check_mode=True)
+    options = {"file": {"type": "path", "required": True}, "expected_variable": {"type": "str"}, "_calls": {"type": "list", "elements": "dict"}}
+    module = SilentModule(argument_spec=options, supports_check_mode=True)
     if module.params["_calls"] is None:
         module.fail_json(msg="host_differences works through its action plugin; call it by its full name as a task.")
     warnings: list[str] = []

@@ -81,11 +81,13 @@ blocked:
   sample: [{host: "https://mirror.example.org/deb", target: (package repository), reason: Connection refused, advice: repair it}]
 """
 
+import functools
 import os
+from collections.abc import Sequence
 from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import run
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result, run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.distribution_probe import apt_cannot_get, dnf_cannot_get
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.package_proxy import Proxies
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.repository_probe import distribution_urls, is_cached, routes, unreachable, without_login
@@ -113,8 +115,14 @@ def main() -> None:
         supports_check_mode=True,
     )
     given = module.params
+    cached = functools.cache(run)
+
+    def once(argv: Sequence[str], stdin: str | None = None) -> Result:
+        """Two tests ask APT the same, which takes it seconds."""
+        return cached(tuple(argv), stdin)
+
     mirrors = {one["url"]: one["input"] for one in given["repositories"] if not is_cached(one["package"], one["version"], ROOT)}
-    mirrors.update(dict.fromkeys(distribution_urls(given["packages"], run, ROOT), "the sources of apt"))
+    mirrors.update(dict.fromkeys(distribution_urls(given["packages"], once, ROOT), "the sources of apt"))
     proxies = Proxies(given["http"], given["https"] or given["http"])
     tried = {url: routes(url, proxies, given["exceptions"], run, ROOT) for url in mirrors}
     # urllib would bypass a proxy that the package manager is configured to use.
@@ -128,7 +136,7 @@ def main() -> None:
         }
         for url, reason in unreachable(tried, given["timeout"]).items()
     ]
-    lacking = apt_cannot_get(given["packages"], proxies, given["exceptions"], given["timeout"], run, ROOT)
+    lacking = apt_cannot_get(given["packages"], proxies, given["exceptions"], given["timeout"], once, ROOT)
     lacking.update(dnf_cannot_get(given["packages"], proxies, run, ROOT))
     advice = "install it there beforehand, or give the host a repository of its distribution that has it"
     blocked += [{"host": name, "target": "(package)", "reason": reason, "advice": advice} for name, reason in lacking.items()]

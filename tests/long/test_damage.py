@@ -22,7 +22,7 @@ DAMAGES = {
     "a disabled unit": (W2, "systemctl disable kubelet", "systemctl is-enabled kubelet", "start and enable kubelet.service"),
     "a kernel parameter": (W3, "echo 0 > /proc/sys/net/ipv4/ip_forward", "cat /proc/sys/net/ipv4/ip_forward", "set net.ipv4.ip_forward = 1"),
     "a missing image": (W1, f"{IMAGES} rm $({IMAGES} ls -q | grep /coredns:)", f"{IMAGES} ls -q | grep /coredns:", "load .*/coredns:"),
-    "a replaced program": (W2, "echo > /opt/cni/bin/ptp", "sha256sum /opt/cni/bin/ptp", "install /opt/cni/bin/ptp"),
+    "a replaced program": (W2, "echo > /usr/bin/kubectl", "sha256sum /usr/bin/kubectl", "install /usr/bin/kubectl"),
     "a deleted name": (W3, 'lines=$(grep -vw cp2 /etc/hosts); echo "$lines" > /etc/hosts', "grep -cw cp2 /etc/hosts", "write /etc/hosts"),
     "an edited runtime": (W1, "echo '# mine' >> /etc/containerd/config.toml", "cat /etc/containerd/config.toml", "rewrite /etc/containerd/config.toml"),
 }

@@ -32,7 +32,7 @@ VARIABLES = {
     "ansible_python_interpreter": "python3",
     "ansible_pipelining": True,
     "planned": {"plan": PLAN},
-    "__site_scope": {"hosts": {"finish": ["cp1", "w1", "w2"]}},
+    "__site_scope": {"hosts": dict.fromkeys(["finish", "building"], ["cp1", "w1", "w2"])},
     "procedure": "remove_node",
     "walk": {"visits": {"nodes": ["cp1"]}},
     "visit_began": 1,
@@ -48,6 +48,7 @@ STOPPED = "The run cannot continue without w1, w2."
 # What happens to the workers, the play that follows, and what that says.
 CASES = {
     "prepared": (UNREACHABLE, "site.yml", "Check that every host is prepared", STOPPED),
+    "initialised": (FAILED, "site.yml", "Check that the cluster is initialised", "The run cannot continue without w1."),
     "joined": (UNREACHABLE, "site.yml", "Finish", STOPPED),
     "begin": (UNREACHABLE, "begin.yml", "Start the procedure", STOPPED),
     "end, unreachable": (UNREACHABLE, "end.yml", "Finish the procedure", "w1, w2: dropped out of the run"),

@@ -38,7 +38,6 @@
     - name: Check that the run preserves all settings
       quorum.kubeadm.cluster_preservation:
         before: "{{ preserved_before }}"
-        plan: "{{ planned.plan }}"
         cluster: "{{ living.cluster | default(omit) }}"
         files_variable: stored_files
         primary_files: "{{ primary_files }}"

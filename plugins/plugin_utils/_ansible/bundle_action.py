@@ -8,22 +8,13 @@ from __future__ import annotations
 import os
 from abc import abstractmethod
 from collections.abc import Iterable, Mapping
-from typing import Any, ClassVar, NamedTuple
+from typing import Any, ClassVar
 
 from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_files import BundleError, Wanted, sha256_of
-
-
-class Offer(NamedTuple):
-    """What a node can have of a bundle."""
-
-    files: Mapping[str, Wanted]
-    """By the name under which the module finds each in its staging directory, and names it when it is missing."""
-    arguments: Mapping[str, Any]
-    """What tells the module of them."""
-    warnings: list[str] = []
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources.bundle_offers import Offer
 
 
 class BundleAction(ActionBase):  # type: ignore[misc]  # the base class is untyped

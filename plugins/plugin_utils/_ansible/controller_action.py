@@ -9,7 +9,10 @@ from abc import abstractmethod
 from collections.abc import Iterable, Mapping
 from typing import Any, ClassVar
 
+from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
+
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.stored_results import stored
 
 
 class ControllerAction(ActionBase):  # type: ignore[misc]  # the base class is untyped
@@ -22,6 +25,11 @@ class ControllerAction(ActionBase):  # type: ignore[misc]  # the base class is u
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         result: dict[str, Any] = super().run(tmp, task_vars)
         _validation, arguments = self.validate_argument_spec(argument_spec=self.OPTIONS)
+        if arguments.get("plan", {}) is None:
+            # As an argument, the plan of all hosts would be copied several times, and sent back to Ansible's main process.
+            if "planned" not in (task_vars or {}):
+                raise AnsibleActionFail("missing required arguments: plan")
+            arguments["plan"] = (task_vars or {})["planned"]["plan"]
         return {**result, **self.work(arguments, task_vars or {})}
 
     @abstractmethod
@@ -32,5 +40,5 @@ class ControllerAction(ActionBase):  # type: ignore[misc]  # the base class is u
 def registered(task_vars: Mapping[str, Any], hosts: Iterable[str], variable: str, proof: str) -> dict[str, Any]:
     """Return what each host has in a variable, left out where the task was skipped, failed or did not reach it: then the result has no `proof`."""
     hostvars = task_vars["hostvars"]
-    results = {host: hostvars[host].get(variable) for host in hosts if host in hostvars}
+    results = {host: stored(hostvars, host, variable) for host in hosts if host in hostvars}
     return {host: value for host, value in results.items() if isinstance(value, Mapping) and value.get(proof) is not None}

@@ -12,7 +12,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.drift import Drift, Seen, compare
 
 OPTIONS: dict[str, Any] = {
-    "plan": {"type": "dict", "required": True},
+    "plan": {"type": "dict"},
     "cluster": {"type": "dict", "default": {}},
     "found_variable": {"type": "str", "default": "found"},
     "files_variable": {"type": "str", "default": "kubeadm_files"},

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import difflib
+import functools
 import re
 from collections.abc import Collection, Iterable, Mapping
 from typing import Any
@@ -125,6 +126,7 @@ def _plain(name: str) -> str:
 _PLAIN_INPUTS = {_plain(name): name for name in INPUT_NAMES}
 
 
+@functools.cache
 def meant(name: str) -> str | None:
     """The input that a variable stands for in its user's mind; None for variables that are the user's own, and for inputs."""
     if name.startswith(PREFIX):

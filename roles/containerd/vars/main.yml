@@ -12,7 +12,7 @@ __containerd_config_version: "{{ [containerd_config.version | default(__containe
 # containerd 1 does not start with the configuration that the new one gets, and containerd 2 does with the old one.
 __containerd_outgrows_configuration: "{{ __containerd_present is match('1\\.') and __containerd_config_version | int == 3 }}"
 
-__containerd_template: "{{ lookup('ansible.builtin.template', 'config_v' ~ __containerd_config_version ~ '.toml.j2') }}"
+__containerd_template: "{{ lookup('quorum.kubeadm.role_template', 'config_v' ~ __containerd_config_version ~ '.toml.j2') }}"
 __containerd_files:
   - path: /etc/containerd/config.toml
     content: "{{ __containerd_template | quorum.kubeadm.containerd_config(containerd_config, __containerd_node.containerd.configuration | default({})) }}"
@@ -20,11 +20,11 @@ __containerd_files:
     hidden: (?i)(password|auth|token|secret|authorization)["']?\s*=.*
 __containerd_crictl:
   - path: /etc/crictl.yaml
-    content: "{{ lookup('ansible.builtin.template', 'crictl.yaml.j2') }}"
+    content: "{{ lookup('quorum.kubeadm.role_template', 'crictl.yaml.j2') }}"
 
 __containerd_proxy:
   - path: /etc/containerd/proxy.env
-    secret_content: "{{ lookup('ansible.builtin.template', 'proxy.env.j2') }}"
+    secret_content: "{{ lookup('quorum.kubeadm.role_template', 'proxy.env.j2') }}"
     mode: "0600"
     hidden: (?<=://)[^/@\s]+(?=@)
   - path: /etc/systemd/system/containerd.service.d/quorum-kubeadm.conf
@@ -43,7 +43,7 @@ __containerd_configuration: >-
 
 __containerd_unit:
   - path: /etc/systemd/system/containerd.service
-    content: "{{ lookup('ansible.builtin.template', 'containerd.service.j2') }}"
+    content: "{{ lookup('quorum.kubeadm.role_template', 'containerd.service.j2') }}"
 
 # The entry point prepare installs nothing.
 __containerd_downloads: false

@@ -8,6 +8,6 @@ __etcd_snapshots_files:
   - path: "{{ __etcd_snapshots_programs }}/etcd_snapshots.py"
     content: "{{ lookup('ansible.builtin.file', 'etcd_snapshots.py', rstrip=false) }}"
   - path: /etc/systemd/system/quorum-etcd-snapshots.service
-    content: "{{ lookup('ansible.builtin.template', 'etcd-snapshots.service.j2') }}"
+    content: "{{ lookup('quorum.kubeadm.role_template', 'etcd-snapshots.service.j2') }}"
   - path: "/etc/systemd/system/{{ __etcd_snapshots_timer }}"
-    content: "{{ lookup('ansible.builtin.template', 'etcd-snapshots.timer.j2') }}"
+    content: "{{ lookup('quorum.kubeadm.role_template', 'etcd-snapshots.timer.j2') }}"

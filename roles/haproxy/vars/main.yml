@@ -79,7 +79,7 @@ __haproxy_health_files:
     content: "#!/usr/bin/python3\n{{ lookup('ansible.builtin.file', 'api_health.py', rstrip=false) }}"
     mode: "0755"
   - path: "/etc/systemd/system/{{ __haproxy_health_unit }}"
-    content: "{{ lookup('ansible.builtin.template', 'api-health.service.j2') }}"
+    content: "{{ lookup('quorum.kubeadm.role_template', 'api-health.service.j2') }}"
 
 __haproxy_files:
   - path: "{{ __haproxy_ca_file }}"
@@ -92,11 +92,11 @@ __haproxy_files:
     content: "#!/usr/bin/python3\n{{ lookup('ansible.builtin.file', 'proxy_state.py', rstrip=false) }}"
     mode: "0755"
   - path: "/etc/systemd/system/{{ __haproxy_state_unit }}"
-    content: "{{ lookup('ansible.builtin.template', 'proxy-state.service.j2') }}"
+    content: "{{ lookup('quorum.kubeadm.role_template', 'proxy-state.service.j2') }}"
   - path: /etc/systemd/system/haproxy.service.d/quorum-kubeadm.conf
-    content: "{{ lookup('ansible.builtin.template', 'haproxy.service.conf.j2') }}"
+    content: "{{ lookup('quorum.kubeadm.role_template', 'haproxy.service.conf.j2') }}"
   - path: /etc/haproxy/haproxy.cfg
-    secret_content: "{{ lookup('ansible.builtin.template', 'haproxy.cfg.j2') }}"
+    secret_content: "{{ lookup('quorum.kubeadm.role_template', 'haproxy.cfg.j2') }}"
     # HAProxy reads it as root, and nobody else needs the password in it.
     mode: "0600"
     hidden: (?<=insecure-password ).*

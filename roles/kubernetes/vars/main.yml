@@ -17,9 +17,9 @@ __kubernetes_installs_cri_tools: "{{ kubernetes_source == 'packages' and not (an
 
 __kubernetes_unit_files:
   - path: /etc/systemd/system/kubelet.service
-    content: "{{ lookup('ansible.builtin.template', 'kubelet.service.j2') }}"
+    content: "{{ lookup('quorum.kubeadm.role_template', 'kubelet.service.j2') }}"
   - path: /etc/systemd/system/kubelet.service.d/10-kubeadm.conf
-    content: "{{ lookup('ansible.builtin.template', '10-kubeadm.conf.j2') }}"
+    content: "{{ lookup('quorum.kubeadm.role_template', '10-kubeadm.conf.j2') }}"
 
 # Programs that someone else has installed are replaced only by an upgrade, and only those that the node has.
 __kubernetes_replaces: "{{ kubernetes_source == 'bundle' and (kubernetes_allow_version_change or not __kubernetes_with_kubelet) }}"

@@ -204,5 +204,5 @@ def test_site_restarts_containerd_on_one_member_at_a_time() -> None:
     prepare = yaml.safe_load((ROOT / "playbooks/tasks/site/prepare.yml").read_text())
     every = [(play, task) for play in plays for one in play.get("tasks", []) for task in (prepare if "tasks/site/prepare.yml" in one.values() else [one])]
     running = [(play, task) for play, task in every if any(str(value).endswith("/nodes/containerd.yml") for value in task.values())]
-    assert [(play.get("serial"), task.get("vars")) for play, task in running] == [(None, {"defer_restart": True}), (1, None)]
+    assert [(play.get("serial"), task.get("vars")) for play, task in running] == [(None, {"defer_restart": True}), (1, None), (None, {"defer_restart": True})]
     assert running[1][0]["tasks"][-1]["ansible.builtin.import_tasks"] == "tasks/nodes/containerd_serves.yml"

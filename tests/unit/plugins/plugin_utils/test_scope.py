@@ -5,19 +5,42 @@
 
 from __future__ import annotations
 
+import re
+
 from ansible_collections.quorum.kubeadm.plugins.filter.hostvars import hosts_in_scope
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.site.scope import scope, summary
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.site.scope import not_compared, scope, summary
 
 from ...task_files import ROOT, included, read, tasks
-from .test_cluster_plan import CLUSTER, CONTROL_PLANES, SIX, living, plan
+from .test_cluster_plan import CLUSTER, CONTROL_PLANES, SIX, WORKERS, living, plan
 
 UNCHANGED = {host: [] for host in SIX}
 
 
 def test_hosts_that_were_not_compared_need_work():
-    found = scope(plan(), SIX, {})
+    found = scope(plan(found=living(), cluster=CLUSTER), SIX, {})
     assert found["nodes"] == found["finish"] == list(SIX)
     assert found["unchanged"] == []
+
+
+def test_the_workers_of_a_new_cluster_are_prepared_beside_the_endpoint_and_the_primary():
+    found = scope(plan(proxies=("lb1", "lb2")), [*SIX, "lb1", "lb2"], {})
+    assert (found["nodes"], found["endpoint"], found["deferred"]) == (list(CONTROL_PLANES), [], list(WORKERS))
+    assert (found["building"], found["primary_and_deferred"]) == (["lb1", "lb2", *SIX], ["cp1", *WORKERS])
+
+
+def test_nothing_is_deferred_in_a_restore_in_a_running_cluster_or_without_workers():
+    for made, run in (({**plan(), "restore": {}}, SIX), (plan(found=living("w3"), cluster=CLUSTER), SIX), (plan(run=CONTROL_PLANES), CONTROL_PLANES)):
+        found = scope(made, run, {})
+        assert found["nodes"] == list(run) and set(CONTROL_PLANES) <= set(found["endpoint"])
+        assert found["deferred"] == found["building"] == found["primary_and_deferred"] == []
+
+
+def test_a_restore_and_new_etcd_members_need_every_host():
+    grown = plan(found=living("w3"), cluster=CLUSTER)
+    assert (not_compared(grown, SIX), scope(grown, SIX, {})["initialise"], not_compared(plan(), SIX)) == (["w3"], ["cp1"], list(SIX))
+    for more in ({"restore": {"path": "a.tar"}}, {"etcd": {"joining": [{"host": "e1"}]}}):
+        made, run = {**grown, "etcd_hosts": {"e1": {}}, **more}, [*SIX, "e1"]
+        assert (not_compared(made, run), scope(made, run, {})["initialise"]) == (run, [*CONTROL_PLANES, "e1"])
 
 
 def test_only_a_host_that_differs_needs_work():
@@ -53,7 +76,8 @@ def test_the_summary_groups_hosts_and_is_short():
 def test_every_task_that_unchanged_hosts_leave_out_is_compared():
     site, compared = ROOT / "playbooks/site.yml", ROOT / "playbooks/tasks/site/compared.yml"
     known = {file for task in tasks(read(compared)) for file in included(compared, task)}
-    plays = [play for play in read(site) if "hosts_in_scope" in play.get("hosts", "") and "'finish'" not in play["hosts"]]
+    # Nothing is compared in a new cluster, and the primary always takes part in the other two.
+    plays = [play for play in read(site) if re.search(r"hosts_in_scope\('(?!initialise|finish|building|primary_and_deferred)", play.get("hosts", ""))]
     others = [task["name"] for play in plays for task in play["tasks"] if not (included(site, task) and set(included(site, task)) <= known)]
-    # The plan names the hosts that test, whether or not they differ.
-    assert others == ["Test the ports and VRRP", "Test the load balancer"]
+    # The plan names the hosts that test, whether or not they differ. Only a new cluster lacks its CA.
+    assert others == ["Test the ports and VRRP", "Test the load balancer", "Create the cluster CA"]

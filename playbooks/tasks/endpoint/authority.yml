@@ -1,0 +1,12 @@
+---
+- name: Create the cluster CA for HAProxy's health checks
+  ansible.builtin.include_role:
+    name: quorum.kubeadm.kubeadm_init
+    tasks_from: certificate_authority
+  vars:
+    kubeadm_init_cluster_configuration: "{{ plan.kubeadm.cluster_configuration }}"
+    kubeadm_init_configuration: "{{ plan.nodes[inventory_hostname].init_configuration }}"
+    kubeadm_init_reset: "{{ plan.nodes[inventory_hostname].reset }}"
+  when:
+    - plan.initialise and plan.ca_certificate | length == 0 and plan.proxies | length > 0
+    - inventory_hostname == plan.primary

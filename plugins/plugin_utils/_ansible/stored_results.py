@@ -1,0 +1,21 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Read registered results as Ansible stores them. They contain no templates, and templating would copy them whole."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any
+
+
+def stored(hostvars: Mapping[str, Any], host: str, name: str) -> Any:
+    """The result that a host has registered under a name, or None. It must not be modified."""
+    value = getattr(hostvars, "raw_get", hostvars.get)(host).get(name)
+    # An inventory may define the name as a template.
+    return hostvars[host][name] if isinstance(value, str) else value
+
+
+def stored_once(hostvars: Mapping[str, Any], name: str) -> Any:
+    """The result of a task with run_once; empty if no host has it."""
+    return next(filter(None, (stored(hostvars, host, name) for host in hostvars)), {})
