@@ -136,7 +136,14 @@
     - name: Set up the endpoint
       ansible.builtin.include_tasks: tasks/endpoint/{{ plan.inputs.endpoint_type }}.yml
 
-# In a new cluster, instead of the play above. No client uses the endpoint yet, so its hosts need not keep in step.
+- name: Check that the control planes are prepared
+  hosts: "{{ hostvars | default({}) | quorum.kubeadm.hosts_in_scope('building') }}"
+  gather_facts: false
+  tasks:
+    - name: Check that no host has failed
+      ansible.builtin.import_tasks: tasks/nodes/none_failed.yml
+
+# In a new cluster, instead of the endpoint's play above. No client uses the endpoint yet, so its hosts need not keep in step.
 - name: Set up the endpoint and prepare the workers
   hosts: "{{ hostvars | default({}) | quorum.kubeadm.hosts_in_scope('building') }}"
   gather_facts: false
@@ -191,8 +198,26 @@
     - name: Initialise the primary, or install Kubernetes and its files
       ansible.builtin.include_tasks: "tasks/site/{{ node.control_plane | ternary('initialise', 'install') }}.yml"
 
+- name: Configure the first control plane
+  hosts: "{{ hostvars | default({}) | quorum.kubeadm.hosts_in_scope('new_primary') }}"
+  gather_facts: false
+  vars:
+    plan: "{{ planned.plan }}"
+  tasks:
+    # Should this run fail, the node is no longer new to the next one.
+    - name: Set the labels and taints of the primary
+      ansible.builtin.import_tasks: tasks/site/marks.yml
+      when: plan.restore is none
+
+    # Without a certificate a kubelet shows no logs, which say why a pod network does not come up.
+    - name: Set up approval of kubelet serving certificates
+      ansible.builtin.include_role:
+        name: quorum.kubeadm.kubelet_certificates
+        rolespec_validate: false
+      when: plan.kubelet_certificates.requested
+
 - name: Check that the cluster is initialised
-  hosts: "{{ hostvars | default({}) | quorum.kubeadm.hosts_in_scope('building') }}"
+  hosts: "{{ hostvars | default({}) | quorum.kubeadm.with_etcd_hosts }}"
   gather_facts: false
   tasks:
     - name: Check that no host has failed
@@ -329,19 +354,7 @@
       run_once: true
 
     - name: Set the labels and taints of new nodes
-      # With most of them they have registered; the others only an administrator may set, and an annotation remembers them all.
-      quorum.kubeadm.node_marks:
-        node: "{{ plan.nodes[inventory_hostname].name }}"
-        labels: "{{ plan.nodes[inventory_hostname].inputs.node_labels }}"
-        taints: "{{ plan.nodes[inventory_hostname].inputs.node_taints }}"
-        ours: "{{ plan.nodes[inventory_hostname].marks }}"
-      delegate_to: "{{ plan.primary }}"
-      when: inventory_hostname in plan.marked and not ansible_check_mode
-      register: marked
-      # A kubelet registers a moment after kubeadm has ended.
-      until: marked is succeeded
-      retries: 10
-      delay: 1
+      ansible.builtin.import_tasks: tasks/site/marks.yml
 
     - name: Wait for kube-proxy and CoreDNS
       quorum.kubeadm.wait_for_addons:

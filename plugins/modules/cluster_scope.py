@@ -39,7 +39,8 @@ EXAMPLES = r"""
 RETURN = r"""
 hosts:
   description:
-    - The hosts of the plays, as C(network), C(nodes), C(endpoint), C(initialise) and C(finish); and as C(unchanged) the hosts without differences.
+    - The hosts of the plays, as C(network), C(nodes), C(endpoint), C(initialise), C(new_primary) and C(finish).
+    - The hosts without differences, as C(unchanged).
     - The workers of a new cluster are C(deferred) to the plays C(building) and C(primary_and_deferred).
   returned: always
   type: dict

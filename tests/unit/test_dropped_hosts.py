@@ -47,6 +47,7 @@ FAILED = {"tasks": [{"ansible.builtin.fail": {}, "when": "inventory_hostname == 
 STOPPED = "The run cannot continue without w1, w2."
 # What happens to the workers, the play that follows, and what that says.
 CASES = {
+    "control planes": (UNREACHABLE, "site.yml", "Check that the control planes are prepared", STOPPED),
     "prepared": (UNREACHABLE, "site.yml", "Check that every host is prepared", STOPPED),
     "initialised": (FAILED, "site.yml", "Check that the cluster is initialised", "The run cannot continue without w1."),
     "joined": (UNREACHABLE, "site.yml", "Finish", STOPPED),

@@ -17,10 +17,3 @@
     kubeadm_init_reset: "{{ node.reset }}"
   # A check of a restore has left what is there as it is.
   when: not (ansible_check_mode and plan.restore is not none)
-
-# Without a certificate a kubelet shows no logs, which say why a pod network does not come up.
-- name: Set up approval of kubelet serving certificates
-  ansible.builtin.include_role:
-    name: quorum.kubeadm.kubelet_certificates
-    rolespec_validate: false
-  when: plan.initialise and plan.kubelet_certificates.requested

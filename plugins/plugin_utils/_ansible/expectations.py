@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import hashlib
+import re
 from collections.abc import Callable, Mapping
 from pathlib import Path
 from typing import Any, NamedTuple, TypedDict
@@ -16,7 +17,7 @@ from ansible.template import Templar
 from ansible_collections.quorum.kubeadm.plugins.module_utils._comparison.predictions import PREDICTIONS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_files import BundleError
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.ansible_values import resolved
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.task_walk import Call, Scope, TaskWalk, Unpredictable
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.task_walk import ROLES, Call, Scope, TaskWalk, Unpredictable
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import SECRETS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import Untemplated
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import PREFIX
@@ -32,9 +33,17 @@ SEPARATE: dict[str, dict[str, Any]] = {
     "ansible.builtin.yum_repository": {},
 }
 # Those that tasks/site/compared.yml includes.
-ROLES = "containerd control_plane_files endpoint etcd_snapshots firewall haproxy keepalived kubeadm_patches kubernetes node".split()
-# The names of the user's variables that reach roles past the plan begin like this.
-PAST_THE_PLAN = (*(f"{role}_" for role in ROLES), *(PREFIX + name for name in SECRETS))
+COMPARED_ROLES = "containerd control_plane_files endpoint etcd_snapshots firewall haproxy keepalived kubeadm_patches kubernetes node".split()
+
+
+def _variables_of(role: str) -> list[str]:
+    """The names with the role's prefix in its files. Another one, such as node_exporter_address, must not set a worker apart."""
+    files = (path for pattern in ("*/*.yml", "templates/*.j2") for path in (ROLES / role).glob(pattern))
+    return [name for path in files for name in re.findall(rf"\b_*{role}_\w+", path.read_text(encoding="utf-8"))]
+
+
+# The user's variables that reach roles past the plan.
+PAST_THE_PLAN = frozenset((*(name for role in COMPARED_ROLES for name in _variables_of(role)), *(PREFIX + name for name in SECRETS)))
 
 
 class Expected(TypedDict):
@@ -61,7 +70,7 @@ def as_worker(variables: Mapping[str, Any], templar: Templar) -> Worker | None:
     view = worker_view(variables["planned"]["plan"], variables["inventory_hostname"], variables.get("found", {}).get("node", {}))
     if view is None:
         return None
-    names = (name for name in variables if name.lstrip("_").startswith(PAST_THE_PLAN))
+    names = (name for name in variables if name in PAST_THE_PLAN)
     values = resolved(variables, names, templar.copy_with_new_env(available_variables=variables).template)
     return None if any(isinstance(value, Untemplated) for value in values.values()) else Worker(view, values)
 

@@ -104,7 +104,7 @@ class TaskWalk:
         return {"changed": False}
 
     def _role(self, name: str, tasks_from: str, scope: Scope, templar: Templar) -> None:
-        """A role gets only the variables with its prefix, as values: every template lookup copies all variables, and the plan grows with the cluster."""
+        """A role gets only the variables with its prefix, as values: Ansible would evaluate their templates again at each use."""
         role = ROLES / name.removeprefix("quorum.kubeadm.")
         defaults, own = self._variables_of(role / "defaults/main.yml"), self._variables_of(role / "vars/main.yml")
         outside = templar.available_variables

@@ -22,6 +22,7 @@ class Scope(TypedDict):
     nodes: list[str]
     endpoint: list[str]
     initialise: list[str]
+    new_primary: list[str]
     finish: list[str]
     unchanged: list[str]
     deferred: list[str]
@@ -55,6 +56,7 @@ def scope(plan: Mapping[str, Any], run: Sequence[str], differences: Mapping[str,
         nodes=among(working - set(deferred), machines),
         endpoint=[] if deferred else endpoint,
         initialise=among({*control_planes, *plan["etcd_hosts"]} if plan["restore"] or plan["etcd"]["joining"] else {plan["primary"]}, machines),
+        new_primary=[plan["primary"]] if plan["initialise"] else [],
         # The last play also has the tasks for the whole cluster, so it needs a host.
         finish=among(working | control_planes, machines) or machines[:1],
         unchanged=[host for host in run if host not in working],

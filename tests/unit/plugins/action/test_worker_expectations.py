@@ -41,9 +41,9 @@ MIRRORS = {"cluster_registry_mirrors": [{"registry": "docker.io", "endpoints": [
 NODE_LOCAL = {"cluster_endpoint_type": "node_local", "cluster_endpoint_address": ""}
 # The inputs of all, the variables of w3, its system, and whether it is like the others.
 CASES = {
-    "labels": ({"cluster_firewall": "nftables", **MIRRORS}, {"cluster_node_labels": {"rack": "b"}}, {}, True),
+    "labels": ({"cluster_firewall": "nftables", **MIRRORS}, {"cluster_node_labels": {"rack": "b"}, "node_exporter_address": "{{ unknown }}"}, {}, True),
     "another system": (NODE_LOCAL, {}, EL, False),
-    "a variable of a role": (NODE_LOCAL, {"haproxy_slow": "{{ inventory_hostname }}"}, {}, False),
+    "a variable of a role": (NODE_LOCAL, {"haproxy_etcd_port": "{{ 16000 + 445 }}"}, {}, False),
     "patches": ({}, {"cluster_kubelet_config": {"maxPods": 50}}, {}, False),
 }
 
@@ -99,4 +99,4 @@ def test_the_view_has_everything_that_the_files_read(variable, known):
 
 
 def test_the_variables_of_every_included_role_count():
-    assert {path.parents[1].name for path in sources(COMPARED) if path.parents[2].name == "roles"} == set(expectations.ROLES)
+    assert {path.parents[1].name for path in sources(COMPARED) if path.parents[2].name == "roles"} == set(expectations.COMPARED_ROLES)

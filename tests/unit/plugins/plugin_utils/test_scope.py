@@ -26,6 +26,7 @@ def test_the_workers_of_a_new_cluster_are_prepared_beside_the_endpoint_and_the_p
     found = scope(plan(proxies=("lb1", "lb2")), [*SIX, "lb1", "lb2"], {})
     assert (found["nodes"], found["endpoint"], found["deferred"]) == (list(CONTROL_PLANES), [], list(WORKERS))
     assert (found["building"], found["primary_and_deferred"]) == (["lb1", "lb2", *SIX], ["cp1", *WORKERS])
+    assert (found["new_primary"], scope(plan(found=living(), cluster=CLUSTER), SIX, {})["new_primary"]) == (["cp1"], [])
 
 
 def test_nothing_is_deferred_in_a_restore_in_a_running_cluster_or_without_workers():
@@ -77,7 +78,8 @@ def test_every_task_that_unchanged_hosts_leave_out_is_compared():
     site, compared = ROOT / "playbooks/site.yml", ROOT / "playbooks/tasks/site/compared.yml"
     known = {file for task in tasks(read(compared)) for file in included(compared, task)}
     # Nothing is compared in a new cluster, and the primary always takes part in the other two.
-    plays = [play for play in read(site) if re.search(r"hosts_in_scope\('(?!initialise|finish|building|primary_and_deferred)", play.get("hosts", ""))]
+    scoped = re.compile(r"hosts_in_scope\('(?!initialise|finish|building|new_primary|primary_and_deferred)")
+    plays = [play for play in read(site) if scoped.search(play.get("hosts", ""))]
     others = [task["name"] for play in plays for task in play["tasks"] if not (included(site, task) and set(included(site, task)) <= known)]
     # The plan names the hosts that test, whether or not they differ. Only a new cluster lacks its CA.
     assert others == ["Test the ports and VRRP", "Test the load balancer", "Create the cluster CA"]
