@@ -87,7 +87,7 @@
       ansible.builtin.import_tasks: tasks/site/prepare.yml
 
 # Otherwise each repetition of a run that failed would break one more node.
-- name: Check containerd on the members that need no restart
+- name: Check containerd on members that need no restart
   hosts: "{{ (hostvars | default({}) | quorum.kubeadm.containerd_restarts).others }}"
   gather_facts: false
   any_errors_fatal: true

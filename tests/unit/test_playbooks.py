@@ -142,3 +142,7 @@ def test_the_default_of_the_role_calico_replaces_no_later_release(given: str, im
     own = {name: trust_as_template(value) for name, value in read(ROOT / "roles/calico/vars/main.yml").items()}
     variables = {**own, "calico_version": given, "__calico_image": {"skipped": True} if image is None else {"image": image}}
     assert f"/v{release}/" in Templar(loader=DataLoader(), variables=variables).template(own["__calico_upstream"])
+
+
+def test_the_name_of_every_play_fits_its_column_of_the_terminal() -> None:
+    assert [play["name"] for path in FILES for play in read(path) if "hosts" in play and len(play["name"]) > 50] == []

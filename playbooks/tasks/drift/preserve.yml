@@ -1,6 +1,6 @@
 ---
 # Between the look and the first change of `site` and `upgrade`, which `preserved_before` names: refuses a run that would lose settings of the nodes.
-- name: Compare kubeadm's files with the cluster's configuration
+- name: Compare kubeadm's files with its ConfigMaps
   hosts: "{{ [] if everybody is defined and everybody | length == 0 else hostvars | default({}) | quorum.kubeadm.planned_hosts('compared') }}"
   gather_facts: false
   # The next play names a host that has no result.
