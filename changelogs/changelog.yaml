@@ -139,6 +139,35 @@ releases:
         name: manifest_documents
         namespace: null
     release_date: '2026-11-23'
+  0.10.0:
+    changes:
+      bugfixes:
+      - With ``cluster_endpoint_type`` ``node_local``, the size of the plan grew with
+        the square of the number of nodes.
+      minor_changes:
+      - The shipped ``ansible.cfg`` sets ``internal_poll_interval = 0.01``. Add it
+        to a configuration of your own to save CPU time on the controller.
+      - kubernetes - the entry point ``prepare`` also installs a bundle's crictl.
+      - site - the roles are evaluated once for all workers that are alike. Each host
+        is still compared in every run.
+      - site - the workers of a new cluster are prepared while the endpoint and the
+        first control plane start. If a worker fails, the first control plane may
+        therefore be initialised already; repeat the run.
+      - upgrade, reconfigure - a node is out of service for fewer tasks.
+      release_summary: Runs need less CPU time and memory on the controller, above
+        all in large clusters.
+    fragments:
+    - speed.yml
+    modules:
+    - description: Evaluate a task file once for workers that are alike
+      name: worker_expectations
+      namespace: ''
+    plugins:
+      lookup:
+      - description: Render a template of a role
+        name: role_template
+        namespace: null
+    release_date: '2026-12-28'
   0.2.0:
     changes:
       breaking_changes:
