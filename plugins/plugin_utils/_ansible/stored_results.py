@@ -11,7 +11,7 @@ from typing import Any
 
 def stored(hostvars: Mapping[str, Any], host: str, name: str) -> Any:
     """The result that a host has registered under a name, or None. It must not be modified."""
-    value = getattr(hostvars, "raw_get", hostvars.get)(host).get(name)
+    value = getattr(hostvars, "raw_get", hostvars.__getitem__)(host).get(name)
     # An inventory may define the name as a template.
     return hostvars[host][name] if isinstance(value, str) else value
 
