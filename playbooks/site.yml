@@ -167,7 +167,7 @@
     - name: Check that no host has failed
       ansible.builtin.import_tasks: tasks/nodes/none_failed.yml
 
-- name: Initialise the cluster unless it exists
+- name: Initialise, restore or check the cluster
   hosts: "{{ hostvars | default({}) | quorum.kubeadm.hosts_in_scope('initialise') }}"
   gather_facts: false
   any_errors_fatal: true
@@ -216,7 +216,7 @@
         rolespec_validate: false
       when: plan.kubelet_certificates.requested
 
-- name: Check that the cluster is initialised
+- name: Check that every host can continue
   hosts: "{{ hostvars | default({}) | quorum.kubeadm.with_etcd_hosts }}"
   gather_facts: false
   tasks:

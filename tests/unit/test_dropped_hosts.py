@@ -49,7 +49,7 @@ STOPPED = "The run cannot continue without w1, w2."
 CASES = {
     "control planes": (UNREACHABLE, "site.yml", "Check that the control planes are prepared", STOPPED),
     "prepared": (UNREACHABLE, "site.yml", "Check that every host is prepared", STOPPED),
-    "initialised": (FAILED, "site.yml", "Check that the cluster is initialised", "The run cannot continue without w1."),
+    "initialised": (FAILED, "site.yml", "Check that every host can continue", "The run cannot continue without w1."),
     "joined": (UNREACHABLE, "site.yml", "Finish", STOPPED),
     "begin": (UNREACHABLE, "begin.yml", "Start the procedure", STOPPED),
     "end, unreachable": (UNREACHABLE, "end.yml", "Finish the procedure", "w1, w2: dropped out of the run"),
