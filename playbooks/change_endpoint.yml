@@ -12,6 +12,14 @@
   vars:
     plan: "{{ planned.plan }}"
   tasks:
+    - name: Check the pod network's chart
+      ansible.builtin.import_tasks: tasks/charts/releases.yml
+      vars:
+        charts_stage: check
+        charts_parts: [pod_network]
+      when: plan.todo | length > 0 and plan.change_endpoint.pod_network_follows
+      run_once: true
+
     - name: Test the network
       ansible.builtin.include_tasks: tasks/change_endpoint/network.yml
       when: plan.todo | length > 0

@@ -18,6 +18,8 @@
       vars:
         drill_endpoint_name: "{{ plan.inputs.endpoint_name }}"
         drill_endpoint_address: "{{ plan.inputs.endpoint_address }}"
+        # Only in a dual-stack cluster does every node have both families.
+        drill_endpoint_second_address: "{{ (plan.inputs.pod_subnets | length > 1) | ternary(plan.inputs.endpoint_second_address, '') }}"
         drill_endpoint_port: "{{ plan.endpoint.port }}"
         drill_ca_certificate: "{{ hostvars[plan.primary].found.node.ca_certificate }}"
         drill_budget: "{{ plan.inputs.failover_budget }}"

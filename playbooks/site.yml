@@ -18,6 +18,14 @@
     node: "{{ plan.nodes[inventory_hostname] | default(plan.etcd_hosts[inventory_hostname]) }}"
     ways: "{{ plan.ways[inventory_hostname] | default([]) }}"
   tasks:
+    - name: Check the Helm releases
+      ansible.builtin.import_tasks: tasks/charts/releases.yml
+      vars:
+        charts_stage: check
+      run_once: true
+      # A restore must not depend on a chart repository.
+      when: plan.restore is none
+
     - name: Evaluate the roles for the workers
       quorum.kubeadm.worker_expectations:
         file: tasks/site/compared.yml
@@ -40,6 +48,7 @@
     - name: List the hosts that need work
       quorum.kubeadm.cluster_scope:
         differences_variable: kubeadm_files
+        defer_workers: true
       run_once: true
       register: __site_scope
 
@@ -270,8 +279,15 @@
             configuration: "{{ node.init_configuration }}"
           when: inventory_hostname in plan.registering
 
+        - name: Install the charts that the pod network needs
+          ansible.builtin.import_tasks: tasks/charts/releases.yml
+          vars:
+            charts_stage: apply
+            charts_parts: [early]
+          when: inventory_hostname == plan.primary
+
         - name: Install the pod network
-          ansible.builtin.include_tasks: tasks/pod_network/{{ plan.inputs.pod_network }}.yml
+          ansible.builtin.include_tasks: tasks/pod_network/{{ plan.charts.pod_network | ternary('chart', plan.inputs.pod_network) }}.yml
           when: inventory_hostname == plan.primary
       rescue:
         # A host that failed would be gone from here on, and with the last one the chance to take the credentials back.
@@ -370,6 +386,13 @@
       quorum.kubeadm.dns_spread:
       when: plan.joining | length > 0 and plan.nodes | length > 1 and not ansible_check_mode
       delegate_to: "{{ plan.primary }}"
+      run_once: true
+
+    - name: Install the charts
+      ansible.builtin.import_tasks: tasks/charts/releases.yml
+      vars:
+        charts_stage: apply
+        charts_parts: [late]
       run_once: true
 
     - name: Detect drift in kubeadm's files

@@ -81,16 +81,25 @@
     - name: Test the pod network and DNS
       quorum.kubeadm.pod_probe:
         dns_domain: "{{ living.cluster.dns_domain or plan.inputs.dns_domain }}"
+        service_subnets: "{{ living.cluster.service_subnets }}"
         image: "{{ verify_image | default('registry.k8s.io/e2e-test-images/agnhost:2.66.1') }}"
       when: living.cluster.reachable | default(false)
       delegate_to: "{{ plan.primary }}"
       run_once: true
       register: pods
 
+    - name: Inspect the Helm releases
+      ansible.builtin.import_tasks: tasks/charts/releases.yml
+      vars:
+        charts_stage: inspect
+      when: living.cluster.reachable | default(false)
+      run_once: true
+
     - name: Evaluate the checks
       quorum.kubeadm.cluster_verdict:
         cluster: "{{ living.cluster | default(omit) }}"
         pods: "{{ pods }}"
+        charts: "{{ __charts }}"
         balancer: "{{ balancer_test_result | default({}) }}"
       run_once: true
       register: verdict

@@ -60,18 +60,23 @@ class Health:
             self.healthy, self._against = answers, 0
 
 
+def is_ipv6(config: Mapping[str, Any]) -> bool:
+    return ":" in config["address"]
+
+
 def rules(config: Mapping[str, Any], healthy: Sequence[Backend]) -> str:
     """Return the translation for `iptables-restore --noflush`. Without a healthy backend there is none, and the kernel itself refuses connections."""
-    incoming = f"-A LAB-BALANCER-IN -d {config['address']}/32 -p tcp --dport {config['port']}"
+    bits, host = (128, "[{}]") if is_ipv6(config) else (32, "{}")
+    incoming = f"-A LAB-BALANCER-IN -d {config['address']}/{bits} -p tcp --dport {config['port']}"
     lines = ["*nat", *(f":{chain} - [0:0]" for chain in CHAINS)]
     for index, backend in enumerate(healthy):
         left = len(healthy) - index
         chance = f" -m statistic --mode random --probability {1 / left:.8f}" if left > 1 else ""
-        lines.append(f"{incoming}{chance} -j DNAT --to-destination {backend.address}:{backend.port}")
+        lines.append(f"{incoming}{chance} -j DNAT --to-destination {host.format(backend.address)}:{backend.port}")
     for backend in healthy:
         # A backend that is sent to itself keeps its address, and drops what claims to come from there: the hairpin that fails.
-        itself = "" if config["hairpin"] else f" ! -s {backend.address}/32"
-        target = f"-d {backend.address}/32 -p tcp --dport {backend.port}"
+        itself = "" if config["hairpin"] else f" ! -s {backend.address}/{bits}"
+        target = f"-d {backend.address}/{bits} -p tcp --dport {backend.port}"
         lines.append(f"-A LAB-BALANCER-OUT{itself} {target} -m conntrack --ctstate DNAT --ctorigdst {config['address']} -j MASQUERADE")
     return "\n".join([*lines, "COMMIT", ""])
 
@@ -96,11 +101,11 @@ def iptables(program: str, *arguments: str, stdin: str = "", check: bool = True)
     return subprocess.run([f"/usr/sbin/{program}", "-w", *arguments], input=stdin, text=True, check=check, capture_output=not check).returncode
 
 
-def hook_in() -> None:
+def hook_in(program: str) -> None:
     """Send packets through chains of our own: Docker has rules in the same table."""
     for chain, hook in CHAINS.items():
-        if iptables("iptables", "-t", "nat", "-C", hook, "-j", chain, check=False) != 0:
-            iptables("iptables", "-t", "nat", "-A", hook, "-j", chain)
+        if iptables(program, "-t", "nat", "-C", hook, "-j", chain, check=False) != 0:
+            iptables(program, "-t", "nat", "-A", hook, "-j", chain)
 
 
 def balance(config: Mapping[str, Any]) -> None:
@@ -125,9 +130,10 @@ def balance(config: Mapping[str, Any]) -> None:
 
 def apply(config: Mapping[str, Any], healthy: Sequence[Backend], hook: bool) -> None:
     """Replace all rules at once."""
-    iptables("iptables-restore", "--noflush", stdin=rules(config, healthy))
+    program = "ip6tables" if is_ipv6(config) else "iptables"
+    iptables(f"{program}-restore", "--noflush", stdin=rules(config, healthy))
     if hook:
-        hook_in()
+        hook_in(program)
     print(f"healthy: {names(healthy)}", flush=True)
 
 
@@ -139,9 +145,10 @@ def names(backends: Iterable[Backend]) -> str:
 def main() -> None:
     """Balance until told to stop."""
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(0))
-    for setting, value in KERNEL.items():
+    config = json.loads(Path(sys.argv[1]).read_text(encoding="utf-8"))
+    for setting, value in ({"net/ipv6/conf/all/forwarding": "1"} if is_ipv6(config) else KERNEL).items():
         Path("/proc/sys", setting).write_text(value, encoding="ascii")
-    balance(json.loads(Path(sys.argv[1]).read_text(encoding="utf-8")))
+    balance(config)
 
 
 if __name__ == "__main__":

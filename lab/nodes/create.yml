@@ -1,7 +1,7 @@
 ---
 # Create the network and the nodes of a lab. The demo and every Molecule scenario come through here.
 #   lab_network: {name, subnet, bridge}    the bridge's name begins with "qk", which the firewall below relies on
-#   lab_nodes:   [{name, address}]
+#   lab_nodes:   [{name, address, families}]    families: ipv4 (the default), dual or ipv6; the IPv6 address of 198.18.64.11 is fd00:198:18:64::11
 
 - name: Keep what a broken cluster sends to private addresses inside the lab
   # A lab without kube-proxy, or with a broken one, sends Service and pod addresses untranslated to its default route.
@@ -48,6 +48,10 @@
     labels:
       quorum.lab: "{{ lab_network.name }}"
 
+- name: Add IPv6 to the network
+  ansible.builtin.include_tasks: ipv6.yml
+  when: lab_nodes | map(attribute='families', default='ipv4') | reject('eq', 'ipv4') | length > 0
+
 - name: Find the CPU controller of cgroup v1
   ansible.builtin.find:
     paths: /sys/fs/cgroup/cpu
@@ -84,6 +88,8 @@
     hostname: "{{ item.hostname | default(item.name) }}"
     image: "quorum-lab-node:{{ lookup('ansible.builtin.env', 'LAB_SUITE') | default('bookworm', true) }}"
     pull: never
+    env:
+      LAB_FAMILIES: "{{ item.families | default('ipv4') }}"
     command_handling: correct
     # All that --privileged gives, but for SYS_RESOURCE, which some hosts cannot give.
     capabilities: [all]
@@ -108,7 +114,7 @@
 
 - name: Wait for the nodes to answer
   ansible.builtin.wait_for:
-    host: "{{ item.address }}"
+    host: "{{ (item.families | default('ipv4') == 'ipv4') | ternary(item.address, 'fd00:{}:{}:{}::{}'.format(*item.address.split('.'))) }}"
     port: 22
     search_regex: OpenSSH
     timeout: 60

@@ -1,13 +1,13 @@
 ---
-# A life of one cluster behind a virtual IP: built, upgraded by a minor, reconfigured, and its endpoint drilled.
+# A life of one dual-stack cluster behind a virtual IP of each family: built, upgraded by a minor, reconfigured, and its endpoint drilled.
 # inputs/ has what the inventory says at each age of it.
 platforms:
-  - {name: life-cp1, address: 198.18.78.11, groups: [control_planes]}
-  - {name: life-cp2, address: 198.18.78.12, groups: [control_planes]}
-  - {name: life-cp3, address: 198.18.78.13, groups: [control_planes]}
-  - {name: life-w1, address: 198.18.78.21, groups: [workers]}
-  - {name: life-w2, address: 198.18.78.22, groups: [workers]}
-  - {name: life-w3, address: 198.18.78.23, groups: [workers]}
+  - {name: life-cp1, address: 198.18.78.11, families: dual, groups: [control_planes]}
+  - {name: life-cp2, address: 198.18.78.12, families: dual, groups: [control_planes]}
+  - {name: life-cp3, address: 198.18.78.13, families: dual, groups: [control_planes]}
+  - {name: life-w1, address: 198.18.78.21, families: dual, groups: [workers]}
+  - {name: life-w2, address: 198.18.78.22, families: dual, groups: [workers]}
+  - {name: life-w3, address: 198.18.78.23, families: dual, groups: [workers]}
 provisioner:
   # What is done to the cluster later is done by the user's own command, in run.yml, with the same inputs and those of a later age.
   ansible_args:

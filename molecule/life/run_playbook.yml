@@ -35,5 +35,7 @@
 - name: Check what it said
   ansible.builtin.assert:
     that: "{{ expect }}"
+    # Only the failed task is shown at the end of a test run.
+    fail_msg: "{{ [playbook] + ran.stdout_lines | select('search', '^[✓✗!] |failed twice|^Failed|WARNING') + ran.stderr_lines }}"
   vars:
     output: "{{ ran.stdout }}"

@@ -193,6 +193,8 @@
         age: reconfigured
         expect:
           - output is not search('✗')
+          - output is search('✓ Pods and Services have both IP families')
+          - output is search('198.18.78.10 and fd00:198:18:78::10 are on')
 
     - name: Run site.yml, which finds nothing to do
       ansible.builtin.include_tasks: run_playbook.yml

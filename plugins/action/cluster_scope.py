@@ -16,7 +16,11 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.site.sc
 class ActionModule(ControllerAction):
     """Changes nothing, so check mode is no different."""
 
-    OPTIONS = {"plan": {"type": "dict"}, "differences_variable": {"type": "str", "default": "__site_compared"}}
+    OPTIONS = {
+        "plan": {"type": "dict"},
+        "differences_variable": {"type": "str", "default": "__site_compared"},
+        "defer_workers": {"type": "bool", "default": False},
+    }
 
     def work(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         run = [str(host) for host in task_vars["ansible_play_hosts_all"]]
@@ -24,4 +28,4 @@ class ActionModule(ControllerAction):
         differences = {host: list(result["differences"]) for host, result in compared.items()}
         for line in summary(differences):
             Display().display(line)
-        return {"changed": False, "hosts": scope(arguments["plan"], run, differences)}
+        return {"changed": False, "hosts": scope(arguments["plan"], run, differences, arguments["defer_workers"])}

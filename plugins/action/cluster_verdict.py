@@ -33,6 +33,7 @@ class ActionModule(ControllerAction):
     OPTIONS = {
         **drift_action.OPTIONS,
         "pods": {"type": "dict", "default": {}},
+        "charts": {"type": "dict", "default": {}},
         "balancer": {"type": "dict", "default": {}},
         "proxy_variable": {"type": "str", "default": "proxy"},
         "endpoint_variable": {"type": "str", "default": "endpoint"},
@@ -58,6 +59,7 @@ class ActionModule(ControllerAction):
                 ports=told(arguments["ports_variable"], "closed"),
                 kubelets=told(arguments["kubelet_variable"], "verified"),
                 pods=arguments["pods"] if "pods" in arguments["pods"] else None,
+                charts=arguments["charts"] if "releases" in arguments["charts"] else None,
                 now=datetime.now(timezone.utc),
                 balancer=arguments["balancer"] if "reached" in arguments["balancer"] else None,
                 drift=drift_action.compared(arguments, task_vars),

@@ -14,7 +14,7 @@ from ansible.utils.display import Display
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_analysis import Record
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure_report import Visit, costs, lines, shifted
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure_report import Visit, costs, failure_reasons, lines, shifted
 
 
 def visits_of(hosts: Iterable[str], variables: Mapping[str, Mapping[str, Any]]) -> list[Visit]:
@@ -53,10 +53,11 @@ class ActionModule(ControllerAction):
     def work(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         if self._task.check_mode:
             return {"changed": False, "skipped": True, "msg": "nothing was done in check mode"}
-        found = costs(visits_of(arguments["visited"], task_vars["hostvars"]), records_of(arguments["measured"]), arguments["clients"])
+        records = records_of(arguments["measured"])
+        found = costs(visits_of(arguments["visited"], task_vars["hostvars"]), records, arguments["clients"])
         shown = lines(found)
         bad = bool(found["lost_writes"] or any(one["failed"] for one in found["visits"]))
-        for line in shown[:-1]:
+        for line in (*shown[:-1], *failure_reasons(records)):
             Display().display(line, color=constants.COLOR_ERROR if line.startswith("✗") else None)
         Display().display(shown[-1], color=constants.COLOR_ERROR if bad else constants.COLOR_OK)
         warnings = [*found["doubts"], *(f"{client} was to measure, and did not" for client in found["silent"])]

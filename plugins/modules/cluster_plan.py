@@ -352,6 +352,10 @@ plan:
     fetch_kubeconfig_server:
       description: The host and port that a kubeconfig on the controller has to name; empty when it is the endpoint.
       type: str
+    charts:
+      description: Whether any Helm release is C(described), the C(bundle) with Helm, and the release of the C(pod_network) without the user's values.
+      type: dict
+      version_added: 0.11.0
     calico_manifest:
       description: Calico's manifest, the user's or the bundle's; empty when it is upstream's of the release.
       type: str

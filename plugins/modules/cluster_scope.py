@@ -26,6 +26,11 @@ options:
     type: str
     default: __site_compared
     version_added: 0.10.0
+  defer_workers:
+    description: Whether the workers of a new cluster are prepared in later plays than the control planes.
+    type: bool
+    default: false
+    version_added: 0.11.0
 """
 
 EXAMPLES = r"""

@@ -26,6 +26,11 @@ options:
     description: The result of M(quorum.kubeadm.pod_probe). Without C(pods) in it, the probe was not run.
     type: dict
     default: {}
+  charts:
+    description: What M(quorum.kubeadm.helm_releases) returned for the stage V(inspect).
+    type: dict
+    default: {}
+    version_added: 0.11.0
   balancer:
     description: What M(quorum.kubeadm.balancer_verdict) returned, if the endpoint is a load balancer.
     type: dict

@@ -70,6 +70,10 @@ options:
   unused_address:
     description: An address that the cluster is going to take; the host asks its segment whether somebody has it.
     type: str
+  unused_second_address:
+    description: Another such address.
+    type: str
+    version_added: 0.11.0
   snapshot:
     description: A file on this host, of which to tell whether a cluster can be restored from it.
     type: path
@@ -171,6 +175,11 @@ node:
       description: The hardware address of the neighbour that has O(unused_address), or None.
       type: str
       sample: "02:42:c6:12:40:63"
+    second_taken_by:
+      description: The same for O(unused_second_address).
+      returned: with that option
+      type: str
+      version_added: 0.11.0
     default_address:
       description: The address from which the default route is used, or None.
       type: str
@@ -668,6 +677,7 @@ def node(
     etcd_revision: bool = False,
     pending_updates: bool = False,
     endpoint_use: bool = False,
+    unused_second_address: str | None = None,
 ) -> dict[str, Any]:
     """Read the node."""
     busy = wait_for_earlier(root, patience)
@@ -710,6 +720,7 @@ def node(
         "clock": time.time(),
         "condition": condition.result(),
         "taken_by": taken.result() if taken else None,
+        **({"second_taken_by": taken_by(unused_second_address, interfaces, root)} if unused_second_address else {}),
         "default_address": outward,
         "default_interface": default_interface,
         "node_ip": read_node_ip(root),
@@ -784,6 +795,7 @@ def main() -> None:
             "patience": {"type": "float", "default": 0},
             "kernel_modules": {"type": "list", "elements": "str", "default": []},
             "unused_address": {"type": "str"},
+            "unused_second_address": {"type": "str"},
             "snapshot": {"type": "path"},
             "endpoint_use": {"type": "bool", "default": False},
             "etcd_revision": {"type": "bool", "default": False},

@@ -46,6 +46,12 @@ options:
     description: The cluster's DNS domain.
     type: str
     default: cluster.local
+  service_subnets:
+    description: The cluster's Service networks. If there are two, a Service of the second one's IP family is tested too.
+    type: list
+    elements: str
+    default: []
+    version_added: 0.11.0
   start:
     description: Seconds without progress after which a pod that does not run is reported; pulling the image is part of it.
     type: float
@@ -126,6 +132,12 @@ dns:
     error:
       description: What went wrong; it begins with V(DNS) when the name was not found.
       type: str
+services:
+  description: In a dual-stack cluster, the same as RV(dns) for a Service of the second IP family, with its C(family).
+  returned: success
+  type: list
+  elements: dict
+  version_added: 0.11.0
 dns_nodes:
   description: The nodes that have a ready pod of CoreDNS.
   returned: success
@@ -169,6 +181,7 @@ def main() -> None:
             "nodes": {"type": "list", "elements": "str", "default": []},
             "image": {"type": "str", "default": "registry.k8s.io/e2e-test-images/agnhost:2.66.1"},
             "dns_domain": {"type": "str", "default": "cluster.local"},
+            "service_subnets": {"type": "list", "elements": "str", "default": []},
             "start": {"type": "float", "default": 60},
             "settle": {"type": "float", "default": 30},
         },
@@ -178,13 +191,14 @@ def main() -> None:
     for number in (signal.SIGTERM, signal.SIGHUP):
         signal.signal(number, stop)
     namespace = f"{PREFIX}{secrets.token_hex(3)}"
-    result: dict[str, Any] = {"pods": [], "connections": [], "dns": [], "dns_nodes": [], "error": ""}
+    result: dict[str, Any] = {"pods": [], "connections": [], "dns": [], "services": [], "dns_nodes": [], "error": ""}
     try:
         # The node's own API server: what comes through the endpoint is another check.
         kubectl = Kubectl(f"/{ADMIN_KUBECONFIG}", Deadline(RESTART), server=read_control_plane().api_server.url)
         nodes = parameters["nodes"] or [node["metadata"]["name"] for node in kubectl.objects("get", "nodes")]
         result["dns_nodes"] = dns_spread.nodes_of(dns_spread.pods(kubectl))
-        result.update(probe(kubectl, namespace, nodes, parameters["image"], parameters["dns_domain"], parameters["start"], parameters["settle"]))
+        families = ["IPv6" if ":" in subnet else "IPv4" for subnet in parameters["service_subnets"][1:]]
+        result.update(probe(kubectl, namespace, nodes, parameters["image"], parameters["dns_domain"], parameters["start"], parameters["settle"], families))
     except (KubectlError, Refused, NoControlPlane) as error:
         result["error"] = str(error)
     module.exit_json(changed=False, namespace=namespace, **result)

@@ -9,3 +9,10 @@
     change: "{{ change.id }}"
     daemon_sets: "{{ change.daemon_sets }}"
   when: change.daemon_sets | length > 0
+
+- name: Give the pod network the new endpoint
+  ansible.builtin.import_tasks: ../charts/releases.yml
+  vars:
+    charts_stage: apply
+    charts_parts: [pod_network]
+  when: change.pod_network_follows

@@ -1,4 +1,7 @@
 ---
+- name: Create the cluster CA, unless an earlier play has
+  ansible.builtin.import_tasks: authority.yml
+
 - name: Set up the API server health reporters
   ansible.builtin.include_role:
     name: quorum.kubeadm.haproxy

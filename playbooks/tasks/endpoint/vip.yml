@@ -14,6 +14,7 @@
   vars:
     __proxy: "{{ plan.proxies[inventory_hostname] }}"
     keepalived_vip: "{{ plan.inputs.endpoint_address }}"
+    keepalived_second_vip: "{{ plan.inputs.endpoint_second_address }}"
     keepalived_interface: "{{ __proxy.interface }}"
     keepalived_address: "{{ __proxy.address }}"
     keepalived_peers: "{{ __proxy.peers }}"

@@ -8,6 +8,7 @@ from __future__ import annotations
 from typing import Any, Iterable, Mapping, TypedDict
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import yaml_reader
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.pod_networks import POD_NETWORKS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.bootstrap_tokens import CERTIFICATES_SECRET, BootstrapToken, bootstrap_tokens
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import Member
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.external import ExternalEtcd
@@ -142,8 +143,8 @@ def _list(text: str | None) -> list[str]:
     return [one.strip() for one in (text or "").split(",") if one.strip()]
 
 
-# Workloads of kube-system whose images tell of a version: those that kubeadm brings, and Calico's, by their names and kinds.
-ADDONS = {"kube-proxy": "DaemonSet", "coredns": "Deployment", "calico-node": "DaemonSet"}
+# Workloads of kube-system whose images tell of a version: those that kubeadm brings, and those of pod networks, by their names and kinds.
+ADDONS = {"kube-proxy": "DaemonSet", "coredns": "Deployment", **{row.daemon_set: "DaemonSet" for row in POD_NETWORKS.values()}}
 
 # What parse_cluster reads of kube-system besides the bootstrap tokens, as kubectl names it.
 NAMED = (

@@ -121,15 +121,19 @@ class Neighbourhood:
         self.address = str(ipaddress.ip_address(address))
         self._hosts = hosts
         self._names: dict[str, str] = {}
-        self._family = socket.AF_INET6 if ":" in self.address else socket.AF_INET
+        self._family = self._family_of(self.address)
         # A datagram that nobody waits for makes the kernel look for its MAC address.
         for one in hosts:
-            with contextlib.suppress(OSError), socket.socket(self._family, socket.SOCK_DGRAM) as datagram:
+            with contextlib.suppress(OSError), socket.socket(self._family_of(one), socket.SOCK_DGRAM) as datagram:
                 datagram.sendto(b"", (one, 9))
 
+    @staticmethod
+    def _family_of(address: str) -> socket.AddressFamily:
+        return socket.AF_INET6 if ":" in address else socket.AF_INET
+
     def dump(self) -> dict[str, str]:
-        """The neighbour table."""
-        request = struct.pack("=IHHIIBBHiHBB", 28, 30, 0x301, 1, 0, int(self._family), 0, 0, 0, 0, 0, 0)
+        """The neighbour table of both families: the hosts may be known by addresses of the other one."""
+        request = struct.pack("=IHHIIBBHiHBB", 28, 30, 0x301, 1, 0, int(socket.AF_UNSPEC), 0, 0, 0, 0, 0, 0)
         answer = b""
         with socket.socket(socket.AF_NETLINK, socket.SOCK_RAW | socket.SOCK_CLOEXEC, 0) as link:
             link.settimeout(0.2)

@@ -9,8 +9,12 @@ import re
 from collections.abc import Iterable, Mapping, Sequence
 from pathlib import Path
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.pod_interfaces import is_pod_interface
+
 MANAGED = "Managed by quorum.kubeadm: changes are lost at its next run."
 HEADER = f"# {MANAGED}\n"
+# linux/ipv6_route.h
+RTF_ADDRCONF = 0x40000
 
 
 def module_key(name: str) -> str:
@@ -53,6 +57,30 @@ def same_value(left: str, right: str) -> bool:
 def sysctl_file(settings: Mapping[str, str]) -> str:
     """Return what systemd-sysctl reads."""
     return HEADER + "".join(f"{key} = {value}\n" for key, value in settings.items())
+
+
+def advertised_interfaces(ipv6_routes: str) -> list[str]:
+    """Return the interfaces on which the kernel has learned a route from a router advertisement, from /proc/net/ipv6_route."""
+    rows = [line.split() for line in ipv6_routes.splitlines()]
+    return sorted({row[-1] for row in rows if int(row[-2], 16) & RTF_ADDRCONF})
+
+
+def keeping_advertisements(settings: Mapping[str, str], written: str, root: Path) -> dict[str, str]:
+    """Return the settings, preceded by those without which IPv6 forwarding would delete the default route of a router advertisement.
+
+    `written` is the file of the last run: an interface stays in it while its router is away.
+    NetworkManager and systemd-networkd process advertisements themselves, so their routes do not count, and are not at risk.
+    """
+    wanted = {sysctl_path(key): value for key, value in settings.items()}
+    routes = root / "proc/net/ipv6_route"
+    if wanted.get(sysctl_path("net.ipv6.conf.all.forwarding")) != "1" or not routes.exists():
+        return dict(settings)
+    interfaces = {*advertised_interfaces(routes.read_text(encoding="utf-8")), *re.findall(r"^net/ipv6/conf/(.+)/accept_ra = 2$", written, re.MULTILINE)}
+    # With slashes, since the name of a VLAN has a dot.
+    keys = [f"net/ipv6/conf/{name}/accept_ra" for name in sorted(interfaces) if not is_pod_interface(name)]
+    added = {key: "2" for key in keys if sysctl_path(key) not in wanted and (root / "proc/sys" / key).exists()}
+    own = {key: value for key, value in settings.items() if key.endswith("accept_ra")}
+    return {**added, **own, **settings}
 
 
 def configured_sysctls(directories: Sequence[str], ignored: Iterable[str]) -> dict[str, tuple[str, str]]:

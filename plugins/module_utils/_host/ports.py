@@ -25,6 +25,11 @@ Peer = Literal["control planes", "etcd hosts", "every node", "proxies", "client"
 """Who connects to a port from another host; `client` stands for every client of the API."""
 
 
+def loopback(address: str) -> str:
+    """Return the loopback address of an address's family. kubeadm lets etcd listen on that of the host's address, and on no other."""
+    return "::1" if ":" in address else "127.0.0.1"
+
+
 class Port(NamedTuple):
     """A TCP port of the cluster."""
 
@@ -35,7 +40,7 @@ class Port(NamedTuple):
     reached_from: tuple[Peer, ...] = ()
     """The hosts that a firewall must let in, a node with its pods; none: the host itself alone asks."""
     address: str = "*"
-    """Where the process listens: `*`, every address of the host; `own`, its address in the cluster; or a literal address."""
+    """Where the process listens: `*`, every address of the host; `own`, its address in the cluster; `loopback`, of that address's family; or a literal address."""
 
 
 # kubeadm's preflight wants those of Kubernetes free on every address (PortOpenCheck in cmd/kubeadm/app/preflight/checks.go), whatever their
@@ -49,7 +54,7 @@ PORTS = (
     Port(API_SERVER, "kube-apiserver", "control_plane", "the API server", ("every node", "proxies")),
     Port(ETCD_CLIENTS, "etcd", "etcd_member", "etcd's clients", ("control planes",)),
     Port(ETCD_PEERS, "etcd", "etcd_member", "etcd's members", ("control planes",)),
-    Port(ETCD_METRICS, "etcd", "etcd_member", "etcd's health and metrics", address="127.0.0.1"),
+    Port(ETCD_METRICS, "etcd", "etcd_member", "etcd's health and metrics", address="loopback"),
     Port(10250, "kubelet", "node", "the kubelet", ("control planes", "metrics-server")),
     Port(10248, "kubelet", "node", "the kubelet's health"),
     Port(10249, "kube-proxy", "node", "kube-proxy's metrics"),

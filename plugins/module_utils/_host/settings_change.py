@@ -8,6 +8,7 @@ from __future__ import annotations
 import os
 from collections.abc import Callable, Iterable, Mapping
 from functools import partial
+from pathlib import Path
 from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import run
@@ -63,7 +64,8 @@ class Settings:
     def apply(self, params: Mapping[str, Any]) -> None:
         """Have the kernel modules, kernel parameters, swap and network settings of the module's parameters."""
         self.modules(params["kernel_modules"])
-        self.sysctls({key: str(value) for key, value in params["sysctls"].items()})
+        given = {key: str(value) for key, value in params["sysctls"].items()}
+        self.sysctls(pure.keeping_advertisements(given, look(SYSCTL_FILE).content or "", Path("/")))
         self.minimums({key: int(value) for key, value in params["minimum_sysctls"].items()}, params["sysctls"])
         if params["swap"] == "off":
             self.swap_off()

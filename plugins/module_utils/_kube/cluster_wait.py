@@ -13,7 +13,7 @@ from typing import Any, Callable, Dict, Hashable, Iterable, List, NamedTuple, Se
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Progress
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubernetesObject, Reference, as_list, parse_objects
 
-API_VERSIONS = {"Node": "v1", "DaemonSet": "apps/v1", "Deployment": "apps/v1"}
+API_VERSIONS = {"Node": "v1", "DaemonSet": "apps/v1", "Deployment": "apps/v1", "StatefulSet": "apps/v1"}
 # A watch whose connection has died silently is begun anew after this; an event ends it sooner.
 WATCH = 20.0
 # Between two readings when an event came at once and yet something else is missing.
@@ -37,7 +37,7 @@ class Pending(NamedTuple):
 
 def unready(document: KubernetesObject) -> str:
     """Why this object is not ready, or nothing when it is."""
-    return {"Node": _node, "DaemonSet": _daemon_set, "Deployment": _deployment}[document["kind"]](document)
+    return {"Node": _node, "DaemonSet": _daemon_set, "Deployment": _deployment, "StatefulSet": _stateful_set}[document["kind"]](document)
 
 
 def pending(targets: Iterable[Reference], documents: Iterable[KubernetesObject]) -> List[Pending]:
@@ -211,6 +211,11 @@ def _deployment(document: KubernetesObject) -> str:
     if status.get("availableReplicas", 0) < wanted:
         return f"{status.get('availableReplicas', 0)} of {wanted} pods are available"
     return ""
+
+
+def _stateful_set(document: KubernetesObject) -> str:
+    wanted, ready = document["spec"].get("replicas", 1), document.get("status", {}).get("readyReplicas", 0)
+    return f"{ready} of {wanted} pods are ready" if ready < wanted else ""
 
 
 def _troubles(pod: KubernetesObject) -> List[str]:

@@ -105,6 +105,12 @@ def _pod(namespace: str, name: str, node: str, image: str, labels: Dict[str, str
     }
 
 
+def service(namespace: str, family: str) -> KubernetesObject:
+    """A Service of the pods in one IP family, such as IPv6."""
+    spec = {"selector": {LABEL: "true"}, "ipFamilies": [family], "ports": [{"port": PORT}]}
+    return {"apiVersion": "v1", "kind": "Service", "metadata": {"name": family.lower(), "namespace": namespace}, "spec": spec}
+
+
 def read_pods(documents: Iterable[KubernetesObject]) -> List[Pod]:
     """The pods with their addresses, in the order of the nodes."""
     pods = []
@@ -136,18 +142,22 @@ def stale(namespaces: Iterable[KubernetesObject], now: datetime) -> List[str]:
     return [name for name, moment in made if name.startswith(PREFIX) and now - moment.replace(tzinfo=timezone.utc) > STALE]
 
 
-def probe(kubectl: Kubectl, namespace: str, nodes: Sequence[str], image: str, dns_domain: str, start: float, settle: float) -> Dict[str, Any]:
+def probe(
+    kubectl: Kubectl, namespace: str, nodes: Sequence[str], image: str, dns_domain: str, start: float, settle: float, families: Sequence[str] = ()
+) -> Dict[str, Any]:
     """Start the pods, try all connections side by side until they work or the time to settle is over, and take everything away."""
     left = stale(kubectl.objects("get", "namespaces", f"--selector={LABEL}=true"), datetime.now(timezone.utc))
     if left:
         kubectl("delete", "namespace", "--ignore-not-found", "--wait=false", *left)
+    services = [service(namespace, family) for family in families]
     try:
         # Not `create`, which cannot be repeated after a lost answer.
-        kubectl("apply", "--server-side", "--filename=-", "--output=name", stdin=as_list(objects(namespace, nodes, image)))
+        kubectl("apply", "--server-side", "--filename=-", "--output=name", stdin=as_list([*objects(namespace, nodes, image), *services]))
         pods = _started(kubectl, namespace, kubectl.deadline.anew(start))
         # The last dot keeps the resolver from asking for the name in every search domain first.
         dns_name = f"kubernetes.default.svc.{dns_domain}.:443"
-        targets = pairs(pods) + [Target(pod, "", dns_name) for pod in pods if pod.addresses]
+        names = {f"{family.lower()}.{namespace}.svc.{dns_domain}.:{PORT}": family for family in families}
+        targets = pairs(pods) + [Target(pod, "", name) for name in (dns_name, *names) for pod in pods if pod.addresses]
         tried = try_all(targets, lambda target: _connect(kubectl, namespace, target), settle)
     finally:
         remove(kubectl, namespace)
@@ -158,7 +168,10 @@ def probe(kubectl: Kubectl, namespace: str, nodes: Sequence[str], image: str, dn
             for target, error in tried
             if target.node
         ],
-        "dns": [{"node": target.source.node, "ok": not error, "error": error} for target, error in tried if not target.node],
+        "dns": [{"node": target.source.node, "ok": not error, "error": error} for target, error in tried if target.address == dns_name],
+        "services": [
+            {"node": target.source.node, "family": names[target.address], "ok": not error, "error": error} for target, error in tried if target.address in names
+        ],
     }
 
 

@@ -12,6 +12,7 @@ from pathlib import Path
 from typing import Any, Iterable, Iterator, Mapping, NamedTuple, Sequence
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.pod_networks import POD_NETWORKS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ETCD_DATA, KUBERNETES
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.restored_node import BEGUN, STAGED
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.unit_files import PROPERTIES, unit_properties
@@ -30,9 +31,7 @@ PROXIES = {
 # Patterns of what a pod network leaves.
 POD_NETWORK_FILES = (
     "var/lib/cni",
-    "var/lib/calico",
-    "run/calico",
-    "run/flannel",
+    *(pattern for row in POD_NETWORKS.values() for pattern in row.files),
     # Whoever joins another pod network would still get pods of this one.
     "etc/cni/net.d/*",
 )
@@ -55,11 +54,8 @@ FILES = (
     NEEDRESTART,
     UNATTENDED_UPGRADES,
 )
-# Those that have no address of the pod network: Calico's towards each pod, kube-proxy's for IPVS, NodeLocal DNSCache's,
-# and those of Cilium, Weave Net and kube-router.
-INTERFACES = re.compile(
-    r"cni0|flannel(-v6)?\.1|vxlan(-v6)?\.calico|wireguard\.cali|wg-v6\.cali|cali[0-9a-f]{11}|kube-ipvs0|nodelocaldns|cilium_[a-z]+|weave|kube-bridge"
-)
+# Also kube-proxy's for IPVS, NodeLocal DNSCache's, and those of Weave Net and kube-router.
+INTERFACES = re.compile("|".join([*(row.interfaces for row in POD_NETWORKS.values()), "kube-ipvs0|nodelocaldns|weave|kube-bridge"]))
 
 Network = Any  # ipaddress' classes for the two families have no common one that is public
 

@@ -23,7 +23,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates i
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import FILE_FLAG, RELOAD_FLAG
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_output import redact
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import KUBERNETES, PKI, ApiServer, flag, located, read_api_server
-from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import ETCD_CLIENTS, ETCD_PEERS, PORTS
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import ETCD_CLIENTS, ETCD_PEERS, PORTS, loopback
 
 ETCD, KUBE_APISERVER, CONTROLLER_MANAGER, SCHEDULER = "etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler"
 # In the order in which they need each other.
@@ -163,7 +163,7 @@ def why_unhealthy(component: str, root: Path = Path("/")) -> str | None:
         return _healthz(found.group(1), found.group(2).strip("[]"), int(found.group(3)), "/readyz") if found else None
     port = int(flag(manifest, "secure-port") or next(port.number for port in PORTS if port.process == component))
     address = flag(manifest, "bind-address") or "127.0.0.1"
-    own = {"0.0.0.0": "127.0.0.1", "::": "::1"}.get(address, address)
+    own = loopback(address) if address in ("0.0.0.0", "::") else address
     return _healthz("https", own, port, "/healthz") if port else None
 
 

@@ -12,6 +12,7 @@ import json
 import re
 from typing import Any, Dict, List, NamedTuple, Sequence, Tuple
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.pod_networks import POD_NETWORKS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import RefusedValue
 
 NAMESPACE = "kube-system"
@@ -118,7 +119,7 @@ def untested(calico: str, kubernetes: str) -> str:
 
 NODE_IMAGE = re.compile(r"\bnode:v(\d+)\.(\d+)\.(\d+)\b")
 # Releases that Calico's guide upgrades from, before the one to which: "Upgrade Calico on Kubernetes" of docs.tigera.io, 3.30 to 3.33.
-RELEASES_BACK = 2
+RELEASES_BACK = POD_NETWORKS["calico"].step
 
 
 def node_release(text: str) -> str:

@@ -30,7 +30,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.document_ch
     _sysctls,
 )
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.endpoint_inputs import EndpointInputs, ProxyInputs
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.network_inputs import NetworkInputs
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.network_inputs import ChartInputs, NetworkInputs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import (
     JOINED,
     ONCE,
@@ -71,7 +71,8 @@ SWITCHES = ("measure",)
 
 # No message shows their values, and no plan holds them. Playbooks pass them to roles as they are written, so they are never converted.
 SECRETS = tuple(
-    "statistics_password statistics_certificate proxy_check_certificate files registry_mirrors http_proxy https_proxy encryption_keys".split()
+    "statistics_password statistics_certificate proxy_check_certificate files registry_mirrors http_proxy https_proxy encryption_keys "
+    "charts pod_network_values pod_network_chart".split()
 )
 
 
@@ -115,7 +116,7 @@ class IdentityInputs:
 
 # A dataclass has the fields of its last base first.
 @dataclass(frozen=True)
-class ClusterInputs(ProxyInputs, NetworkInputs, SoftwareInputs, IdentityInputs, EndpointInputs):
+class ClusterInputs(ProxyInputs, ChartInputs, NetworkInputs, SoftwareInputs, IdentityInputs, EndpointInputs):
     """The inputs that are one for the whole cluster; `cluster_` stands before every name."""
 
     etcd_topology: str = option(
@@ -282,7 +283,7 @@ class HostInputs:
     )
     kernel_modules: list[str] = option(
         ["overlay", "br_netfilter"],
-        "Kernel modules to load, besides those of kube-proxy and Calico. Empty: none at all, for containers and for kernels that have them built in.",
+        "Kernel modules to load, besides those of kube-proxy and the pod network. Empty: none at all, for containers and kernels with them built in.",
         check=_kernel_modules,
     )
     sysctls: dict[str, Any] = option({}, "Additional kernel parameters.", check=_sysctls, spelling=from_pairs)

@@ -60,6 +60,13 @@ class EndpointInputs:
         check=_endpoint_address,
         example="192.0.2.10",
     )
+    endpoint_second_address: str = option(
+        "",
+        "For `vip`, a second virtual IP of the other IP family. It moves together with `cluster_endpoint_address`, which the nodes keep using.",
+        check=_endpoint_address,
+        effective="by `site`; on an existing cluster, `reconfigure` then adds it to the certificates",
+        example="2001:db8::10",
+    )
     endpoint_port: int | None = option(
         None,
         "Port of the endpoint. Not set: " + ", ".join(f"{row.port} for `{name}`" for name, row in ENDPOINT_TYPES.items() if row.named) + ".",

@@ -22,6 +22,7 @@ SECTIONS = {
     "install_source": "Packages, images and containerd",
     "firewall": "Firewalls and ports",
     "pod_network": "Pod network",
+    "charts": "Helm charts",
     "statistics_user": "HAProxy and keepalived",
     "etcd_election_timeout": "etcd and snapshots",
     "security_profile": "Security",

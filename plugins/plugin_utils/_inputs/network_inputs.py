@@ -1,14 +1,18 @@
 # Copyright: Quorum contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The inputs that describe host firewalls and the pod network."""
+"""The inputs that describe host firewalls, the pod network and Helm releases."""
 
 from __future__ import annotations
 
 from dataclasses import dataclass
+from typing import Any
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._helm import program
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.pod_networks import POD_NETWORKS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_conversion import without_v
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.calico_manifest import BACKENDS, ENCAPSULATIONS
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.chart_checks import helm_version_faults, release_faults, source_faults, version_faults
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.document_checks import (
     _workloads,
 )
@@ -18,7 +22,9 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.value_check
     _calico_version,
     _controller_path_or_url,
     _controller_paths_or_urls,
+    _image_repository,
     _positive,
+    _url,
 )
 
 
@@ -46,8 +52,27 @@ class NetworkInputs:
     pod_network: str = option(
         "calico",
         "Pod network to install. `manifests` applies `cluster_pod_network_manifests`. With `none`, nodes are NotReady until you install one.",
-        choices=("calico", "manifests", "none"),
+        choices=(*POD_NETWORKS, "manifests", "none"),
     )
+    pod_network_version: str = option(
+        "",
+        "Version of the chart of `cilium` or `flannel`. Not set: that of a chart on the controller; otherwise the installed one, or "
+        + " and ".join(f"{row.version} for {row.title}" for row in POD_NETWORKS.values() if row.version)
+        + ".",
+        check=version_faults,
+        example="1.20.5",
+    )
+    pod_network_values: dict[str, Any] = option(
+        {}, "Values for that chart. They override those that the collection sets.", example="{hubble: {relay: {enabled: true}}}"
+    )
+    pod_network_chart: dict[str, Any] = option(
+        {},
+        "Source of that chart, with the keys `chart`, `repository`, `username`, `password`, `ca`, `plain_http`, `secret_values` and `adopt` of "
+        "`cluster_charts`. Not set: the bundle if it has the chart, otherwise upstream's repository.",
+        check=source_faults,
+        example="{repository: https://charts.example.org}",
+    )
+    pod_network_image_registry: str = option("", "Registry of the images of `cilium` or `flannel`, with upstream's paths below it.", check=_image_repository)
     pod_network_manifests: list[str] = option(
         [], "Manifests of another pod network: paths on the controller or URLs.", check=_controller_paths_or_urls, convert=_expanded
     )
@@ -80,3 +105,18 @@ class NetworkInputs:
         "auto", "Calico's networking backend. `auto` selects `vxlan` for the VXLAN encapsulations, and `bird` for the others.", choices=BACKENDS
     )
     calico_image_registry: str = option("", "Registry of Calico's images. Not set: the registry in the manifest.", check=_calico_registry)
+
+
+@dataclass(frozen=True)
+class ChartInputs:
+    """Helm and its releases."""
+
+    charts: list[dict[str, Any]] = option(
+        [],
+        "Helm releases, installed in order. Each item has `name`, `namespace`, `chart`, `version`, and optionally `repository`, `values` and "
+        "[more](../configuration/charts.md).",
+        check=release_faults,
+        example="[{name: web, namespace: web, chart: oci://registry.example.org/web, version: 1.2.3}]",
+    )
+    helm_version: str = option(program.VERSION, "Exact version of Helm to download. A bundle has its own.", check=helm_version_faults, spelling=without_v)
+    helm_url: str = option(program.URL, "URL of Helm's downloads or a mirror.", check=_url)

@@ -34,6 +34,7 @@ OF_ROLES = {
     "containerd_version": "containerd_version",
     "drain_timeout": "node_maintenance_drain_timeout",
     "endpoint_address": "endpoint_address haproxy_virtual_address keepalived_vip",
+    "endpoint_second_address": "keepalived_second_vip",
     "endpoint_name": "endpoint_name balancer_test_name",
     "endpoint_port": "haproxy_port",
     "fetch_kubeconfig_to": "kubeadm_init_fetch_kubeconfig_to",

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import re
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.pod_networks import POD_NETWORKS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import ClusterInputs, HostInputs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
 
@@ -16,7 +17,7 @@ PROXY_MODULES = {
     "nftables": ("nf_conntrack", "nf_tables", "nft_ct", "nft_numgen"),
     "ipvs": ("nf_conntrack", "xt_conntrack", "xt_comment", "ip_set", "xt_set", "ip_vs"),
 }
-CALICO_MODULES = ("nf_conntrack", "xt_conntrack", "xt_comment", "ip_set", "xt_set")
+CALICO_MODULES = POD_NETWORKS["calico"].modules
 TUNNELS = ("vxlan", "ipip")
 # The package of each program. The kubelet and the CNI plugins bridge and portmap run iptables; kubeadm's preflight requires mount and losetup.
 PACKAGES = {
@@ -30,14 +31,16 @@ SPLIT_KERNEL = re.compile(r"\.el1\d(_\d+)?\.")
 
 
 def network_modules(inputs: ClusterInputs) -> list[str]:
-    """The modules of kube-proxy's mode and of Calico's encapsulation."""
+    """The modules of kube-proxy's mode and of the pod network."""
     proxy, modules = inputs.kube_proxy_config, list[str]()
     if not inputs.kubeadm_config.get("proxy", {}).get("disabled"):
         mode = proxy.get("mode") or "iptables"
         modules += PROXY_MODULES[mode]
         modules += [f"ip_vs_{proxy.get('ipvs', {}).get('scheduler') or 'rr'}"] if mode == "ipvs" else []
+    if inputs.pod_network in POD_NETWORKS:
+        modules += POD_NETWORKS[inputs.pod_network].modules
     if inputs.pod_network == "calico":
-        modules += [*CALICO_MODULES, *(name for name in TUNNELS if inputs.calico_encapsulation.startswith(name))]
+        modules += [name for name in TUNNELS if inputs.calico_encapsulation.startswith(name)]
     return list(dict.fromkeys(modules))
 
 

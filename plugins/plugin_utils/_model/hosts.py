@@ -86,6 +86,8 @@ class Host:
     """Whether it is a control plane that has no taint because it is in the group workers too."""
     etcd_only: bool = False
     """Whether it is a dedicated etcd host, which has a kubelet and is no node."""
+    known_addresses: tuple[Address, ...] = ()
+    """Those that its Node has, and those that the inventory has for it."""
 
     @property
     def state(self) -> State | None:
@@ -147,8 +149,9 @@ class Host:
 
     def second_address(self, version: int, vip: Address | None) -> Address | None:
         """The address of another family on the same interface, for a dual-stack cluster; not the virtual one, which comes and goes."""
-        own = (address for name, address, _network in self.networks() if name == self.interface)
-        return next((address for address in own if address.version == version and address != vip), None)
+        own = [address for name, address, _network in self.networks() if name == self.interface and address.version == version and address != vip]
+        # The kernel lists the newest IPv6 address first.
+        return next((address for address in (*self.known_addresses, *own) if address in own), None)
 
 
 def _node_name(host: str, found: Node | None, cluster: Cluster | None) -> str:
@@ -173,6 +176,21 @@ def _outward(found: Node, vip: Address | None) -> str | None:
 def _candidates(*sources: tuple[Any, str]) -> list[Candidate]:
     """Those of some values that are addresses, each with its source."""
     return [Candidate(address, source) for text, source in sources for address in [as_address(str(text).strip())] if address]
+
+
+def _in_family(machine: Machine, found: Node | None, family: int) -> Machine:
+    """On a host with both families, the default route that counts is that of the cluster's first family."""
+    if found is None or machine.default is None or machine.default.version == family:
+        return machine
+    routed = [route["interface"] for route in found["routes"] if route["network"] == ("::/0" if family == 6 else "0.0.0.0/0")]
+    own = [
+        address
+        for interface in (*routed, found["default_interface"])
+        for name, address, _network in _networks(found)
+        if name == interface and address.version == family and address in machine.networks
+    ]
+    named = [one.address for one in machine.named if one.address in own]
+    return machine._replace(default=next(iter([*named, *own]), machine.default))
 
 
 def _machine(host: str, request: Request, vip: Address | None) -> Machine:
@@ -209,14 +227,15 @@ def _kept_address(host: str, request: Request, machine: Machine) -> Choice | Non
     if joined and joined[0].address in machine.networks and not found["kubelet"].get("has_node_ip", True):
         return Choice(*joined[0])
     known = [one for one in (*recorded, *joined) if one.address in machine.networks]
+    known.sort(key=lambda one: machine.default is not None and one.address.version != machine.default.version)
     if known and all(one.address != machine.default for one in known):
         return Choice(*known[0])
     return Choice(machine.default, address_choice.DEFAULT_ROUTE) if known or is_member else None
 
 
-def _addresses(request: Request, inputs: Mapping[str, HostInputs], vip: Address | None) -> dict[str, Choice]:
+def _addresses(request: Request, inputs: Mapping[str, HostInputs], vip: Address | None, family: int) -> dict[str, Choice]:
     """The address of every host: the one that is set, else the one that it has in the cluster, else the one that is chosen for it."""
-    machines = {host: _machine(host, request, vip) for host in request.hosts}
+    machines = {host: _in_family(_machine(host, request, vip), request.found.get(host), family) for host in request.hosts}
     nodes = dict.fromkeys([*request.groups.control_planes, *request.groups.workers, *request.etcd_hosts])
     given = {host: Choice(as_address(inputs[host].node_address), address_choice.INPUT) for host in machines if inputs[host].node_address}
     kept = {host: given.get(host, choice) for host in nodes for choice in [_kept_address(host, request, machines[host])] if choice}
@@ -239,14 +258,17 @@ def _without_taint(inputs: HostInputs) -> HostInputs:
     return replace(inputs, kubeadm_node_config={**config, "nodeRegistration": {**config.get("nodeRegistration", {}), "taints": []}})
 
 
-def resolve_hosts(request: Request, inputs: Mapping[str, HostInputs], vip: Address | None) -> list[Host]:
+def resolve_hosts(request: Request, inputs: Mapping[str, HostInputs], vip: Address | None, family: int = 4) -> list[Host]:
     """The hosts of the cluster with their names and addresses, in the inventory's order; `vip` is on one of them, and no host's own."""
     hosts = []
-    addresses = _addresses(request, inputs, vip)
+    addresses = _addresses(request, inputs, vip, family)
+    recorded = {node["name"]: node["addresses"] for node in request.cluster["nodes"]} if request.cluster else {}
     for host in request.hosts:
         found, choice = request.found.get(host), addresses[host]
         control_plane, worker = host in request.groups.control_planes, host in request.groups.workers
         also_worker = control_plane and worker and "taints" not in inputs[host].kubeadm_node_config.get("nodeRegistration", {})
+        name = _node_name(host, found, request.cluster)
+        known = [*recorded.get(name, ()), str(request.variables.get(host, {}).get("ansible_host"))]
         hosts.append(
             Host(
                 host=host,
@@ -255,13 +277,14 @@ def resolve_hosts(request: Request, inputs: Mapping[str, HostInputs], vip: Addre
                 in_run=host in request.run,
                 inputs=_without_taint(inputs[host]) if also_worker else inputs[host],
                 found=found,
-                name=_node_name(host, found, request.cluster),
+                name=name,
                 address=choice.address,
                 address_source=choice.source,
                 other_addresses=choice.others,
                 address_is_ambiguous=choice.ambiguous,
                 also_worker=also_worker,
                 etcd_only=host in request.etcd_hosts and not (control_plane or worker),
+                known_addresses=tuple(filter(None, map(as_address, known))),
             )
         )
     return hosts

@@ -84,6 +84,7 @@ class Node(Membership):
     routes: list[Route]
     condition: Condition
     taken_by: str | None
+    second_taken_by: NotRequired[str | None]
     clock_ahead: tuple[float, float]
     """By how many seconds the host's clock is ahead of the controller's, at least and at most."""
     default_address: str | None

@@ -27,6 +27,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model import upgra
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.course import Course, set_course
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.etcd.topology import ETCD_TOPOLOGIES, EtcdTopology
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host, is_place_of, leaving_hosts, may_serve, members_of, resolve_hosts
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.network.families import families, virtual_ips
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import YES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Request
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.visits import Order, walking_order
@@ -192,7 +193,8 @@ class Situation:
             ports.STATISTICS: {"address": host.inputs.statistics_address or "own"},
         }
         needed = (port._replace(**given.get(port.number, {})) for port in ports.PORTS if has[port.on])
-        return [port._replace(address=str(host.address)) if port.address == "own" else port for port in needed]
+        addresses = {"own": str(host.address), "loopback": ports.loopback(str(host.address))}
+        return [port._replace(address=addresses.get(port.address, port.address)) for port in needed]
 
     @cached_property
     def proxy_timings(self) -> ProxyTimings:
@@ -210,6 +212,10 @@ class Situation:
     @cached_property
     def endpoint_address(self) -> Address | None:
         return as_address(self.inputs.endpoint_address)
+
+    @cached_property
+    def virtual_ips(self) -> dict[int, Address]:
+        return virtual_ips(self.inputs)
 
     @cached_property
     def balancer_addresses(self) -> list[Address]:
@@ -471,8 +477,8 @@ class Situation:
 
 def look(request: Request, inputs: Inputs) -> Situation:
     """Bring together what is wanted and what there is; takes at least one control plane."""
-    floating = ENDPOINT_TYPES[inputs.cluster.endpoint_type].floating
-    hosts = resolve_hosts(request, inputs.hosts, as_address(inputs.cluster.endpoint_address) if floating else None)
+    vips, family = virtual_ips(inputs.cluster), families(inputs.cluster)[0]
+    hosts = resolve_hosts(request, inputs.hosts, vips.get(family, next(iter(vips.values()), None)), family)
     # From here on, a host of both groups is a control plane only.
     inventory = request.groups._replace(workers=[host for host in request.groups.workers if host not in request.groups.control_planes])
     request = replace(request, groups=inventory)

@@ -53,6 +53,8 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.p
     check_pod_network,
     check_pools,
 )
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.release_checks import check_charts, check_pod_network_hosts, check_same_pod_network
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.second_address import check_second_address
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines import machine_checks, new_nodes, package_checks
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines.host_checks import check_names, check_reached, check_systems
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines.installation_checks import check_certificates_dir
@@ -93,6 +95,7 @@ CHECKS: tuple[tuple[Aspect, Check], ...] = (
     ("description", endpoint_checks.check_balancer),
     ("description", endpoint_checks.check_proxies),
     ("description", endpoint_checks.check_virtual_ip),
+    ("description", check_second_address),
     ("machines", machine_checks.check_unused_address),
     ("description", endpoint_checks.check_failover),
     ("description", endpoint_checks.check_endpoint_port),
@@ -106,6 +109,9 @@ CHECKS: tuple[tuple[Aspect, Check], ...] = (
     ("machines", check_repository),
     ("machines", package_checks.check_packages),
     ("building", check_pod_network),
+    ("building", check_same_pod_network),
+    ("building", check_pod_network_hosts),
+    ("building", check_charts),
     ("building", check_pools),
     ("building", check_firewall),
     ("building", check_kubeconfig),
@@ -157,6 +163,7 @@ OF_ENDPOINT_TYPE = (
     endpoint_checks.check_balancer,
     endpoint_checks.check_proxies,
     endpoint_checks.check_virtual_ip,
+    check_second_address,
     endpoint_checks.check_failover,
     endpoint_checks.check_endpoint_port,
     endpoint_checks.check_ports,

@@ -40,6 +40,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.endpoint_plan
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.package_plan import package_managers
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.plan_types import (
     Balancer,
+    Charts,
     ContainerRuntime,
     Endpoint,
     HostsEntry,
@@ -51,7 +52,14 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.plan_types im
     Vrrp,
 )
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.visit_plan import _drains, _lease, _notes, _todo, _visit
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render import api_server_files, encryption, etcd_documents, http_proxy, kubeadm_documents
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render import (
+    api_server_files,
+    encryption,
+    etcd_documents,
+    http_proxy,
+    kubeadm_documents,
+    pod_network_chart,
+)
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.firewall_rules import Place, plan_firewall, plan_places
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.kubeadm_documents import Document
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.kubelet_certificates import kubelet_certificates
@@ -311,6 +319,11 @@ def make_plan(request: Request) -> Plan:
         calico_version=situation.calico_version,
         calico_manifest=situation.calico_manifest,
         calico_installed=situation.calico_installed,
+        charts=Charts(
+            described=bool(inputs.charts) or pod_network_chart.is_chart(inputs),
+            bundle=pod_network_chart.chart_bundle(situation),
+            pod_network=pod_network_chart.release(situation),
+        ),
         upgrade=situation.upgrade,
         restore=None,
         change_endpoint=None,

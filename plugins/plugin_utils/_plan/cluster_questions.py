@@ -22,7 +22,7 @@ NAMES = tuple(
     PREFIX + name
     for name in (
         "endpoint_name endpoint_address endpoint_type containerd_source kernel_modules sysctls kubelet_config kubeadm_config "
-        "kube_proxy_config pod_network calico_encapsulation"
+        "kube_proxy_config pod_network calico_encapsulation endpoint_second_address"
     ).split()
 )
 
@@ -51,6 +51,7 @@ def questions(variables: Mapping[str, Any], procedure: str, host: str = "", word
         "upgrade": False,
         "kernel_modules": wanted_modules(inputs, read.hosts[""]) if joins else [],
         "unused_address": ((joins or row.changes_endpoint) and ENDPOINT_TYPES[inputs.endpoint_type].floating and inputs.endpoint_address) or None,
+        **({"unused_second_address": inputs.endpoint_second_address} if inputs.endpoint_second_address and (joins or row.changes_endpoint) else {}),
         "snapshot": None,
         "etcd_revision": False,
         **row.questions(host, words or {}),

@@ -76,5 +76,4 @@ def _clients(situation: Situation) -> dict[str, str]:
 
 def _listen_address(situation: Situation) -> str:
     """HAProxy's `*` means IPv4 alone; `::` takes both."""
-    ipv6 = situation.endpoint_address is not None and situation.endpoint_address.version == 6
-    return "::" if ipv6 and situation.endpoint_type.proxy_address == "*" else situation.endpoint_type.proxy_address
+    return "::" if 6 in situation.virtual_ips else situation.endpoint_type.proxy_address

@@ -190,6 +190,14 @@ class PlannedLease(TypedDict):
     waits_for: list[str]
 
 
+class Charts(TypedDict):
+    """What the plan knows of Helm releases. The user's own may contain secrets."""
+
+    described: bool
+    bundle: str
+    pod_network: dict[str, Any] | None
+
+
 class Plan(TypedDict):
     """The inputs as they were read, and what follows from them and from what was found; see RETURN of the module cluster_plan."""
 
@@ -248,6 +256,7 @@ class Plan(TypedDict):
     calico_version: str
     calico_manifest: str
     calico_installed: bool
+    charts: Charts
     upgrade: Upgrade | None
     restore: PlannedRestore | None
     change_endpoint: dict[str, Any] | None

@@ -9,6 +9,7 @@ visits are the controller's.
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Literal, NamedTuple, TypedDict
 
@@ -193,6 +194,12 @@ def doubts(client: str, records: Sequence[Record]) -> Iterator[str]:
             yield f"the client on {client} could not go on: {one[2]}"
     if records and records[-1][0] != "z":
         yield f"the client on {client} did not end in order, and nobody knows what became of its last writes"
+
+
+def failure_reasons(records: Mapping[str, Sequence[Record]]) -> list[str]:
+    """A line with the most common errors of API requests; none if no request has failed."""
+    errors = Counter(" ".join(one.failed.split()) for own in records.values() for one in requests_of(own, "r") if one.failed is not None)
+    return [f"Failed requests: {'; '.join(f'{count} × {error}' for error, count in errors.most_common(3))}"] if errors else []
 
 
 def lines(found: Costs) -> list[str]:

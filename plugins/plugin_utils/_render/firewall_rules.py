@@ -10,6 +10,7 @@ from typing import Any, TypedDict
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import ports
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.firewall import EVERYBODY, Opening
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.pod_networks import POD_NETWORKS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import NodeTraffic, Peer, Port
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
@@ -65,10 +66,14 @@ def _addresses(hosts: Sequence[Host], situation: Situation) -> list[str]:
 
 
 def _node_traffic(situation: Situation) -> Iterator[NodeTraffic]:
-    """What Calico sends from node to node; of another pod network, the user knows that."""
+    """What the pod network sends from node to node; of one without a name, the user knows that."""
+    name = situation.inputs.pod_network
+    yield from _calico_traffic(situation) if name == "calico" else ()
+    yield from POD_NETWORKS[name].traffic if name in POD_NETWORKS else ()
+
+
+def _calico_traffic(situation: Situation) -> Iterator[NodeTraffic]:
     inputs = situation.inputs
-    if inputs.pod_network != "calico":
-        return
     encapsulation = ENCAPSULATIONS[inputs.calico_encapsulation]
     backend = encapsulation.backends[0] if inputs.calico_backend == "auto" else inputs.calico_backend
     if encapsulation.vxlan != "Never":
@@ -77,7 +82,6 @@ def _node_traffic(situation: Situation) -> Iterator[NodeTraffic]:
         yield ports.IP_IN_IP
     if backend == "bird":
         yield ports.BGP
-    yield from ports.CALICO_OPTIONS
 
 
 def _reached(host: Host, situation: Situation) -> Iterator[Port]:
@@ -203,7 +207,8 @@ def warn_of_firewalls(situation: Situation) -> Iterator[str]:
     unaware = [host.host for host in _unaware(situation)]
     if unaware:
         yield f"{listed(unaware)}: excluded from this run, so its firewall does not let in {listed(_joining(situation))}. Run again without --limit."
-    if situation.inputs.firewall != "none" and situation.inputs.pod_network != "calico" and not any(host.inputs.firewall_ports for host in situation.nodes):
+    is_known = situation.inputs.pod_network in POD_NETWORKS
+    if situation.inputs.firewall != "none" and not is_known and not any(host.inputs.firewall_ports for host in situation.nodes):
         yield (
             f"cluster_firewall is {situation.inputs.firewall}, and which ports your pod network needs between nodes is not known here. Write them into "
             'cluster_firewall_ports, such as [{port: 8472/udp, from: [nodes]}].'

@@ -53,7 +53,8 @@ def with_local_etcd(situation: Situation) -> Document:
         kubelet_certificate_authority=f"{situation.certificates_dir}/ca.crt" if kubelet_certificates(situation)["required"] else None,
     )
     # kubeadm adds the endpoint's name by itself.
-    endpoint = [san for san in (inputs.endpoint_name, inputs.endpoint_address) if san and not (inputs.kubeadm_defaults and san == inputs.endpoint_name)]
+    names = (inputs.endpoint_name, inputs.endpoint_address, inputs.endpoint_second_address)
+    endpoint = [san for san in names if san and not (inputs.kubeadm_defaults and san == inputs.endpoint_name)]
     ours = {
         "kubernetesVersion": f"v{inputs.kubernetes_version}",
         "clusterName": inputs.name,
@@ -86,8 +87,7 @@ def kubelet_configurations(situation: Situation) -> dict[str, Document]:
 def node_addresses(host: Host, situation: Situation) -> list[str]:
     """One address of each family that the pods have, the host's own first."""
     families = [network.version for name, network in situation.subnets if name == "cluster_pod_subnets"]
-    vip = situation.endpoint_address
-    second = [host.second_address(version, vip) for version in families if host.address and version != host.address.version]
+    second = [host.second_address(version, situation.virtual_ips.get(version)) for version in families if host.address and version != host.address.version]
     return [str(address) for address in (host.address, *second) if address]
 
 

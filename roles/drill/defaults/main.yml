@@ -45,3 +45,4 @@ drill_reboot_command: []
 drill_boot_command: []
 drill_block_vrrp_command: []
 drill_pass_vrrp_command: []
+drill_endpoint_second_address: ""

@@ -19,6 +19,10 @@ argument_specs:
         description: The virtual IP address.
         type: str
         required: true
+      drill_endpoint_second_address:
+        description: The virtual IP of the other IP family, if there is one. Every second probe connects to it.
+        type: str
+        default: ""
       drill_endpoint_port:
         description: The endpoint's port.
         type: int

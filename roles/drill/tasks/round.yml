@@ -6,7 +6,7 @@
   block:
     - name: Round | Start the probes
       quorum.kubeadm.drill_probe:
-        address: "{{ drill_endpoint_address }}"
+        address: "{{ __drill_endpoints[(__drill_scene.probes.index(item) + drill_repeat | int - 1) % __drill_endpoints | length] }}"
         port: "{{ drill_endpoint_port }}"
         server_name: "{{ drill_endpoint_name }}"
         ca_certificate: "{{ drill_ca_certificate }}"

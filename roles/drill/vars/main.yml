@@ -24,3 +24,5 @@ __drill_leaves: "{{ __drill_own_means and __drill_scene.loses_host }}"
 __drill_returns: "{{ __drill_leaves or __drill_scene.targets | length > 1 }}"
 __drill_where: "{{ __drill_own_means | ternary(__drill_scene.targets, ['localhost']) }}"
 __drill_where_directory: "{{ __drill_own_means | ternary('/run/quorum-drill', __drill_directory.path | dirname) }}"
+# With a virtual IP of each family, the probes take turns.
+__drill_endpoints: "{{ [drill_endpoint_address, drill_endpoint_second_address] | select }}"

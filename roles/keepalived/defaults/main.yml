@@ -5,6 +5,7 @@
 # keepalived_router_id: 10
 # keepalived_priority: 200
 
+keepalived_second_vip: ""
 keepalived_peers: []
 # Milliseconds, in steps of ten.
 keepalived_advert_interval: 100

@@ -10,6 +10,10 @@ argument_specs:
         description: The virtual IP address, such as C(192.0.2.10). With the prefix length of its network (C(/24)), the kernel may use it as a source address.
         type: str
         required: true
+      keepalived_second_vip:
+        description: A virtual IP address of the other IP family, which moves together with the first.
+        type: str
+        default: ""
       keepalived_interface:
         description: The interface for the virtual IP.
         type: str

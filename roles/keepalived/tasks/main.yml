@@ -3,12 +3,13 @@
   ansible.builtin.assert:
     that:
       - keepalived_vip is match('[0-9a-fA-F.:]+(/[0-9]+)?$')
+      - keepalived_second_vip is match('([0-9a-fA-F.:]+(/[0-9]+)?)?$')
       - keepalived_router_id | int in range(1, 256)
       - keepalived_priority | int in range(1, 255)
       - keepalived_advert_interval | int in range(10, 40960, 10)
       - keepalived_state_file | length == 0 or keepalived_state_file is match('/run/[^/]+/[^/]+$')
     fail_msg: >-
-      keepalived_vip must be an address (192.0.2.10), keepalived_router_id between 1 and 255, keepalived_priority
+      keepalived_vip must be an address (192.0.2.10), as must keepalived_second_vip, keepalived_router_id between 1 and 255, keepalived_priority
       between 1 and 254, keepalived_advert_interval between 10 and 40950 milliseconds in steps of ten, and keepalived_state_file a file in a
       directory of its own below /run.
     quiet: true

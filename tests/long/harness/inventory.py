@@ -41,6 +41,7 @@ class Inventory:
         with self.editing("hosts.yml") as groups:
             for group in filter(None, groups.values()):
                 group["hosts"] = {node.name: group["hosts"][node.name] for node in nodes if node.name in group["hosts"]}
+                group["hosts"] |= {node.name: {"ansible_host": node.ipv6} for node in nodes if node.name in group["hosts"] and node.families == "ipv6"}
             if etcd_hosts := {node.name: {"ansible_host": node.address} for node in nodes if node in ETCD_HOSTS}:
                 groups["etcd"] = {"hosts": etcd_hosts}
 

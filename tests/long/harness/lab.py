@@ -63,9 +63,9 @@ def identity():
         return None
 
 
-def add_balancer(cluster):
-    machines.create(BALANCER)
-    cluster.run("tests/long/files/balancer.yml", "-i", f"{BALANCER.address},", lab_state=STATE)
+def add_balancer(cluster, balancer=BALANCER):
+    machines.create(balancer)
+    cluster.run("tests/long/files/balancer.yml", "-i", f"{balancer.ansible_host},", lab_state=STATE)
 
 
 class Lab:
@@ -125,9 +125,9 @@ class Lab:
         if not known:
             self.inventory.reset(PREVIOUS if PREVIOUS_VERSION in now["versions"].values() else {})
         inputs = self.inventory.inputs
-        if {**inputs, **needs.inputs} != inputs or (needs.nodes, needs.suite) != (NODES, machines.SUITE):
+        if {**inputs, **needs.inputs} != inputs or ({node.name for node in needs.nodes}, needs.suite) != (set(now["versions"]), machines.SUITE):
             raise AssertionError(f"--running: this test needs {needs}, and the cluster has the inputs {inputs}")
-        checks.assert_version(inputs.get("cluster_kubernetes_version", VERSION))
+        checks.assert_version(inputs.get("cluster_kubernetes_version", VERSION), needs.nodes)
 
     @staticmethod
     def _is_healthy(nodes):

@@ -34,6 +34,8 @@ def docker(*words, **options):
 class Machine:
     name: str
     address: str
+    families: str = "ipv4"
+    """Or dual, or ipv6."""
 
     def __repr__(self):
         return self.name
@@ -41,6 +43,14 @@ class Machine:
     @property
     def container(self):
         return f"quorum-{self.name}"
+
+    @property
+    def ipv6(self):
+        return "fd00:{}:{}:{}::{}".format(*self.address.split("."))
+
+    @property
+    def ansible_host(self):
+        return self.ipv6 if self.families == "ipv6" else self.address
 
     def run(self, *words, **options):
         """The output of a command that runs there as root."""
@@ -98,6 +108,10 @@ NODES = CONTROL_PLANES + WORKERS
 ETCD1, ETCD2, ETCD3 = ETCD_HOSTS = tuple(Machine(f"etcd{number}", f"198.18.64.5{number}") for number in (1, 2, 3))
 
 
+def with_families(families, *machines):
+    return tuple(Machine(machine.name, machine.address, families) for machine in machines)
+
+
 def disconnect():
     """End the persistent connections: through one to a machine that is gone, SSH would wait for two minutes."""
     for socket in CONNECTIONS.glob("*"):
@@ -111,7 +125,7 @@ def _playbook(name, *words, suite=SUITE):
 
 
 def create(*machines, suite=SUITE):
-    nodes = [{"name": machine.container, "hostname": machine.name, "address": machine.address} for machine in machines]
+    nodes = [{"name": machine.container, "hostname": machine.name, "address": machine.address, "families": machine.families} for machine in machines]
     _playbook("create", f"--extra-vars={json.dumps({'lab_nodes': nodes})}", suite=suite)
 
 

@@ -11,6 +11,7 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.pod_interfaces import is_pod_interface
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.pod_networks import POD_NETWORKS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import Network
@@ -58,7 +59,7 @@ def check_families(situation: Situation) -> Iterator[Problem]:
     if not pods or not services:
         for name in ("cluster_pod_subnets", "cluster_service_subnets"):
             # Some pod networks allocate addresses without a podSubnet.
-            optional = name == "cluster_pod_subnets" and not situation.is_new and situation.inputs.pod_network != "calico"
+            optional = name == "cluster_pod_subnets" and not situation.is_new and situation.inputs.pod_network not in POD_NETWORKS
             if name not in situation.refused_inputs and name not in families and not optional:
                 yield Problem(name, "is empty", "write at least one network")
         return
@@ -82,7 +83,7 @@ def check_families(situation: Situation) -> Iterator[Problem]:
     for host in situation.nodes:
         if host in others:
             continue
-        if host.found and host.interface and len(pods) > 1 and host.second_address(pods[1], situation.endpoint_address) is None:
+        if host.found and host.interface and len(pods) > 1 and host.second_address(pods[1], situation.virtual_ips.get(pods[1])) is None:
             yield Problem(
                 host.host,
                 f"has no IPv{pods[1]} address on {host.interface}, which a dual-stack cluster needs",

@@ -23,6 +23,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.other_varia
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import grouped
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render import encryption
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.pod_network_chart import is_chart
 
 
 def check_variables(situation: Situation) -> Iterator[Problem]:
@@ -52,6 +53,10 @@ OF_OTHERS: dict[str, tuple[Callable[[Situation], bool], str]] = {
     "cluster_pod_network: calico": (
         lambda situation: situation.inputs.pod_network == "calico",
         "calico_version calico_manifest calico_encapsulation calico_backend calico_image_registry",
+    ),
+    "cluster_pod_network: cilium or flannel": (
+        lambda situation: is_chart(situation.inputs),
+        "pod_network_version pod_network_values pod_network_chart pod_network_image_registry",
     ),
     "cluster_encryption_keys": (
         lambda situation: encryption.is_described(situation.inputs) or situation.inputs.encryption_provider == IDENTITY,

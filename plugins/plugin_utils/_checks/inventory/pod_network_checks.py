@@ -11,12 +11,14 @@ import re
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.pod_networks import POD_NETWORKS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.manifests import ManifestError
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem, RefusedValue
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.address_checks import _contains
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import calico_manifest
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.calico_manifest import ENCAPSULATIONS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.pod_network_chart import without_kube_proxy
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import manifest_source
 
 
@@ -85,14 +87,13 @@ def check_pod_network(situation: Situation) -> Iterator[Problem]:
 
 
 def check_kube_proxy(situation: Situation) -> Iterator[Problem]:
-    """Calico asks the API server at the address of its Service, which only kube-proxy makes one; calico-bpf.yaml, which does without, is no manifest here."""
-    inputs = situation.inputs
-    phases = [phase for host in situation.control_planes for phase in host.inputs.kubeadm_node_config.get("skipPhases", [])]
-    disabled = inputs.kubeadm_config.get("proxy", {}).get("disabled")
-    if inputs.pod_network == "calico" and situation.course.initialise and (disabled or {"addon", "addon/all", "addon/kube-proxy"} & set(phases)):
+    """Calico and Flannel ask the API server at the address of its Service, which needs kube-proxy."""
+    row = POD_NETWORKS.get(situation.inputs.pod_network)
+    disabled = situation.inputs.kubeadm_config.get("proxy", {}).get("disabled")
+    if row and not row.replaces_kube_proxy and situation.course.initialise and without_kube_proxy(situation):
         subject, what = ("cluster_kubeadm_config", "proxy.disabled") if disabled else ("cluster_kubeadm_node_config", "skipPhases without kube-proxy")
-        write = "leave it out, or write cluster_pod_network: manifests, with a pod network that replaces it"
-        yield Problem(subject, f"has {what}, and Calico does not start without kube-proxy", write)
+        write = "leave it out, or write cluster_pod_network: cilium, which replaces it"
+        yield Problem(subject, f"has {what}, and {row.title} does not start without kube-proxy", write)
 
 
 def check_calico(situation: Situation) -> Iterator[Problem]:

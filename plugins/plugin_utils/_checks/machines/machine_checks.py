@@ -18,6 +18,7 @@ from typing import NamedTuple
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.hosts_file import is_loopback_name
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.pod_interfaces import is_pod_interface
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.pod_networks import POD_NETWORKS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.machine_condition import CNI_CONFIGURATION, Space
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ETCD_DATA, MANIFESTS, MEMBER_STATES, STATIC_PODS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
@@ -43,7 +44,7 @@ KEPT_FREE = {"/var/lib/containerd": ("imagefs.available", "15%"), "/var/lib/kube
 # Seconds. An API server refuses the service account tokens of another one whose clock is a minute ahead (DefaultLeeway of go-jose); etcd warns from one on.
 APART, NOTABLY_APART = 30, 2
 # What Calico writes; containerd takes the first by name.
-CALICO_CONFIGURATION = "10-calico.conflist"
+CALICO_CONFIGURATION = POD_NETWORKS["calico"].configuration
 
 
 class Finding(NamedTuple):
@@ -163,10 +164,10 @@ def _leftovers(situation: Situation, host: Host, found: Node) -> Iterator[Findin
         yield Finding(f"has the interface {listed(interfaces)} of an earlier pod network", f"run `{delete}` there, or reboot it")
     if any(listener["process"] == "kubelet" for listener in found["listening"]):
         yield Finding("runs a kubelet that does not belong to a kubeadm cluster", "run `systemctl disable --now kubelet` there, or stop what has started it")
-    earlier = [name for name in left["cni"] if name < CALICO_CONFIGURATION] if situation.inputs.pod_network == "calico" else []
-    if earlier:
+    row = POD_NETWORKS.get(situation.inputs.pod_network)
+    if row and (earlier := [name for name in left["cni"] if name < row.configuration]):
         yield Finding(
-            f"/{CNI_CONFIGURATION} has {listed(earlier)}, which containerd would use instead of Calico's", "remove the files of the earlier pod network"
+            f"/{CNI_CONFIGURATION} has {listed(earlier)}, which containerd would use instead of {row.title}'s", "remove the files of the earlier pod network"
         )
     if host in situation.etcd_members and not host.etcd_is_empty:
         yield Finding(
@@ -300,17 +301,20 @@ def check_routes(situation: Situation) -> Iterator[Problem]:
 
 def check_way_to_services(situation: Situation) -> Iterator[Problem]:
     """A packet needs a route before kube-proxy gives it another target. With IPVS, a host has the addresses of all Services itself."""
-    services = next((subnet for name, subnet in situation.subnets if name == "cluster_service_subnets"), None)
-    if services is None or situation.inputs.kube_proxy_config.get("mode") == "ipvs":
+    if situation.inputs.kube_proxy_config.get("mode") == "ipvs":
         return
-    without: dict[str, list[str]] = {}
-    for host, found in _newcomers(situation):
-        if host.node and found["default_address"] is None and not any(_contains(ipaddress.ip_network(route["network"]), services) for route in found["routes"]):
-            without.setdefault(host.interface or "INTERFACE", []).append(host.host)
-    for interface, hosts in without.items():
+    without: dict[tuple[Network, str], list[str]] = {}
+    for services in (subnet for name, subnet in situation.subnets if name == "cluster_service_subnets"):
+        for host, found in _newcomers(situation):
+            has_default = found["default_address"] is not None and ipaddress.ip_address(found["default_address"]).version == services.version
+            # Of a host without an address of the family, check_families says that.
+            has_family = any(address.version == services.version and not address.is_loopback for _name, address, _network in host.networks())
+            if host.node and has_family and not has_default and not any(_contains(ipaddress.ip_network(one["network"]), services) for one in found["routes"]):
+                without.setdefault((services, host.interface or "INTERFACE"), []).append(host.host)
+    for (services, interface), hosts in without.items():
         yield Problem(
             listed(hosts),
-            f"has no default route, and none to the Services' network {services}",
+            f"has no {'IPv6 ' if services.version == 6 else ''}default route, and none to the Services' network {services}",
             f"give it a default route, or one for them: `ip route add {services} dev {interface}`, also at boot",
         )
 
@@ -320,7 +324,7 @@ def check_same_network(situation: Situation) -> Iterator[Problem]:
     chosen = {host.host: host.network for host in situation.nodes if host.found and host.network and not host.inputs.node_address}
     common, count = Counter(chosen.values()).most_common(1)[0] if chosen else (None, 0)
     for host, _found in _newcomers(situation) if count > 1 else ():
-        there = next((address for _name, address, network in host.networks() if network == common and address != situation.endpoint_address), None)
+        there = next((address for _name, address, network in host.networks() if network == common and address not in situation.virtual_ips.values()), None)
         if host.host in chosen and host.network != common and there:
             yield Problem(
                 f"cluster_node_address of {host.host}",
@@ -453,7 +457,8 @@ def warnings_of_machines(situation: Situation) -> Iterator[str]:
     yield from _nameservers([host for host, _found in new])
     for host, found in new if situation.inputs.pod_network != "none" else ():
         left = found["condition"]["leftovers"] if host.state == "clean" else None
-        configurations = [name for name in left["cni"] if name > CALICO_CONFIGURATION or situation.inputs.pod_network == "manifests"] if left else []
+        row = POD_NETWORKS.get(situation.inputs.pod_network)
+        configurations = [name for name in left["cni"] if row is None or name > row.configuration] if left else []
         if configurations:
             yield f"{host.host}: /{CNI_CONFIGURATION} has {listed(configurations)}, which applies to pods that start before the pod network is installed."
         static_pods = [name for name in left["static_pods"] if name.removesuffix(".yaml") not in STATIC_PODS] if left else []

@@ -86,6 +86,7 @@ def _keepalived(facts: Facts, description: Description, routers: Sequence[str]) 
     interval = _value(r"advert_int ([0-9.]+)", text)
     description.set(
         endpoint_address=str(address) if address else None,
+        endpoint_second_address=next(iter(virtual_addresses(text)[1:]), None),
         vrrp_router_id=None if address and identity == router_id(int(address)) else identity,
         vrrp_advert_interval=round(1000 * float(interval)) if interval else None,
     )

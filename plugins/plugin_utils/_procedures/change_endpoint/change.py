@@ -90,7 +90,7 @@ class Change:
     def has_moved(self) -> bool:
         """Whether the new endpoint is set up, and all files and ConfigMaps lead to it."""
         situation, endpoints = self.situation, self.endpoints
-        names = {endpoints.new.host, situation.inputs.endpoint_address}
+        names = {endpoints.new.host, situation.inputs.endpoint_address, situation.inputs.endpoint_second_address}
         return (
             situation.has_endpoint_already
             and endpoints.in_use == [endpoints.new]

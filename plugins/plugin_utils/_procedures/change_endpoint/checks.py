@@ -85,7 +85,7 @@ def _virtual_ip(change: Change) -> Iterator[Problem]:
 
 def _daemons(change: Change) -> Iterator[Problem]:
     """Daemons that cannot make way without a loss."""
-    situation, daemons, known = change.situation, change.daemons, {*change.endpoints.addresses, change.daemons.vip}
+    situation, daemons, known = change.situation, change.daemons, {*change.endpoints.addresses, *change.daemons.vips}
     elsewhere = "move that to another machine, or choose a cluster_endpoint_type or a group proxies that does not need this host"
     for one in daemons.named(HAPROXY):
         backends = daemons.other_backends(one)

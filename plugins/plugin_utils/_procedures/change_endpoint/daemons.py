@@ -38,6 +38,7 @@ class Daemons:
     def __init__(self, endpoints: Endpoints) -> None:
         self.endpoints, self.situation = endpoints, endpoints.situation
         self.vip = str(self.situation.endpoint_address) if self.situation.endpoint_type.floating else None
+        self.vips = {str(address) for address in self.situation.virtual_ips.values()}
 
     def named(self, name: str) -> list[Running]:
         return [Running(host, name, daemon) for host in self.endpoints.hosts for daemon in use(host)["daemons"][name]]
@@ -61,10 +62,10 @@ class Daemons:
         if one.name == HAPROXY:
             # A service is reloaded with our configuration instead.
             return is_proxy and bool(daemon["manifest"]) and self.endpoints.new.port in daemon["ports"]
-        if self.vip is None or (is_proxy and daemon["own"] and daemon["addresses"] == [self.vip]):
+        if self.vip is None or (is_proxy and daemon["own"] and daemon["addresses"][:1] == [self.vip]):
             return False
         # A host has one keepalived. Those of other hosts would take the old address when this one stops.
-        return is_proxy or daemon["own"] or not {*self.endpoints.addresses, self.vip}.isdisjoint(daemon["addresses"])
+        return is_proxy or daemon["own"] or not {*self.endpoints.addresses, *self.vips}.isdisjoint(daemon["addresses"])
 
     @cached_property
     def displaced(self) -> list[Running]:
@@ -80,7 +81,7 @@ class Daemons:
     def virtual(self) -> set[str]:
         """The old virtual addresses that stay on their holder, without keepalived, until the last stage."""
         recorded = {address for record in self.endpoints.records for address in record["virtual"]}
-        return {*recorded, *(address for one in self.displaced for address in one.daemon["addresses"])} - {self.vip or ""}
+        return {*recorded, *(address for one in self.displaced for address in one.daemon["addresses"])} - self.vips
 
     def _served_the_old(self, one: Running) -> bool:
         is_proxy, daemon = one.host in self.situation.proxies, one.daemon
@@ -128,7 +129,7 @@ class Daemons:
         places = [("127.0.0.1" if one["address"] == "127.0.0.1" else "::" if ":" in one["address"] else "*", one["port"]) for one in listeners]
         own = self.situation.endpoint_type.proxy_address
         free = self.inherited_ports - {one["port"] for one in host.found["listening"]}
-        places += [("::" if ":" in (self.vip or "") else own, port) for port in sorted(free)]
+        places += [("::" if 6 in self.situation.virtual_ips else own, port) for port in sorted(free)]
         return list(dict.fromkeys(f"{address}:{port}" for address, port in places if port != self.endpoints.new.port or own not in ("*", address)))
 
     @property

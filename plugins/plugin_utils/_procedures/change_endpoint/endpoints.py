@@ -18,6 +18,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_end
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Node
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.pod_network_chart import follows_endpoint
 
 
 class Server(NamedTuple):
@@ -107,9 +108,10 @@ class Endpoints:
 
     @cached_property
     def pods(self) -> dict[Server, list[str]]:
-        """The pods that are told to use an old endpoint."""
+        """The pods that are told to use an old endpoint, and that this procedure does not move."""
         old = {*self.old, *(peer for host in self.situation.nodes for peer in self.old_peers(host))}
-        return {server: pods for text, pods in self.references["pods"].items() for server in servers([text]) if server in old}
+        others = {text: [pod for pod in pods if not follows_endpoint(self.situation, pod)] for text, pods in self.references["pods"].items()}
+        return {server: pods for text, pods in others.items() for server in servers([text]) if pods and server in old}
 
     def record(self, host: Host, virtual: Iterable[str]) -> Record:
         """What a host remembers. The new endpoint is in it too, in case the inventory is changed again before the last stage."""

@@ -17,6 +17,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.change_
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.change_endpoint.daemons import Running
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.change_endpoint.endpoints import Server, use
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.firewall_rules import NODES, PROXIES
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.pod_network_chart import follows_endpoint
 
 
 def todo(situation: Situation) -> list[str]:
@@ -118,6 +119,7 @@ def planned(situation: Situation) -> dict[str, Any]:
             "server": f"https://{change.described['controlPlaneEndpoint']}",
             "id": f"{since} {situation.inputs.endpoint_type} {endpoints.new} {situation.inputs.endpoint_address}".strip(),
             "daemon_sets": endpoints.references["daemon_sets"],
+            "pod_network_follows": any(follows_endpoint(situation, pod) for pods in endpoints.references["pods"].values() for pod in pods),
             "stages": _stages(change),
             "hosts": {host.host: _work(change, host) for host in endpoints.hosts},
             "openings": {host.host: list(_openings(change, host)) for host in endpoints.hosts},

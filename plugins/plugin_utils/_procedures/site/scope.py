@@ -37,7 +37,7 @@ def not_compared(plan: Mapping[str, Any], run: Sequence[str]) -> list[str]:
     return list(run) if plan["initialise"] or plan["restore"] or plan["etcd"]["joining"] else [*plan["joining"], *plan["registering"]]
 
 
-def scope(plan: Mapping[str, Any], run: Sequence[str], differences: Mapping[str, Sequence[str]]) -> Scope:
+def scope(plan: Mapping[str, Any], run: Sequence[str], differences: Mapping[str, Sequence[str]], defer_workers: bool = False) -> Scope:
     """`differences` has the hosts that were compared."""
     working = {host for host in run if differences.get(host, True)}
     testing = {*plan["vrrp_tests"], *(host for host, ways in plan["ways"].items() if TESTS & set(ways))}
@@ -48,7 +48,7 @@ def scope(plan: Mapping[str, Any], run: Sequence[str], differences: Mapping[str,
     machines = among(set(run), plan["nodes"], plan["etcd_hosts"])
     control_planes = {host for host, node in plan["nodes"].items() if node["control_plane"]}
     # A restore stops the old control planes, and so must know first that every host is prepared.
-    deferred = list(plan["joining_workers"]) if plan["initialise"] and plan["restore"] is None else []
+    deferred = list(plan["joining_workers"]) if defer_workers and plan["initialise"] and plan["restore"] is None else []
     # Without proxies the play costs nothing, and may have a notice.
     endpoint = among(working if plan["proxies"] else {*working, plan["primary"]}, plan["unnamed"], plan["proxies"], plan["reporters"], [plan["primary"]])
     return Scope(

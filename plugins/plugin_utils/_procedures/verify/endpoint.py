@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.state_file import WEIGHT, Worth
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import as_address
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import Check, Evidence, _judge, _listed, _together
 
 # Seconds.
@@ -60,7 +61,15 @@ def _vip(evidence: Evidence) -> Iterator[Check]:
         problems += _unasked(evidence)
     if len(active) > 1:
         problems.append(f"{_listed(active)} all have {address}: VRRP (IP protocol 112) is blocked between them")
-    yield _judge("The virtual IP is on exactly one proxy", problems, f"{address} is on {_listed(active)}")
+    second = as_address(evidence.plan["inputs"].get("endpoint_second_address", ""))
+    if second and not problems:
+        own = {host: {one["address"] for interface in found["interfaces"] for one in interface["addresses"]} for host, found in evidence.found.items()}
+        holders = [host for host, addresses in own.items() if str(second) in addresses]
+        # From one reading of each host, since both may have moved meanwhile.
+        if holders != [host for host, addresses in own.items() if str(as_address(address)) in addresses]:
+            problems.append(f"{address} is on {active[0]}, but {second} is on {_listed(holders) or 'no host'}: run `ansible-playbook quorum.kubeadm.site`")
+    fine = f"{address} and {second} are" if second else f"{address} is"
+    yield _judge("The virtual IP is on exactly one proxy", problems, f"{fine} on {_listed(active)}")
 
 
 def _backends(evidence: Evidence) -> Iterator[Check]:

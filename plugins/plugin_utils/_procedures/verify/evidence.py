@@ -57,6 +57,8 @@ class Evidence(NamedTuple):
     """What was said of hosts that did not answer."""
     ports: ByHost = MappingProxyType({})
     """What `closed_ports` returned, by host."""
+    charts: Mapping[str, Any] | None = None
+    """What `helm_releases` returned; None when it was not run."""
 
     @property
     def nodes(self) -> Mapping[str, Mapping[str, Any]]:

@@ -60,3 +60,14 @@ def _pods(evidence: Evidence) -> Iterator[Check]:
     # With dns.disabled, the cluster has a DNS of its owner's, or none.
     without_dns = dns and not any(entry["ok"] for entry in dns) and evidence.plan["inputs"].get("kubeadm_config", {}).get("dns", {}).get("disabled")
     yield Check(names[3], True, "no pod resolves a Service, and kubeadm installs no DNS (dns.disabled)", warning=True) if without_dns else judged
+
+
+def _dual_stack(evidence: Evidence) -> Iterator[Check]:
+    """The Service `kubernetes` has only the first family."""
+    services = evidence.pods.get("services") if evidence.pods else None
+    if not evidence.pods or not services:
+        return
+    single = [(f"on {pod['node']}", "a pod has only one address; see /etc/cni/net.d there") for pod in evidence.pods["pods"] if len(pod["addresses"]) == 1]
+    unanswered = [(f"on {one['node']}", f"an {one['family']} Service does not answer: {one['error']}") for one in services if not one["ok"]]
+    fine = f"an {services[0]['family']} Service is found by name and answers in {len(services)} pods"
+    yield _judge("Pods and Services have both IP families", _together(single or unanswered), fine)

@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.certificates import _certificates, _kubelets
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.charts import _charts
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.endpoint import _backends, _balancer, _endpoint, _name, _proxies, _vip
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.etcd import _etcd, _room, _snapshots
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import BELOW, Check, Evidence
@@ -21,7 +22,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.
     _tokens,
     _workers,
 )
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.pods import _pods
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.pods import _dual_stack, _pods
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.software import _daemons, _repository_keys, _updates
 
 
@@ -30,8 +31,8 @@ def verify(evidence: Evidence) -> list[Check]:
     if evidence.found and all(found["state"] == "clean" for found in evidence.found.values()) and len(evidence.found) >= len(evidence.plan["nodes"]):
         return [Check("There is a cluster", False, "no host belongs to a cluster: run `ansible-playbook quorum.kubeadm.site`")]
     judges = (
-        *(_hosts, _nodes, _workers, _control_planes, _etcd, _room, _snapshots, _proxies, _vip, _backends, _ports, _balancer, _name, _endpoint, _pods, _tokens),
-        *(_encryption, _drift, _daemons, _updates, _repository_keys, _kubelets, _certificates),
+        *(_hosts, _nodes, _workers, _control_planes, _etcd, _room, _snapshots, _proxies, _vip, _backends, _ports, _balancer, _name, _endpoint, _pods),
+        *(_dual_stack, _charts, _tokens, _encryption, _drift, _daemons, _updates, _repository_keys, _kubelets, _certificates),
     )
     return [check for judge in judges for check in judge(evidence)]
 

@@ -23,7 +23,7 @@ def test_hosts_that_were_not_compared_need_work():
 
 
 def test_the_workers_of_a_new_cluster_are_prepared_beside_the_endpoint_and_the_primary():
-    found = scope(plan(proxies=("lb1", "lb2")), [*SIX, "lb1", "lb2"], {})
+    found = scope(plan(proxies=("lb1", "lb2")), [*SIX, "lb1", "lb2"], {}, defer_workers=True)
     assert (found["nodes"], found["endpoint"], found["deferred"]) == (list(CONTROL_PLANES), [], list(WORKERS))
     assert (found["building"], found["primary_and_deferred"]) == (["lb1", "lb2", *SIX], ["cp1", *WORKERS])
     assert (found["new_primary"], scope(plan(found=living(), cluster=CLUSTER), SIX, {})["new_primary"]) == (["cp1"], [])
@@ -31,7 +31,7 @@ def test_the_workers_of_a_new_cluster_are_prepared_beside_the_endpoint_and_the_p
 
 def test_nothing_is_deferred_in_a_restore_in_a_running_cluster_or_without_workers():
     for made, run in (({**plan(), "restore": {}}, SIX), (plan(found=living("w3"), cluster=CLUSTER), SIX), (plan(run=CONTROL_PLANES), CONTROL_PLANES)):
-        found = scope(made, run, {})
+        found = scope(made, run, {}, defer_workers=True)
         assert found["nodes"] == list(run) and set(CONTROL_PLANES) <= set(found["endpoint"])
         assert found["deferred"] == found["building"] == found["primary_and_deferred"] == []
 
@@ -83,3 +83,8 @@ def test_every_task_that_unchanged_hosts_leave_out_is_compared():
     others = [task["name"] for play in plays for task in play["tasks"] if not (included(site, task) and set(included(site, task)) <= known)]
     # The plan names the hosts that test, whether or not they differ. Only a new cluster lacks its CA.
     assert others == ["Test the ports and VRRP", "Test the load balancer", "Create the cluster CA"]
+
+
+def test_workers_are_deferred_only_on_request():
+    found = scope(plan(), SIX, {})
+    assert (found["nodes"], found["endpoint"], found["deferred"]) == (list(SIX), list(SIX), [])

@@ -1,0 +1,67 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Controller side of helm_releases: reads local charts, brings the bundle's Helm, and keeps secrets out of what is shown."""
+
+from __future__ import annotations
+
+import json
+import os
+from typing import Any
+
+from ansible import constants
+from ansible.errors import AnsibleActionFail
+from ansible.utils.display import Display
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._helm.options import OPTIONS
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.ansible_values import plain
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.secret_modules import SecretAction
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import aligned
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.chart_checks import POD_NETWORK_KEYS, release_faults
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render import release_output
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import chart_source
+
+
+class ActionModule(SecretAction):
+    """Runs the module, and again if it lacks Helm."""
+
+    def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
+        super().run(tmp, task_vars)
+        arguments = plain(self.validate_argument_spec(argument_spec=OPTIONS)[1])
+        items, stage = arguments["releases"], arguments["stage"]
+        faults = ["; ".join(fault) for fault in release_faults(items, POD_NETWORK_KEYS)]
+        if faults:
+            raise AnsibleActionFail(f"releases: {'. '.join(faults)}")
+        try:
+            found = self._ask(arguments, task_vars)
+        except Refused as error:
+            found = {"problem": str(error), "releases": []}
+        releases, diffs, problems = release_output.shown(items, found, arguments["proxy"])
+        result = {"changed": stage == "apply" and any(one["done"] or (self._task.check_mode and one["reason"]) for one in releases), "releases": releases}
+        if stage == "inspect":
+            return {**result, "problems": problems}
+        if problems:
+            title = "The Helm releases cannot be applied; nothing on any host was changed." if stage == "check" else "A Helm release has failed."
+            Display().display("\n".join([title, *(f"- {problem}" for problem in problems)]), color=constants.COLOR_ERROR)
+            return {**result, "releases": [], "failed": True, "msg": f"{len(problems)} problem{'s' if problems[1:] else ''}; see the messages above"}
+        planned = aligned(([f"{one['namespace']}/{one['name']}"], one["reason"]) for one in releases if one["reason"])
+        if stage == "check" and planned:
+            Display().display("\n".join(["Plan: change Helm releases.", *planned]))
+        return {**result, **({"diff": diffs} if diffs else {})}
+
+    def _ask(self, arguments: dict[str, Any], task_vars: dict[str, Any] | None) -> dict[str, Any]:
+        bundle, stage = arguments["bundle"], arguments["stage"]
+        helm = {"version": arguments["helm_version"], "url": arguments["helm_url"], "sha256": chart_source.helm_checksum(bundle) if bundle else ""}
+        releases = [chart_source.wanted(item, bundle)._asdict() for item in arguments["releases"]]
+
+        def run_module(**more: str) -> dict[str, Any]:
+            request = {"releases": releases, "helm": {**helm, **more}, "proxy": arguments["proxy"], "diff": bool(self._task.diff) and stage == "apply"}
+            return self.secretly("helm_releases", {**arguments, "releases": [], "proxy": {}, "_request": json.dumps(request)}, task_vars)
+
+        found = run_module()
+        if not found.get("needs_helm"):
+            return found
+        staged = self._connection._shell.join_path(self._connection._shell.tmpdir or self._make_tmp_path(), "helm")
+        self._transfer_file(os.path.join(bundle, chart_source.HELM), staged)
+        return run_module(staged=staged)

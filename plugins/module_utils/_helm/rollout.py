@@ -1,0 +1,133 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Install, upgrade and roll back a release."""
+
+from __future__ import annotations
+
+import json
+import re
+import tarfile
+import time
+from collections.abc import Sequence
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
+from ansible_collections.quorum.kubeadm.plugins.module_utils._helm.client import Helm
+from ansible_collections.quorum.kubeadm.plugins.module_utils._helm.releases import DIGEST, ORIGIN, Revision, Wanted, read_revisions
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube import cluster_wait
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError, KubernetesObject, Reference, as_list
+
+WORKLOADS = ("DaemonSet", "Deployment", "StatefulSet")
+CRD = "CustomResourceDefinition"
+
+
+def objects_of(kubectl: Kubectl, manifest: str) -> list[KubernetesObject]:
+    """The objects of a manifest as they are written. An empty patch lets kubectl convert them without a server."""
+    if not re.search(r"(?m)^ *[^#\s-]", manifest):
+        return []
+    text = kubectl.within()("patch", "--local", "--filename=-", "--type=merge", "--patch={}", "--output=json", stdin=manifest)
+    return [json.loads(document) for document in re.split(r"(?m)^(?=\{)", text) if document.strip()]
+
+
+def own_crds(chart: str) -> str:
+    """The manifests in crds/ of a chart's archive, without those of its subcharts."""
+    with tarfile.open(chart) as archive:
+        files = (archive.extractfile(member) for member in archive if re.fullmatch(r"[^/]+/crds/.+\.(ya?ml|json)", member.name))
+        return "\n---\n".join(file.read().decode() for file in files if file)
+
+
+def workloads(kubectl: Kubectl, wanted: Wanted, revision: Revision) -> list[Reference]:
+    found = [one for one in objects_of(kubectl, revision.manifest) if one["kind"] in WORKLOADS and one["apiVersion"] == "apps/v1"]
+    return [Reference(one["kind"], one["metadata"].get("namespace") or wanted.namespace, one["metadata"]["name"]) for one in found]
+
+
+def troubles(kubectl: Kubectl, pending: Sequence[cluster_wait.Pending]) -> list[str]:
+    """Why workloads are not ready, with the events and the log of their pods."""
+    return cluster_wait.report(cluster_wait.explain(kubectl.within(), pending), 0).splitlines()[1:]
+
+
+class Rollout:
+    """One release in one cluster."""
+
+    def __init__(self, helm: Helm, kubectl: Kubectl, wanted: Wanted, kubernetes: str) -> None:
+        self._helm, self._kubectl, self._wanted, self._kubernetes = helm, kubectl, wanted, kubernetes
+        self._wait = ["--wait"] if wanted.wait and not wanted.pod_network else []
+
+    def _revisions(self) -> list[Revision]:
+        return read_revisions(self._kubectl, self._wanted)
+
+    def preview(self, chart: str) -> str:
+        """The manifest that an upgrade would apply. With the server, since charts look up the certificates that they have generated."""
+        said = self._helm.on_release("upgrade", self._wanted, chart, "--install", "--reset-values", "--dry-run=server", "--output=json")
+        return str(json.loads(said).get("manifest", ""))
+
+    def uninstall(self) -> None:
+        self._helm.on_release("uninstall", self._wanted, *self._wait)
+
+    def _settled(self) -> list[Revision]:
+        """The revisions, once none is in progress. Helm leaves one pending for ever if it is killed, and then refuses to upgrade."""
+        for _attempt in attempts(Deadline(self._wanted.timeout), 2.0):
+            revisions = self._revisions()
+            if not revisions or not revisions[0].status.startswith(("pending", "uninstalling")):
+                return revisions
+            if time.time() > revisions[0].created + self._wanted.timeout:
+                break
+        if revisions[0].status == "uninstalling":
+            self.uninstall()
+        else:
+            last = next((one for one in revisions if one.status == "deployed"), revisions[0])
+            self._helm.on_release("rollback", self._wanted, str(last.number), "--no-hooks")
+        return self._revisions()
+
+    def _upgrade_crds(self, chart: str) -> None:
+        """Helm installs the directory crds/ once, and never upgrades it."""
+        crds = [one for one in objects_of(self._kubectl, self._helm.crds(chart)) if one["kind"] == CRD]
+        if not crds:
+            return
+        try:
+            rendered = self._helm.on_release("template", self._wanted, chart, "--include-crds", f"--kube-version={self._kubernetes}")
+            # Without those of subcharts that are turned off, which may belong to another release.
+            enabled = {one["metadata"]["name"] for one in objects_of(self._kubectl, rendered) if one["kind"] == CRD}
+        except Refused:
+            own = [one for one in objects_of(self._kubectl, own_crds(chart)) if one["kind"] == CRD]
+            enabled = {one["metadata"]["name"] for one in own}
+        applied = [one for one in crds if one["metadata"]["name"] in enabled]
+        if applied:
+            self._kubectl.within()("apply", "--server-side", "--force-conflicts", "--field-manager=helm", "--filename=-", stdin=as_list(applied))
+            self._kubectl.within()("wait", "--for=condition=Established", "--timeout=60s", "--filename=-", stdin=as_list(applied))
+
+    def _await_pod_network(self, is_new: bool) -> None:
+        """A new one waits for its DaemonSets only: the nodes for its Deployments may not have joined yet."""
+        if self._wanted.pod_network:
+            targets = [one for one in workloads(self._kubectl, self._wanted, self._revisions()[0]) if one.kind == "DaemonSet" or not is_new]
+            if cluster_wait.wait(self._kubectl.within(self._wanted.timeout), targets):
+                raise Refused(f"its rollout has made no progress for {self._wanted.timeout} seconds")
+
+    def apply(self, chart: str) -> None:
+        before = self._settled()
+        working = next((one for one in before if one.status == "deployed"), None)
+        if before:
+            self._upgrade_crds(chart)
+        labels = f"--labels={ORIGIN}={before[0].labels.get(ORIGIN, 'adopted') if before else 'installed'},{DIGEST}={self._wanted.digest}"
+        try:
+            self._helm.on_release("upgrade", self._wanted, chart, "--install", "--create-namespace", "--reset-values", labels, *self._wait)
+            self._await_pod_network(is_new=working is None)
+        except Refused as error:
+            after = self._revisions()
+            if not after or (before and after[0].number == before[0].number):
+                raise
+            # Before the rollback, which deletes the pods.
+            why = troubles(self._kubectl, cluster_wait.read(self._kubectl.within(), workloads(self._kubectl, self._wanted, after[0])))
+            raise Refused("\n".join([f"{self._roll_back(working)}: {error}", *why])) from None
+
+    def _roll_back(self, working: Revision | None) -> str:
+        if working is None:
+            # To uninstall it could delete volumes, and the pods that show what is wrong.
+            return "the installation failed, and stays for inspection until the next run"
+        try:
+            self._helm.on_release("rollback", self._wanted, str(working.number), *self._wait)
+            self._await_pod_network(is_new=False)
+        except (Refused, KubectlError) as error:
+            return f"the upgrade failed, and so did the rollback to revision {working.number} ({error})"
+        return f"the upgrade failed, and was rolled back to revision {working.number}"

@@ -1,0 +1,112 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The Helm release of a pod network: upstream's chart, with values that follow from the cluster."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import Any
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.pod_networks import POD_NETWORKS
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.chart_checks import is_remote, normalized
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import ClusterInputs
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.network.families import families
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources.chart_source import bundled
+
+Values = dict[str, Any]
+# Pod Security exempts it, and the cluster's other DaemonSets are looked for there.
+NAMESPACE = "kube-system"
+
+
+def is_chart(inputs: ClusterInputs) -> bool:
+    return inputs.pod_network in VALUES
+
+
+def chart_bundle(situation: Situation) -> str:
+    """The bundle that has Helm and charts; empty if Kubernetes comes from packages."""
+    return situation.bundle_path(situation.version) if situation.inputs.install_source == "bundle" else ""
+
+
+def without_kube_proxy(situation: Situation) -> bool:
+    phases = {phase for host in situation.control_planes for phase in host.inputs.kubeadm_node_config.get("skipPhases", [])}
+    return bool(situation.inputs.kubeadm_config.get("proxy", {}).get("disabled") or phases & {"addon", "addon/all", "addon/kube-proxy"})
+
+
+def _cilium(situation: Situation) -> Values:
+    inputs, versions = situation.inputs, families(situation.inputs)
+    registry = inputs.pod_network_image_registry
+
+    def image(name: str) -> Values:
+        # An image that was copied for one architecture has another digest than upstream's index.
+        copied = {"useDigest": False, **({"repository": f"{registry}/cilium/{name}"} if registry else {})}
+        return {"image": copied} if registry or chart_bundle(situation) else {}
+
+    # Restarts the pods also if the endpoint's name stays and leads elsewhere.
+    annotations = {"podAnnotations": {"quorum.kubeadm/endpoint": f"{inputs.endpoint_type} {inputs.endpoint_address}".strip()}}
+    return {
+        # Cilium's own pool would be 10.0.0.0/8.
+        "ipam": {"mode": "kubernetes"},
+        **{f"ipv{version}": {"enabled": version in versions} for version in (4, 6)},
+        **({"underlayProtocol": "ipv6"} if versions == [6] else {}),
+        "k8sServiceHost": situation.endpoint_host,
+        "k8sServicePort": str(situation.endpoint_port),
+        "kubeProxyReplacement": without_kube_proxy(situation),
+        # Otherwise a changed value would wait for the next restart.
+        "rollOutCiliumPods": True,
+        **annotations,
+        **image("cilium"),
+        "operator": {"replicas": min(2, len(situation.nodes)), "rollOutPods": True, **annotations, **image("operator")},
+        "envoy": {"rollOutPods": True, **image("cilium-envoy")},
+        "hubble": {"relay": image("hubble-relay"), "ui": {"backend": image("hubble-ui-backend"), "frontend": image("hubble-ui")}},
+    }
+
+
+def flannel_interfaces(situation: Situation) -> list[str]:
+    """Of these, Flannel takes the first that a node has; without any, that of the default route. By the control planes, which every run sees."""
+    seen = [(host.interface, host.found["default_interface"]) for host in situation.control_planes if host.found and host.interface]
+    return sorted({own for own, _default in seen}) if any(own != default for own, default in seen) else []
+
+
+def _flannel(situation: Situation) -> Values:
+    inputs = situation.inputs
+    subnets, registry = dict(zip(families(inputs), inputs.pod_subnets)), inputs.pod_network_image_registry
+    images = {"image": {"repository": f"{registry}/flannel-io/flannel"}, "flannel_cni": {"image": {"repository": f"{registry}/flannel-io/flannel-cni-plugin"}}}
+    return {
+        "podCidr": subnets.get(4, ""),
+        "podCidrv6": subnets.get(6, ""),
+        "flannel": {"args": ["--ip-masq", "--kube-subnet-mgr", *(f"--iface={name}" for name in flannel_interfaces(situation))], **(images if registry else {})},
+    }
+
+
+VALUES: dict[str, Callable[[Situation], Values]] = {"cilium": _cilium, "flannel": _flannel}
+
+
+def release(situation: Situation) -> dict[str, Any] | None:
+    """As an item of cluster_charts, without the user's values and login, which may be secret. None for a pod network without a chart."""
+    inputs, name = situation.inputs, situation.inputs.pod_network
+    if not is_chart(inputs):
+        return None
+    row = POD_NETWORKS[name]
+    given = {key: value for key, value in inputs.pod_network_chart.items() if key in ("chart", "repository") and value}
+    source = {"chart": name, **(given or ({} if bundled(chart_bundle(situation), name) else {"repository": row.repository}))}
+    by_default = is_remote(normalized(source)) and not inputs.pod_network_version
+    return {
+        "name": name,
+        "namespace": NAMESPACE,
+        **source,
+        "version": row.version if by_default else inputs.pod_network_version,
+        "keeps_version": by_default,
+        "step": row.step,
+        "pod_network": True,
+        "timeout": inputs.pod_network_timeout,
+        "values": VALUES[name](situation),
+    }
+
+
+def follows_endpoint(situation: Situation, pod: str) -> bool:
+    """Whether a pod, as namespace/name, gets a new endpoint with the release's values."""
+    inputs = situation.inputs
+    is_ours = is_chart(inputs) and POD_NETWORKS[inputs.pod_network].uses_endpoint and "k8sServiceHost" not in inputs.pod_network_values
+    return is_ours and pod.startswith(f"{NAMESPACE}/{inputs.pod_network}-")

@@ -1,0 +1,126 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Read charts from the controller: a directory, an archive, or the bundle."""
+
+from __future__ import annotations
+
+import base64
+import hashlib
+import io
+import os
+import re
+import tarfile
+from collections.abc import Iterator, Mapping, Sequence
+from fnmatch import fnmatchcase
+from pathlib import Path
+from typing import Any
+
+import yaml
+from ansible.utils.vars import merge_hash
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._helm.releases import Wanted, same_version
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_files import BundleError, read_sums, sha256_of
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import RefusedValue
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.chart_checks import VERSION, is_path, is_remote, normalized
+
+HELM = "bin/helm"
+# Helm stores a chart in a Secret, which holds 1 MiB compressed. This limit only stops a wrong directory early.
+LARGEST = 50 * 2**20
+
+
+def _sums(bundle: str) -> dict[str, str]:
+    try:
+        return read_sums(bundle) if bundle else {}
+    except BundleError:  # check_bundle says that
+        return {}
+
+
+def helm_checksum(bundle: str) -> str:
+    sums = _sums(bundle)
+    if HELM not in sums or not os.path.isfile(os.path.join(bundle, HELM)):
+        raise RefusedValue(f"the bundle {bundle} has no {HELM}; put Helm 4 there, and add it to SHA256SUMS")
+    return sums[HELM]
+
+
+def bundled(bundle: str, chart: str) -> dict[str, str]:
+    """The archives of a chart in a bundle, by version."""
+    matches = (re.fullmatch(rf"charts/{re.escape(chart)}-({VERSION.pattern})\.tgz", path) for path in _sums(bundle))
+    return {match[1]: match[0] for match in matches if match}
+
+
+def _in_bundle(bundle: str, chart: str, version: str) -> Path:
+    archives = bundled(bundle, chart)
+    fitting = [path for there, path in archives.items() if not version or same_version(there, version)]
+    if not archives:
+        other = f", or add charts/{chart}-VERSION.tgz to the bundle and its SHA256SUMS" if bundle else ""
+        raise RefusedValue(f"the chart {chart} has no repository{', and is not in the bundle' if bundle else ''}; write the URL of its repository{other}")
+    if len(fitting) != 1:
+        raise RefusedValue(f"the bundle has {chart} {', '.join(archives)}{f', and not {version}' if version else ''}; write a version that it has")
+    if sha256_of(os.path.join(bundle, fitting[0])) != _sums(bundle)[fitting[0]]:
+        raise RefusedValue(f"{fitting[0]} of the bundle does not match SHA256SUMS; make or copy the bundle again")
+    return Path(bundle, fitting[0])
+
+
+def _is_ignored(path: Path, relative: str, patterns: Sequence[str]) -> bool:
+    """As .helmignore has it: a pattern with a slash is for the whole path, one that ends with a slash for directories."""
+    fitting = [pattern.rstrip("/") for pattern in patterns if path.is_dir() or not pattern.endswith("/")]
+    whole = [pattern.lstrip("/") for pattern in fitting if "/" in pattern]
+    return any(fnmatchcase(path.name, pattern) for pattern in fitting) or any(
+        fnmatchcase(relative, one) for one in whole if one.count("/") == relative.count("/")
+    )
+
+
+def _walk(root: Path, directory: Path, patterns: Sequence[str]) -> Iterator[Path]:
+    for path in sorted(directory.iterdir()):
+        if not _is_ignored(path, path.relative_to(root).as_posix(), patterns):
+            yield from _walk(root, path, patterns) if path.is_dir() else [path]
+
+
+def files_of(path: Path) -> dict[str, bytes]:
+    """The files of a chart, by their paths in it."""
+    if not path.is_dir():
+        with tarfile.open(path) as archive:
+            return {member.name.partition("/")[2]: file.read() for member in archive if (file := archive.extractfile(member))}
+    if not (path / "Chart.yaml").is_file():
+        return {}
+    lines = (path / ".helmignore").read_text(encoding="utf-8").splitlines() if (path / ".helmignore").is_file() else []
+    files = list(_walk(path, path, [".git/", "templates/.?*", *(line.strip() for line in lines if line.strip() and not line.startswith("#"))]))
+    if sum(file.stat().st_size for file in files) > LARGEST:
+        raise RefusedValue(f"{path} has more than {LARGEST >> 20} MiB; list what is not part of the chart in .helmignore")
+    return {file.relative_to(path).as_posix(): file.read_bytes() for file in files}
+
+
+def _packed(files: Mapping[str, bytes]) -> str:
+    packed = io.BytesIO()
+    with tarfile.open(fileobj=packed, mode="w:gz") as archive:
+        for name, content in files.items():
+            member = tarfile.TarInfo(f"chart/{name}")
+            member.size = len(content)
+            archive.addfile(member, io.BytesIO(content))
+    return base64.b64encode(packed.getvalue()).decode()
+
+
+def _local(release: Wanted, bundle: str) -> Wanted:
+    path = Path(release.chart).expanduser() if is_path(release.chart) else _in_bundle(bundle, release.chart, release.version)
+    write = "write a directory with a Chart.yaml, or an archive of `helm package`"
+    try:
+        files = files_of(path)
+        metadata = yaml.safe_load(files["Chart.yaml"])
+        name, version = str(metadata["name"]), str(metadata["version"])
+    except OSError as error:
+        raise RefusedValue(f"{error.filename or path} cannot be read on the controller: {error.strerror or error}; {write}") from None
+    except (tarfile.TarError, EOFError, yaml.YAMLError, KeyError, TypeError):
+        raise RefusedValue(f"{path} is not a chart with a name and a version; {write}") from None
+    if release.version and not same_version(release.version, version):
+        raise RefusedValue(f"{path} has version {version}, and not {release.version}; write that version, or none")
+    digest = hashlib.sha256(repr(sorted((file, hashlib.sha256(content).hexdigest()) for file, content in files.items())).encode())
+    return release._replace(chart=name, version=version, archive=_packed(files), digest=digest.hexdigest()[:32])
+
+
+def wanted(item: Mapping[str, Any], bundle: str) -> Wanted:
+    """An item of cluster_charts as the module takes it; raises RefusedValue if its chart should be on the controller and is not."""
+    given = normalized(item)
+    given["values"] = merge_hash(given.get("values", {}), given.get("secret_values", {}))
+    release = Wanted(**{key: value for key, value in given.items() if key in Wanted._fields})
+    return release if release.state == "absent" or is_remote(given) else _local(release, bundle)
