@@ -16,7 +16,7 @@ from pathlib import Path
 from .assembly import place
 from .oci import from_docker_save, sha256
 from .progress import HEARTBEAT_SECONDS, BundleError, Progress, run, run_long
-from .versions import LATER_ETCD, LATER_ETCD_3_5, Release
+from .versions import HELM, LATER_ETCD, LATER_ETCD_3_5, UPSTREAM, Release
 
 ARCHITECTURES = {"x86_64": "amd64", "aarch64": "arm64"}
 PROBE_SECONDS = 5.0
@@ -50,6 +50,7 @@ def downloads(release: Release, arch: str, base: Mapping[str, str]) -> tuple[Dow
     runc = f"{base['github']}/opencontainers/runc/releases/download/v{release.runc}"
     plugins = f"{base['github']}/containernetworking/plugins/releases/download/v{release.cni_plugins}/cni-plugins-linux-{arch}-v{release.cni_plugins}.tgz"
     crictl = f"{base['github']}/kubernetes-sigs/cri-tools/releases/download/v{release.cri_tools}/crictl-v{release.cri_tools}-linux-{arch}.tar.gz"
+    helm = f"{base.get('helm', UPSTREAM['helm'])}/helm-v{HELM}-linux-{arch}.tar.gz"
     return (
         *(Download(f"{kubernetes}/{name}", f"bin/{name}", checksum=f"{kubernetes}/{name}.sha256") for name in ("kubeadm", "kubelet", "kubectl")),
         Download(
@@ -64,6 +65,7 @@ def downloads(release: Release, arch: str, base: Mapping[str, str]) -> tuple[Dow
             checksum=f"{plugins}.sha256",
         ),
         Download(crictl, members={"bin/crictl": "crictl"}, checksum=f"{crictl}.sha256"),
+        Download(helm, members={"bin/helm": f"linux-{arch}/helm"}, checksum=f"{helm}.sha256sum"),
         Download(f"{base['calico']}/v{release.calico}/manifests/calico.yaml", "manifests/calico.yaml"),
     )
 

@@ -25,7 +25,9 @@ UPSTREAM: Mapping[str, str] = {
     "kubernetes": "https://dl.k8s.io/release",
     "github": "https://github.com",
     "calico": "https://raw.githubusercontent.com/projectcalico/calico",
+    "helm": "https://get.helm.sh",
 }
+HELM = "4.3.2"
 
 
 @dataclass(frozen=True)

@@ -228,3 +228,10 @@ def test_the_examples_of_the_pages_are_accepted(block: dict[str, Any]) -> None:
 
 def test_the_pages_have_examples() -> None:
     assert len(SHOWN) == 25
+
+
+@pytest.mark.parametrize("name", TEXTS)
+def test_the_commented_charts_are_accepted(name):
+    (block,) = re.findall(r"(?m)^# cluster_charts:\n(?:#   .*\n)+", TEXTS[name])
+    read = read_inputs({"cp1": yaml.safe_load(re.sub("(?m)^# ", "", block))})
+    assert (read.problems, read.cluster.charts[0]["name"]) == ([], "metrics-server")

@@ -55,7 +55,7 @@ class Server:
 
         self.http = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Handler)
         self.url = f"http://127.0.0.1:{self.http.server_address[1]}"
-        self.base = {"kubernetes": f"{self.url}/dl", "github": f"{self.url}/github", "calico": f"{self.url}/calico"}
+        self.base = {"kubernetes": f"{self.url}/dl", "github": f"{self.url}/github", "calico": f"{self.url}/calico", "helm": f"{self.url}/helm"}
 
 
 def gzipped(*names: str) -> bytes:
@@ -90,6 +90,9 @@ def server() -> Iterator[Server]:
     crictl = f"/github/kubernetes-sigs/cri-tools/releases/download/v{RELEASE.cri_tools}/crictl-v{RELEASE.cri_tools}-linux-{ARCH}.tar.gz"
     made.files[crictl] = gzipped("crictl")
     made.files[f"{crictl}.sha256"] = digest(made.files[crictl]).encode()
+    helm = f"/helm/helm-v{upstream.HELM}-linux-{ARCH}.tar.gz"
+    made.files[helm] = gzipped(f"linux-{ARCH}/helm")
+    made.files[f"{helm}.sha256sum"] = digest(made.files[helm]).encode()
     made.files[CALICO] = b"kind: List\n"
     thread = threading.Thread(target=made.http.serve_forever, args=(0.01,))
     thread.start()
@@ -120,7 +123,7 @@ def fetch(server: Server, kept: Path, staging: Path) -> None:
 def test_every_program_and_manifest_is_put_in_its_place(server: Server, kept: Path, staging: Path) -> None:
     fetch(server, kept, staging)
     found = {str(path.relative_to(staging)): path.stat().st_mode & 0o777 for path in staging.rglob("*") if path.is_file()}
-    programs = ["kubeadm", "kubelet", "kubectl", "containerd", "containerd-shim-runc-v2", "ctr", "runc", "crictl"]
+    programs = ["kubeadm", "kubelet", "kubectl", "containerd", "containerd-shim-runc-v2", "ctr", "runc", "crictl", "helm"]
     plugins = ["bridge", "host-local", "loopback", "portmap", "ptp"]
     assert found == {**{f"bin/{name}": 0o755 for name in programs}, **{f"bin/cni/{name}": 0o755 for name in plugins}, "manifests/calico.yaml": 0o644}
     assert (staging / "bin/runc").read_bytes() == b"program runc"

@@ -48,7 +48,7 @@ cluster_balancer_wait: 180
 
 # Networks. They must not overlap each other, the machines' networks, or ranges that the provider reserves, and cannot change later.
 
-# Every node gets a /24 of it: this one is large enough for 256 nodes.
+# Every node gets a /24 of it: this one is large enough for 256 nodes. For IPv6 and dual stack, see docs/configuration/ipv6.md.
 cluster_pod_subnets: [10.244.0.0/16]
 cluster_service_subnets: [10.96.0.0/12]
 cluster_dns_domain: cluster.local
@@ -77,7 +77,7 @@ cluster_containerd_repository_url: https://download.docker.com/linux
 
 # Pod network.
 
-# calico, manifests (listed in cluster_pod_network_manifests), or none (you install one afterwards).
+# calico, cilium, flannel, manifests (listed in cluster_pod_network_manifests), or none (you install one afterwards).
 cluster_pod_network: calico
 cluster_calico_version: 3.32.1
 # VXLAN needs UDP 4789 between all nodes: allow it in the security group.
@@ -85,6 +85,30 @@ cluster_calico_encapsulation: vxlan
 # A mirror's manifest and registry, if upstream's are not reachable.
 # cluster_calico_manifest: https://mirror.example.org/calico/v3.32.1/calico.yaml
 # cluster_calico_image_registry: registry.example.org/calico
+
+# Helm releases: docs/configuration/charts.md.
+
+# cluster_charts:
+#   # For `kubectl top` and autoscaling. It also needs cluster_kubelet_serving_certificates: true.
+#   - name: metrics-server
+#     namespace: kube-system
+#     chart: metrics-server
+#     repository: https://kubernetes-sigs.github.io/metrics-server
+#     version: 3.13.0
+#   # Your provider's cloud controller manager, here that of AWS. It needs an instance role, and nodes that are named as AWS names them.
+#   - name: aws-cloud-controller-manager
+#     namespace: kube-system
+#     chart: aws-cloud-controller-manager
+#     repository: https://kubernetes.github.io/cloud-provider-aws
+#     version: 0.0.10
+#     before_pod_network: true
+#     values:
+#       hostNetworking: true
+#       dnsPolicy: Default
+#       args: [--cloud-provider=aws, --configure-cloud-routes=false]
+# With a cloud controller manager, new nodes wait until it has initialised them.
+# cluster_kubeadm_node_config:
+#   nodeRegistration: {kubeletExtraArgs: [{name: cloud-provider, value: external}]}
 
 # Nodes.
 

@@ -33,7 +33,7 @@ cluster_vrrp_advert_interval: 100
 
 # Networks. They must not overlap each other or the hosts' networks, and cannot change later.
 
-# Every node gets a /24 of it: this one is large enough for 256 nodes.
+# Every node gets a /24 of it: this one is large enough for 256 nodes. For IPv6 and dual stack, see docs/configuration/ipv6.md.
 cluster_pod_subnets: [10.244.0.0/16]
 cluster_service_subnets: [10.96.0.0/12]
 cluster_dns_domain: cluster.local
@@ -61,7 +61,7 @@ cluster_containerd_repository_url: https://download.docker.com/linux
 
 # Pod network.
 
-# calico, manifests (listed in cluster_pod_network_manifests), or none (you install one afterwards).
+# calico, cilium, flannel, manifests (listed in cluster_pod_network_manifests), or none (you install one afterwards).
 cluster_pod_network: calico
 cluster_calico_version: 3.32.1
 # VXLAN works in every network that allows UDP 4789. The other values have less overhead and require more of the network.
@@ -69,6 +69,16 @@ cluster_calico_encapsulation: vxlan
 # A mirror's manifest and registry, if upstream's are not reachable.
 # cluster_calico_manifest: https://mirror.example.org/calico/v3.32.1/calico.yaml
 # cluster_calico_image_registry: registry.example.org/calico
+
+# Helm releases: docs/configuration/charts.md.
+
+# cluster_charts:
+#   # For `kubectl top` and autoscaling. It also needs cluster_kubelet_serving_certificates: true.
+#   - name: metrics-server
+#     namespace: kube-system
+#     chart: metrics-server
+#     repository: https://kubernetes-sigs.github.io/metrics-server
+#     version: 3.13.0
 
 # Nodes.
 

@@ -15,6 +15,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._host.pod_networks 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.manifests import ManifestError
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem, RefusedValue
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.address_checks import _contains
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.release_checks import STAYS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import calico_manifest
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.calico_manifest import ENCAPSULATIONS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
@@ -38,6 +39,14 @@ def _check_flannel(situation: Situation, name: str, source: str, documents: Iter
     if told and pods and not _contains(told[1], pods):
         wrong = f"{source} is for the pod network {told[1]}, and cluster_pod_subnets is {pods}"
         yield Problem(name, wrong, f"write {pods} into net-conf.json of a copy, or {told[1]} into cluster_pod_subnets")
+
+
+def _check_replacement(situation: Situation, name: str, source: str, documents: Iterable[Mapping[str, Any]]) -> Iterator[Problem]:
+    there = situation.request.cluster["addons"] if situation.request.cluster and situation.inputs.pod_network == "manifests" else {}
+    brought = {one["metadata"].get("name") for one in documents if one["kind"] == "DaemonSet"}
+    running, new = ([row.title for row in POD_NETWORKS.values() if row.daemon_set in names] for names in (there, brought))
+    if running and new and new[0] not in running:
+        yield Problem(name, f"{source} has {new[0]}, but the cluster runs {running[0]}, which cannot be replaced: {STAYS}", "write the cluster's pod network")
 
 
 def check_pod_network(situation: Situation) -> Iterator[Problem]:
@@ -74,6 +83,7 @@ def check_pod_network(situation: Situation) -> Iterator[Problem]:
                     # As the role does when there is a cluster already.
                     calico_manifest.edit_calico(documents, settings)
                 yield from _check_flannel(situation, name, source, documents)
+                yield from _check_replacement(situation, name, source, documents)
             except manifest_source.Unreadable as error:
                 # Without what it advises whoever reads manifests by itself.
                 wrong = re.split("; a path or|: write", str(error))[0]

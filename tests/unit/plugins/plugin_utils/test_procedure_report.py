@@ -8,7 +8,7 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure_report import Visit, costs, lines, merged, shifted
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure_report import Visit, costs, failure_reasons, lines, merged, shifted
 
 CLOSED = "object: closed"
 Records = list[list[Any]]
@@ -157,3 +157,9 @@ def test_clocks() -> None:
     assert shifted(records, 1.5) == records
     assert shifted(records, 5.0) == [["b", 100.0], ["r", 100.0, 100.5, None], ["w", 101.0, 101.5, None, 3], ["v", 102.0, 3], ["k", [3]], ["z", 103.0]]
     assert shifted(records, -60.0)[0] == ["b", 165.0]
+
+
+def test_the_errors_of_failed_requests_are_counted():
+    records = [["r", 1, 2, None], ["r", 2, 3, "readyz: 500 etcd\nfailed", None], ["r", 3, 4, CLOSED, None]]
+    assert failure_reasons({"w1": records, "w2": records[2:]}) == [f"Failed requests: 2 × {CLOSED}; 1 × readyz: 500 etcd failed"]
+    assert failure_reasons({"w1": records[:1]}) == []
