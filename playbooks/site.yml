@@ -23,8 +23,6 @@
       vars:
         charts_stage: check
       run_once: true
-      # A restore must not depend on a chart repository.
-      when: plan.restore is none
 
     - name: Evaluate the roles for the workers
       quorum.kubeadm.worker_expectations:

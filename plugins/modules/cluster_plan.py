@@ -353,7 +353,7 @@ plan:
       description: The host and port that a kubeconfig on the controller has to name; empty when it is the endpoint.
       type: str
     charts:
-      description: Whether any Helm release is C(described), the C(bundle) with Helm, and the release of the C(pod_network) without the user's values.
+      description: Whether any Helm release is C(managed) in this run, the C(bundle) with Helm, and the release of the C(pod_network) and its C(daemon_set).
       type: dict
       version_added: 0.11.0
     calico_manifest:

@@ -99,21 +99,21 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state i
 
 def work(module: AnsibleModule, request: Mapping[str, Any], releases: Sequence[reconcile.Release], kubectl: Kubectl | None) -> None:
     """Do what takes Helm."""
-    source, kubernetes, applies = program.Source(**request["helm"]), module.params["kubernetes_version"], module.params["stage"] == "apply"
+    source, kubernetes = program.Source(**request["helm"]), module.params["kubernetes_version"]
+    applies = module.params["stage"] == "apply" and not module.check_mode
     is_installed = program.is_installed(source)
     if source.sha256 and not source.staged and not is_installed:
         module.exit_json(changed=False, needs_helm=True)
     cluster = {"KUBECONFIG": f"/{ADMIN_KUBECONFIG}", "HELM_KUBEAPISERVER": read_control_plane().api_server.url} if kubectl else {}
     # Credentials stay in memory. A program cannot: /run and the temporary directories are often mounted noexec.
     with TemporaryDirectory(prefix="helm-", dir="/run") as home, TemporaryDirectory(prefix=".helm-", dir="/usr/local") as temporary:
-        path = program.INSTALLED if is_installed or (applies and not module.check_mode) else Path(temporary, "helm")
+        path = program.INSTALLED if is_installed or applies else Path(temporary, "helm")
         if not is_installed:
             program.provide(source, request["proxy"], path)
         helm, changing = Helm(path, Path(home), cluster, request["proxy"]), [one for one in releases if one.action != "none"]
-        for release in changing:
-            reconcile.check(release, helm, kubernetes)
+        reconcile.check(changing, helm, kubernetes, kubectl is not None)
         if applies and kubectl and not any(one.problem for one in releases):
-            reconcile.apply(changing, helm, kubectl, kubernetes, preview=request["diff"], check_mode=module.check_mode)
+            reconcile.apply(changing, helm, kubectl, kubernetes)
 
 
 def main() -> None:

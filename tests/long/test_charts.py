@@ -131,3 +131,16 @@ def test_a_killed_upgrade_is_completed(cluster, describe):
     describe({**METRICS, "timeout": 60})
     cluster.run("site").says("which is pending-upgrade")
     assert addons.history("metrics-server")[-1] == "deployed"
+
+
+def test_a_failed_installation_is_repeated_with_its_hooks(cluster, describe, tmp_path):
+    chart = shutil.copytree(FILES / "chart", tmp_path / "chart")
+    (chart / "templates/hook.yaml").write_text(
+        "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: {{ .Values.hook }}, annotations: {helm.sh/hook: post-install}}"
+    )
+    release = {"name": "hooked", "namespace": "hooked", "chart": str(chart)}
+    describe({**release, "values": {"hook": "Not_A_Name"}})
+    cluster.fails("site").says("hooked: the installation failed")
+    describe({**release, "values": {"hook": "after-install"}})
+    cluster.run("site")
+    assert "after-install" in client.names("configmaps", "--namespace=hooked")

@@ -11,8 +11,5 @@
   when: change.daemon_sets | length > 0
 
 - name: Give the pod network the new endpoint
-  ansible.builtin.import_tasks: ../charts/releases.yml
-  vars:
-    charts_stage: apply
-    charts_parts: [pod_network]
+  ansible.builtin.import_tasks: ../pod_network/chart.yml
   when: change.pod_network_follows

@@ -24,5 +24,5 @@
       late: "{{ __early | rejectattr(1) | map('first') }}"
     __chosen: "{{ charts_parts | default(['early', 'pod_network', 'late']) | map('extract', __parts) | flatten(1) }}"
   delegate_to: "{{ plan.primary }}"
-  when: plan.charts.described and __chosen | length > 0
+  when: plan.charts.managed and __chosen | length > 0
   register: __charts

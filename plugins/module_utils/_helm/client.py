@@ -6,7 +6,9 @@
 from __future__ import annotations
 
 import base64
+import glob
 import json
+import os
 import re
 from collections.abc import Mapping
 from pathlib import Path
@@ -18,14 +20,17 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._helm.releases impo
 
 SECONDS = 120
 REPOSITORY = "repository"
-# What is wrong with any cluster. Other errors of a template may be due to an API that an earlier release is still to bring.
-INVALID = re.compile(r"don't meet the specifications|requires kubeVersion|missing in charts/|parse error at|not installable|Chart\.yaml")
 
 
 def error_of(stderr: str) -> str:
     """Helm's error on one line, without its log and its advice on flags."""
     said = re.split(r"(?m)^Error: ", stderr, maxsplit=1)[-1]
     return " ".join(re.sub(r"Use --debug flag.*|\(try 'helm repo update'\)", "", said).split())
+
+
+def longest(wanted: Wanted) -> int:
+    """Seconds for one command. The timeout applies to the hooks before, the wait, and the hooks after."""
+    return 3 * wanted.timeout + SECONDS
 
 
 class Helm:
@@ -44,10 +49,13 @@ class Helm:
 
     def on_release(self, command: str, wanted: Wanted, *arguments: str) -> str:
         """Run a command that takes the name of a release."""
-        values = json.dumps(wanted.values, ensure_ascii=False) if command in ("template", "upgrade") else None
+        values = json.dumps(wanted.values, ensure_ascii=False) if command in ("template", "install", "upgrade") else None
         words = [command, wanted.name, *arguments, f"--namespace={wanted.namespace}", f"--timeout={wanted.timeout}s", *(["--values=-"] if values else [])]
-        # The timeout applies to the hooks before, the wait, and the hooks after.
-        return self._run(words, self._cluster, values, 3 * wanted.timeout + SECONDS)
+        return self._run(words, self._cluster, values, longest(wanted))
+
+    def is_running(self) -> bool:
+        """Whether an earlier run has left a process of it."""
+        return any(os.path.realpath(link) == str(self._program.resolve()) for link in glob.glob("/proc/[0-9]*/exe") if os.path.exists(link))
 
     def crds(self, chart: str) -> str:
         return self._run(["show", "crds", chart], {})
@@ -94,12 +102,3 @@ class Helm:
             self._run(["pull", wanted.chart, *options], {**self._proxy, "HELM_REGISTRY_CONFIG": f"{directory}/config.json"})
         except Refused as error:
             raise Refused(f"version {wanted.version} of {wanted.chart} cannot be pulled: {error}; correct the chart, its version or the login") from None
-
-    def validate(self, wanted: Wanted, chart: str, kubernetes: str) -> str:
-        """The manifest as far as it can be rendered without a cluster; raises Refused for what no cluster would accept."""
-        try:
-            return self.on_release("template", wanted, chart, "--no-hooks", f"--kube-version={kubernetes}")
-        except Refused as error:
-            if INVALID.search(str(error)):
-                raise Refused(f"{error}; correct the values or the chart") from None
-            return ""

@@ -5,8 +5,9 @@
 
 from __future__ import annotations
 
+import json
+import re
 from collections.abc import Sequence
-from contextlib import suppress
 from dataclasses import dataclass, field
 from typing import Any
 
@@ -16,6 +17,11 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._helm.releases impo
 from ansible_collections.quorum.kubeadm.plugins.module_utils._helm.rollout import Rollout, workloads
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube import cluster_wait
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError
+
+# Helm's errors: for what is wrong in any cluster, for what an earlier release may still change, and for an object of someone else.
+INVALID = re.compile(r"don't meet the specifications|requires kubeVersion|missing in charts/|parse error at|not installable|Chart\.yaml")
+REJECTED = re.compile(r"execution error|executing \"|YAML parse error")
+FOREIGN = re.compile(r'(\w+ "[^"]+") in namespace "[^"]*" exists and cannot be imported')
 
 
 @dataclass
@@ -66,26 +72,41 @@ def inspect(wanted: Wanted, kubectl: Kubectl | None) -> Release:
     return release
 
 
-def check(release: Release, helm: Helm, kubernetes: str) -> None:
-    """Fetch and validate the chart."""
-    if release.action in ("install", "upgrade"):
+def _render(release: Release, helm: Helm, kubernetes: str, has_cluster: bool, is_first: bool) -> None:
+    """With the server where there is one, since charts look up APIs, and the certificates that they have generated."""
+    wanted = release.wanted
+    for with_server in (True, False) if has_cluster else (False,):
+        try:
+            if with_server:
+                said = helm.on_release("upgrade", wanted, release.chart, "--install", "--reset-values", "--dry-run=server", "--output=json")
+                release.manifest = json.loads(said).get("manifest", "")
+            if not release.manifest:
+                release.manifest = helm.on_release("template", wanted, release.chart, "--no-hooks", f"--kube-version={kubernetes}")
+            return
+        except Refused as error:
+            if foreign := FOREIGN.search(str(error)):
+                raise Refused(f"{foreign[1]} exists, and is not part of this release; keep managing it as before, or delete it first") from None
+            knows_cluster = is_first and (with_server or (wanted.pod_network and not has_cluster))
+            if INVALID.search(str(error)) or (knows_cluster and REJECTED.search(str(error))):
+                raise Refused(f"{error}; correct the values or the chart") from None
+
+
+def check(releases: Sequence[Release], helm: Helm, kubernetes: str, has_cluster: bool) -> None:
+    """Fetch and validate the charts."""
+    for release in (one for one in releases if one.action != "uninstall"):
+        # What an earlier entry uninstalls is no longer in the way.
+        is_clear = all(one.action != "uninstall" for one in releases[: releases.index(release)])
         try:
             release.chart = helm.fetch(release.wanted)
-            release.manifest = helm.validate(release.wanted, release.chart, kubernetes)
+            _render(release, helm, kubernetes, has_cluster and is_clear, release is releases[0])
         except Refused as error:
             release.problem = str(error)
 
 
-def apply(releases: Sequence[Release], helm: Helm, kubectl: Kubectl, kubernetes: str, *, preview: bool, check_mode: bool) -> None:
+def apply(releases: Sequence[Release], helm: Helm, kubectl: Kubectl, kubernetes: str) -> None:
     """Stops at the first that fails, since later ones may depend on it."""
     for release in releases:
         rollout = Rollout(helm, kubectl, release.wanted, kubernetes)
-        if preview and release.chart:
-            # It may need CRDs that are not there yet.
-            with suppress(Refused):
-                release.manifest = rollout.preview(release.chart)
-        if check_mode:
-            continue
         try:
             if release.chart:
                 rollout.apply(release.chart)

@@ -36,6 +36,7 @@ class Wanted(NamedTuple):
     ca: str = ""
     plain_http: bool = False
     adopt: bool = False
+    skip_crds: bool = False
     wait: bool = True
     timeout: int = 300
     archive: str = ""
@@ -47,6 +48,8 @@ class Wanted(NamedTuple):
     """Whether `version` is only a default, which an installed release does not follow."""
     step: int = 0
     """By how many minor versions it can change at once; 0: any."""
+    fixed: Mapping[str, Any] = {}
+    """The paths of values that an installed release must keep, with the chart's defaults."""
 
     def __str__(self) -> str:
         return f"{self.namespace}/{self.name}"
@@ -114,6 +117,19 @@ def _check_step(wanted: Wanted, there: Revision) -> None:
         raise Refused(f"has version {there.version}, and cannot go to {wanted.version} in one step; install the latest {major}.{following} first")
 
 
+def _value_at(values: Any, path: str, default: Any) -> Any:
+    for key in path.split("."):
+        values = values.get(key) if isinstance(values, Mapping) else None
+    return default if values is None else values
+
+
+def _check_fixed(wanted: Wanted, there: Revision) -> None:
+    for path, default in wanted.fixed.items():
+        now, then = (_value_at(values, path, default) for values in (there.values, wanted.values))
+        if now != then:
+            raise Refused(f"has {path} {now}, and with {then} running pods would lose their network; write {now} for it into its values")
+
+
 def decide(wanted: Wanted, there: Revision | None) -> tuple[str, str]:
     """What to do (`none`, `install`, `upgrade` or `uninstall`), and a description without any value. Raises Refused for a release that is not ours."""
     if there is None:
@@ -130,6 +146,7 @@ def decide(wanted: Wanted, there: Revision | None) -> tuple[str, str]:
         raise Refused(f"is a release of the chart {there.chart}, whose objects {wanted.chart} would delete; write another name, or state: absent first")
     if wanted.step:
         _check_step(wanted, there)
+    _check_fixed(wanted, there)
     paths = list(changed_values(there.values, wanted.values))
     more = f" and {len(paths) - SHOWN_VALUES} more" if len(paths) > SHOWN_VALUES else ""
     is_same = same_version(there.version, wanted.version)

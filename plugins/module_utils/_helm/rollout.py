@@ -13,8 +13,8 @@ from collections.abc import Sequence
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
-from ansible_collections.quorum.kubeadm.plugins.module_utils._helm.client import Helm
-from ansible_collections.quorum.kubeadm.plugins.module_utils._helm.releases import DIGEST, ORIGIN, Revision, Wanted, read_revisions
+from ansible_collections.quorum.kubeadm.plugins.module_utils._helm.client import Helm, longest
+from ansible_collections.quorum.kubeadm.plugins.module_utils._helm.releases import DIGEST, ORIGIN, Revision, Wanted, read_revisions, same_version
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube import cluster_wait
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError, KubernetesObject, Reference, as_list
 
@@ -57,24 +57,24 @@ class Rollout:
     def _revisions(self) -> list[Revision]:
         return read_revisions(self._kubectl, self._wanted)
 
-    def preview(self, chart: str) -> str:
-        """The manifest that an upgrade would apply. With the server, since charts look up the certificates that they have generated."""
-        said = self._helm.on_release("upgrade", self._wanted, chart, "--install", "--reset-values", "--dry-run=server", "--output=json")
-        return str(json.loads(said).get("manifest", ""))
-
     def uninstall(self) -> None:
         self._helm.on_release("uninstall", self._wanted, *self._wait)
 
     def _settled(self) -> list[Revision]:
         """The revisions, once none is in progress. Helm leaves one pending for ever if it is killed, and then refuses to upgrade."""
-        for _attempt in attempts(Deadline(self._wanted.timeout), 2.0):
+        for _attempt in attempts(Deadline(longest(self._wanted)), 2.0):
             revisions = self._revisions()
             if not revisions or not revisions[0].status.startswith(("pending", "uninstalling")):
                 return revisions
-            if time.time() > revisions[0].created + self._wanted.timeout:
+            if time.time() > revisions[0].created + self._wanted.timeout and not self._helm.is_running():
                 break
         if revisions[0].status == "uninstalling":
             self.uninstall()
+        elif revisions[0].status == "pending-install":
+            # Only the record: the next installation takes the objects over.
+            self._kubectl.within()(
+                "delete", "secret", f"sh.helm.release.v1.{self._wanted.name}.v{revisions[0].number}", f"--namespace={self._wanted.namespace}"
+            )
         else:
             last = next((one for one in revisions if one.status == "deployed"), revisions[0])
             self._helm.on_release("rollback", self._wanted, str(last.number), "--no-hooks")
@@ -107,11 +107,15 @@ class Rollout:
     def apply(self, chart: str) -> None:
         before = self._settled()
         working = next((one for one in before if one.status == "deployed"), None)
-        if before:
+        is_same = working and same_version(working.version, self._wanted.version) and working.labels.get(DIGEST, self._wanted.digest) == self._wanted.digest
+        if before and not (is_same or self._wanted.skip_crds):
             self._upgrade_crds(chart)
+        # An upgrade would leave out the install hooks. A revision that is not listed was superseded, and so has been deployed.
+        was_deployed = bool(before) and (working is not None or len(before) < before[0].number)
+        command, *options = ["upgrade", "--reset-values"] if was_deployed else ["install", "--replace", "--create-namespace"]
         labels = f"--labels={ORIGIN}={before[0].labels.get(ORIGIN, 'adopted') if before else 'installed'},{DIGEST}={self._wanted.digest}"
         try:
-            self._helm.on_release("upgrade", self._wanted, chart, "--install", "--create-namespace", "--reset-values", labels, *self._wait)
+            self._helm.on_release(command, self._wanted, chart, *options, f"--skip-crds={self._wanted.skip_crds}", labels, *self._wait)
             self._await_pod_network(is_new=working is None)
         except Refused as error:
             after = self._revisions()

@@ -35,6 +35,8 @@ class PodNetwork(NamedTuple):
     """Of the chart that has its name; empty if it is installed from a manifest."""
     version: str = ""
     """The default version of that chart."""
+    fixed: tuple[tuple[str, str], ...] = ()
+    """The values that cannot change while pods run, with the chart's defaults."""
 
 
 # Linux's own default, which is older than the standard's 4789.
@@ -72,6 +74,7 @@ POD_NETWORKS = {
         uses_endpoint=True,
         repository="https://helm.cilium.io",
         version="1.20.5",
+        fixed=(("ipam.mode", "cluster-pool"),),
     ),
     "flannel": PodNetwork(
         title="Flannel",

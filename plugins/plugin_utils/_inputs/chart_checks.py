@@ -25,11 +25,11 @@ KEYS = {
     **dict.fromkeys(("name", "namespace", "version", "state"), "str"),
     "values": "dict[str, Any]",
     **SOURCE_KEYS,
-    **dict.fromkeys(("wait", "before_pod_network"), "bool"),
+    **dict.fromkeys(("wait", "skip_crds", "before_pod_network"), "bool"),
     "timeout": "int",
 }
 # With those that the plan adds.
-POD_NETWORK_KEYS = {**KEYS, "pod_network": "bool", "keeps_version": "bool", "step": "int"}
+POD_NETWORK_KEYS = {**KEYS, "pod_network": "bool", "keeps_version": "bool", "step": "int", "fixed": "dict[str, Any]"}
 OTHER_WORDS = {"repo": "repository", "repo_url": "repository", "url": "repository", "chart_repo_url": "repository", "chart_ref": "chart", "set": "values"}
 VERSION = re.compile(r"v?[0-9]+\.[0-9]+\.[0-9]+(-[0-9A-Za-z.-]+)?(\+[0-9A-Za-z.-]+)?")
 CHART_NAME = "[A-Za-z0-9][A-Za-z0-9_.-]*"

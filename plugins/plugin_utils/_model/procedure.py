@@ -157,6 +157,9 @@ class Procedure:
     closing: Callable[[Situation], Iterable[str]] = lambda _situation: ()
     """The lines at the end, in place of the usual ones."""
 
+    manages_charts: bool = True
+    """Whether the plays that it shares with others apply Helm releases."""
+
     def is_switch(self, word: str) -> bool:
         """Whether a word is switched on or off, as Ansible understands that."""
         return word in (TAKEOVER, DESPITE_BUDGETS, *DRAIN_WORDS, DISCARD_SETTINGS, *self.switches)

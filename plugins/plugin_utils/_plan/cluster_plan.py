@@ -10,6 +10,7 @@ from typing import Any, cast
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint import state_file
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import ports
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.pod_networks import POD_NETWORKS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_config
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.bootstrap_tokens import revocable
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import MEMBER_STATES, url_host
@@ -320,7 +321,8 @@ def make_plan(request: Request) -> Plan:
         calico_manifest=situation.calico_manifest,
         calico_installed=situation.calico_installed,
         charts=Charts(
-            described=bool(inputs.charts) or pod_network_chart.is_chart(inputs),
+            managed=request.procedure.manages_charts and (bool(inputs.charts) or pod_network_chart.is_chart(inputs)),
+            daemon_set=POD_NETWORKS[inputs.pod_network].daemon_set if pod_network_chart.is_chart(inputs) else "",
             bundle=pod_network_chart.chart_bundle(situation),
             pod_network=pod_network_chart.release(situation),
         ),

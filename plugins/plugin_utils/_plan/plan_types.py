@@ -193,7 +193,8 @@ class PlannedLease(TypedDict):
 class Charts(TypedDict):
     """What the plan knows of Helm releases. The user's own may contain secrets."""
 
-    described: bool
+    managed: bool
+    daemon_set: str
     bundle: str
     pod_network: dict[str, Any] | None
 

@@ -50,7 +50,8 @@ def _cilium(situation: Situation) -> Values:
         "ipam": {"mode": "kubernetes"},
         **{f"ipv{version}": {"enabled": version in versions} for version in (4, 6)},
         **({"underlayProtocol": "ipv6"} if versions == [6] else {}),
-        "k8sServiceHost": situation.endpoint_host,
+        # The chart refuses both together.
+        **({} if "k8sServiceHostRef" in inputs.pod_network_values else {"k8sServiceHost": situation.endpoint_host}),
         "k8sServicePort": str(situation.endpoint_port),
         "kubeProxyReplacement": without_kube_proxy(situation),
         # Otherwise a changed value would wait for the next restart.
@@ -59,6 +60,9 @@ def _cilium(situation: Situation) -> Values:
         **image("cilium"),
         "operator": {"replicas": min(2, len(situation.nodes)), "rollOutPods": True, **annotations, **image("operator")},
         "envoy": {"rollOutPods": True, **image("cilium-envoy")},
+        "certgen": image("certgen"),
+        "nodeinit": image("startup-script"),
+        "clustermesh": {"apiserver": image("clustermesh-apiserver")},
         "hubble": {"relay": image("hubble-relay"), "ui": {"backend": image("hubble-ui-backend"), "frontend": image("hubble-ui")}},
     }
 
@@ -99,6 +103,7 @@ def release(situation: Situation) -> dict[str, Any] | None:
         "version": row.version if by_default else inputs.pod_network_version,
         "keeps_version": by_default,
         "step": row.step,
+        "fixed": dict(row.fixed),
         "pod_network": True,
         "timeout": inputs.pod_network_timeout,
         "values": VALUES[name](situation),
@@ -108,5 +113,6 @@ def release(situation: Situation) -> dict[str, Any] | None:
 def follows_endpoint(situation: Situation, pod: str) -> bool:
     """Whether a pod, as namespace/name, gets a new endpoint with the release's values."""
     inputs = situation.inputs
-    is_ours = is_chart(inputs) and POD_NETWORKS[inputs.pod_network].uses_endpoint and "k8sServiceHost" not in inputs.pod_network_values
+    overridden = any(str(key).startswith("k8sService") for key in inputs.pod_network_values)
+    is_ours = is_chart(inputs) and POD_NETWORKS[inputs.pod_network].uses_endpoint and not overridden
     return is_ours and pod.startswith(f"{NAMESPACE}/{inputs.pod_network}-")

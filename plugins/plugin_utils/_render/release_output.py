@@ -10,11 +10,12 @@ import json
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any
-from urllib.parse import urlsplit
+from urllib.parse import quote_plus, urlsplit
 
 import yaml
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.manifests import ManifestError
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_kinds import texts
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources.manifest_source import parse_manifest
 
 HIDDEN = "(hidden)"
@@ -28,7 +29,7 @@ def secret_texts(values: Any, marked: Any = None, is_secret: bool = False) -> It
             below = marked.get(key) if isinstance(marked, Mapping) else marked
             # In a list of environment variables, the name is beside the value.
             name = values.get("name", key) if key == "value" else key
-            yield from secret_texts(value, below, bool(SECRET_NAME.search(str(name))))
+            yield from secret_texts(value, below, bool(SECRET_NAME.search(str(name))) or (is_secret and key == "value"))
     elif isinstance(values, list):
         for value in values:
             yield from secret_texts(value, None if marked is None else True, is_secret)
@@ -36,9 +37,25 @@ def secret_texts(values: Any, marked: Any = None, is_secret: bool = False) -> It
         yield str(values)
 
 
+def _dropped(stored: Any, values: Any) -> Iterator[str]:
+    """The stored texts that are not among the open values any more. They may have been secret."""
+    for key, value in stored.items() if isinstance(stored, Mapping) else ():
+        if isinstance(values, Mapping) and key in values:
+            yield from _dropped(value, values[key])
+        else:
+            yield from texts(value)
+
+
+def _forms(secret: str) -> list[str]:
+    """As it is, and after a template's quote, toJson, urlquery, b64enc and indent."""
+    quoted = json.dumps(secret, ensure_ascii=False)[1:-1]
+    escaped = re.sub("[&<>]", lambda found: f"\\u{ord(found[0]):04x}", quoted)
+    return [secret, quoted, escaped, quote_plus(secret), base64.b64encode(secret.encode()).decode(), *map(str.strip, secret.splitlines())]
+
+
 def _pattern(secrets: Iterable[str]) -> re.Pattern[str]:
-    """Matches each as a template may write it; a short one only as a word."""
-    forms = {form for one in secrets for form in (one, json.dumps(one)[1:-1], base64.b64encode(one.encode()).decode(), *map(str.strip, one.splitlines()))}
+    """Matches a short one only as a word."""
+    forms = {form for one in secrets for form in _forms(one)}
     longest_first = sorted(filter(None, forms), key=len, reverse=True)
     return re.compile("|".join(re.escape(form) if len(form) > 5 else rf"(?<!\w){re.escape(form)}(?!\w)" for form in longest_first) or "(?!)")
 
@@ -82,12 +99,13 @@ def shown(
     items: Sequence[Mapping[str, Any]], found: Mapping[str, Any], proxy: Mapping[str, str]
 ) -> tuple[list[dict[str, Any]], list[dict[str, str]], list[str]]:
     """The releases, their diffs and all problems, out of what the module has returned."""
-    texts = [urlsplit(url).password or "" for name, url in proxy.items() if name != "no_proxy"]
+    hidden = [urlsplit(url).password or "" for name, url in proxy.items() if name != "no_proxy"]
     for item in items:
-        texts += [item.get("password") or "", *secret_texts(item.get("values")), *secret_texts(item.get("secret_values"), True)]
+        hidden += [item.get("password") or "", *secret_texts(item.get("values")), *secret_texts(item.get("secret_values"), True)]
     for item, release in zip(items, found["releases"]):
-        texts += secret_texts(release["secret"]["values"], item.get("secret_values"))
-    secrets = _pattern(texts)
+        stored = release["secret"]["values"]
+        hidden += [*secret_texts(stored, item.get("secret_values")), *_dropped(stored, item.get("values"))]
+    secrets = _pattern(hidden)
     releases, diffs, problems = [], list[dict[str, str]](), [_masked(found["problem"], secrets)] if found.get("problem") else []
     for release in found["releases"]:
         secret, problem = release["secret"], _masked(release["problem"], secrets)

@@ -15,7 +15,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._host.pod_networks 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.manifests import ManifestError
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem, RefusedValue
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.address_checks import _contains
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.release_checks import STAYS
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.release_checks import STAYS, configurations
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import calico_manifest
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.calico_manifest import ENCAPSULATIONS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
@@ -42,9 +42,12 @@ def _check_flannel(situation: Situation, name: str, source: str, documents: Iter
 
 
 def _check_replacement(situation: Situation, name: str, source: str, documents: Iterable[Mapping[str, Any]]) -> Iterator[Problem]:
-    there = situation.request.cluster["addons"] if situation.request.cluster and situation.inputs.pod_network == "manifests" else {}
+    if situation.request.cluster is None or situation.inputs.pod_network != "manifests":
+        return
+    # A DaemonSet may be in another namespace than kube-system.
+    there = {*situation.request.cluster["addons"], *configurations(situation)}
     brought = {one["metadata"].get("name") for one in documents if one["kind"] == "DaemonSet"}
-    running, new = ([row.title for row in POD_NETWORKS.values() if row.daemon_set in names] for names in (there, brought))
+    running, new = ([row.title for row in POD_NETWORKS.values() if {row.daemon_set, row.configuration} & names] for names in (there, brought))
     if running and new and new[0] not in running:
         yield Problem(name, f"{source} has {new[0]}, but the cluster runs {running[0]}, which cannot be replaced: {STAYS}", "write the cluster's pod network")
 

@@ -26,6 +26,8 @@ def _problem(subject: str, error: RefusedValue) -> Problem:
 
 
 def check_charts(situation: Situation) -> Iterator[Problem]:
+    if not situation.request.procedure.manages_charts:
+        return
     bundle, network = pod_network_chart.chart_bundle(situation), pod_network_chart.release(situation)
     items = [(f"{item['name']} in cluster_charts", item) for item in situation.inputs.charts]
     for subject, item in items if network else ():
@@ -44,12 +46,17 @@ def check_charts(situation: Situation) -> Iterator[Problem]:
             yield _problem("cluster_bundle_path", error)
 
 
+def configurations(situation: Situation) -> set[str]:
+    """The files of pod networks in /etc/cni/net.d of the members."""
+    return {file for host in situation.members if host.found for file in host.found["condition"]["leftovers"]["cni"] if not OF_RUNTIMES.search(file)}
+
+
 def check_same_pod_network(situation: Situation) -> Iterator[Problem]:
     living, name = situation.request.cluster, situation.inputs.pod_network
     row = POD_NETWORKS.get(name)
     if row is None or not living or not living["reachable"] or row.daemon_set in living["addons"] or "cluster_pod_network" in situation.refused_inputs:
         return
-    files = {file for host in situation.members if host.found for file in host.found["condition"]["leftovers"]["cni"] if not OF_RUNTIMES.search(file)}
+    files = configurations(situation)
     running = next((other for other, one in POD_NETWORKS.items() if one.daemon_set in living["addons"]), None)
     if running:
         wrong = f"is {name}, but the cluster runs {POD_NETWORKS[running].title}, which cannot be replaced: {STAYS}"

@@ -59,7 +59,7 @@ def _entries(change: Change, host: Host) -> dict[str, list[dict[str, str]]]:
 def _work(change: Change, host: Host) -> dict[str, Any]:
     endpoints, daemons = change.endpoints, change.daemons
     # No other proxy takes the address from the only one.
-    kept = {*daemons.virtual, *([daemons.vip] if daemons.vip and change.situation.proxies == [host] else [])}
+    kept = {*daemons.virtual, *(daemons.vips if change.situation.proxies == [host] else [])}
     return {
         "record": endpoints.record(host, daemons.virtual),
         "added_names": change.added_names(host) if host.control_plane else [],

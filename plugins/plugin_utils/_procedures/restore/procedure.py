@@ -22,4 +22,6 @@ RESTORE = Procedure(
     planned=plan.planned,
     warnings=summary.warnings,
     summary=summary.summary,
+    # They are in the snapshot, and the inventory may be what has destroyed one.
+    manages_charts=False,
 )

@@ -46,6 +46,7 @@ def test_what_is_done_to_a_release(there, described, found, expected):
     [
         ({}, {"labels": {}}, "write adopt: true"),
         ({"state": "absent", "adopt": True}, {"labels": {ORIGIN: "adopted"}}, "does not remove it"),
+        ({"fixed": {"ipam.mode": "cluster-pool"}, "values": {"ipam": {"mode": "kubernetes"}}}, {}, "write cluster-pool for it"),
         ({"chart": "other"}, {}, "is a release of the chart sample"),
         ({"version": "1.2.0", "step": 1}, {}, "install the latest 1.1 first"),
     ],

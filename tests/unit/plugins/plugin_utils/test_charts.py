@@ -162,3 +162,10 @@ def test_verify_has_a_line_for_releases(change, passed, words):
     release = {**NAMED, "version": "1.2.3", "status": "deployed", "action": "none", "reason": "", "unready": [], **change}
     (check,) = _charts(Evidence(**healthy()._asdict(), charts={"releases": [release], "problems": []}))
     assert (check.passed, words in check.detail) == (passed, True)
+
+
+@pytest.mark.parametrize("form", ["hunter&22", "hunter\\u002622", "hunter%2622"])
+@pytest.mark.parametrize(("item", "stored"), [({"state": "absent"}, {"db": {"dsn": "hunter&22"}}), ({"values": {"password": {"value": "hunter&22"}}}, {})])
+def test_a_secret_stays_hidden_in_other_forms_and_after_it_left_the_inventory(form, item, stored):
+    found = {"releases": [{**NAMED, "action": "none", "problem": form, "secret": {"values": stored}}]}
+    assert shown([{**NAMED, **item}], found, {})[2] == ["web/web: (hidden)"]
