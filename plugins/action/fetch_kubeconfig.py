@@ -12,6 +12,7 @@ from typing import Any
 from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
 
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.secret_modules import unlogged
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.kubeconfig import is_as_wanted, with_server, write
 
 
@@ -32,11 +33,8 @@ class ActionModule(ActionBase):  # type: ignore[misc]  # the base class is untyp
             }
         )
         # With -vvv the connection shows what a command printed; with no_log on the task, nobody would see why it failed.
-        shown, self._play_context.no_log = self._play_context.no_log, True
-        try:
+        with unlogged(self._connection):
             found = self._execute_module(module_name="ansible.builtin.slurp", module_args={"src": arguments["src"]}, task_vars=task_vars)
-        finally:
-            self._play_context.no_log = shown
         if found.get("failed"):
             raise AnsibleActionFail(f"{arguments['src']} cannot be read: {found.get('msg')}")
         text = with_server(base64.b64decode(found["content"]).decode(), arguments["server"])

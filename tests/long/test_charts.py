@@ -112,7 +112,8 @@ def test_from_a_repository_a_registry_and_a_directory(cluster, describe, served,
     # One is absent, the other one is no longer mentioned.
     describe(changed, {**remote[0], "state": "absent"})
     checked = cluster.run("site", "--check", "--diff", "-vvv").says("^-  greeting: hello", r"^\+  tls.key: \(hidden, changed\)")
-    assert PASSWORD not in checked.output
+    # The second is the beginning of a kubeconfig in base64.
+    assert [line[:80] for line in checked.lines(f"{PASSWORD}|YXBpVmVyc2lvbjogdjEKY2x1c3Rl")] == []
     assert addons.history("local", "samples") == ["deployed"]
     cluster.run("site")
     assert client.get("configmap", "local", "--namespace=samples")["data"] == {"greeting": greeting, "database": f"user:new-{PASSWORD}@db"}

@@ -19,6 +19,7 @@ from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar, trust_as_template
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import ClusterInputs
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.pod_network_chart import VALUES
 
 ROOT = Path(__file__).parents[2]
 FILES = [ROOT / "site.yml", *sorted(ROOT.glob("playbooks/**/*.yml")), *sorted(ROOT.glob("roles/*/tasks/*.yml"))]
@@ -54,7 +55,7 @@ def choices() -> dict[str, list[Any]]:
     systems = [{"system": {"packages": kind}} for kind in ("deb", "rpm")]
     return {
         "plan": [
-            {"inputs": {"endpoint_type": kind, "pod_network": network}, "etcd_hosts": ["etcd1"]}
+            {"inputs": {"endpoint_type": kind, "pod_network": network}, "etcd_hosts": ["etcd1"], "charts": {"pod_network": network in VALUES}}
             for kind in inputs["endpoint_type"]
             for network in inputs["pod_network"]
         ],

@@ -25,6 +25,8 @@ NAMES = re.compile(r" restarting failed container=\S+ pod=\S+")
 NAMED_NODES = 20
 SHOWN_EVENTS = 3
 SHOWN_LINES = 3
+READ_LINES = 300
+CAUSE = re.compile(r"panic: |fatal error: |Error: |F\d{4} |flag provided but not defined|Exception in ")
 
 
 class Pending(NamedTuple):
@@ -165,8 +167,11 @@ def _last_words(kubectl: Kubectl, pods: Sequence[KubernetesObject]) -> List[str]
         return []
     pod, container = victim
     namespace = pods[0]["metadata"]["namespace"]
-    result = kubectl.attempt("logs", pod, f"--container={container}", f"--namespace={namespace}", f"--tail={SHOWN_LINES}", seconds=LATE, late=True)
-    return [f"log of {pod}: {line}" for line in result.stdout.splitlines()]
+    result = kubectl.attempt("logs", pod, f"--container={container}", f"--namespace={namespace}", f"--tail={READ_LINES}", seconds=LATE, late=True)
+    lines = result.stdout.splitlines()
+    # A stack trace or a usage text may follow the cause.
+    cause = [line for line in lines[:-SHOWN_LINES] if CAUSE.match(line)][-1:]
+    return [f"log of {pod}: {line}" for line in (*cause, *lines[-SHOWN_LINES:])]
 
 
 def _ask(kubectl: Kubectl, *arguments: str) -> List[KubernetesObject]:

@@ -5,13 +5,25 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
+from contextlib import contextmanager
 from typing import Any
 
 from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_config import without_secrets
+
+
+@contextmanager
+def unlogged(connection: Any) -> Iterator[None]:
+    """Keep a connection from showing the output of commands with -vvv. It has its own copy of the action's play context."""
+    context = connection._play_context
+    shown, context.no_log = context.no_log, True
+    try:
+        yield
+    finally:
+        context.no_log = shown
 
 
 class SecretAction(ActionBase):  # type: ignore[misc]  # the base class is untyped
@@ -24,12 +36,9 @@ class SecretAction(ActionBase):  # type: ignore[misc]  # the base class is untyp
 
         With -vvv the connection shows what a command printed; with no_log on the task, nobody would see why it failed.
         """
-        shown, self._play_context.no_log = self._play_context.no_log, True
-        try:
+        with unlogged(self._connection):
             name = module if "." in module else f"quorum.kubeadm.{module}"
             found: dict[str, Any] = self._execute_module(module_name=name, module_args=dict(arguments), task_vars=task_vars)
-        finally:
-            self._play_context.no_log = shown
         if found.get("failed"):
             raise AnsibleActionFail(str(found.get("msg")))
         return found

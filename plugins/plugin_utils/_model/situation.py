@@ -11,7 +11,7 @@ import re
 from dataclasses import dataclass, field, replace
 from functools import cached_property
 from pathlib import Path
-from typing import Any, TypedDict
+from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import MAINTENANCE, ProcedureLease
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import ports
@@ -28,6 +28,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.course impor
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.etcd.topology import ETCD_TOPOLOGIES, EtcdTopology
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host, is_place_of, leaving_hosts, may_serve, members_of, resolve_hosts
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.network.families import families, virtual_ips
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.network.proxy_timings import ProxyTimings, proxy_timings
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import YES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Request
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.visits import Order, walking_order
@@ -35,17 +36,6 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import clu
 
 # The check of kubeadm's preflight that wants an empty directory for etcd's data.
 ETCD_PREFLIGHT = "DirAvailable--var-lib-etcd"
-
-
-class ProxyTimings(TypedDict):
-    """How soon HAProxy notices that an API server is gone; milliseconds, and a count."""
-
-    check_interval: int
-    check_timeout: int
-    dead_interval: int
-    dead_timeout: int
-    dead_fall: int
-    connect_timeout: int
 
 
 @dataclass(frozen=True)
@@ -198,16 +188,7 @@ class Situation:
 
     @cached_property
     def proxy_timings(self) -> ProxyTimings:
-        inputs = self.inputs
-        check_interval = self.endpoint_type.check_interval if inputs.proxy_check_interval is None else inputs.proxy_check_interval
-        return ProxyTimings(
-            check_interval=check_interval,
-            check_timeout=inputs.proxy_check_timeout,
-            dead_interval=max(1000, 3 * (inputs.proxy_check_interval or 0)) if inputs.proxy_dead_interval is None else inputs.proxy_dead_interval,
-            dead_timeout=inputs.proxy_dead_timeout,
-            dead_fall=inputs.proxy_dead_fall,
-            connect_timeout=inputs.proxy_connect_timeout,
-        )
+        return proxy_timings(self.inputs)
 
     @cached_property
     def endpoint_address(self) -> Address | None:

@@ -54,7 +54,6 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.p
     check_pools,
 )
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.release_checks import check_charts, check_pod_network_hosts, check_same_pod_network
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.second_address import check_second_address
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines import machine_checks, new_nodes, package_checks
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines.host_checks import check_names, check_reached, check_systems
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines.installation_checks import check_certificates_dir
@@ -64,6 +63,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines.so
     check_containerd,
     check_repository,
 )
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines.virtual_ips import check_second_address, check_unused_address
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.visits import procedure_checks
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.etcd.topology import is_wasteful
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import Aspect, Check, Procedure
@@ -96,7 +96,7 @@ CHECKS: tuple[tuple[Aspect, Check], ...] = (
     ("description", endpoint_checks.check_proxies),
     ("description", endpoint_checks.check_virtual_ip),
     ("description", check_second_address),
-    ("machines", machine_checks.check_unused_address),
+    ("machines", check_unused_address),
     ("description", endpoint_checks.check_failover),
     ("description", endpoint_checks.check_endpoint_port),
     ("machines", endpoint_checks.check_ports),

@@ -15,7 +15,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_end
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.course import Step
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.leaving import PlannedLeaving
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.restoration import PlannedRestore
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import ProxyTimings
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.network.proxy_timings import ProxyTimings
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.upgrade import Upgrade
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.visits import Order
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render import api_server_files, http_proxy

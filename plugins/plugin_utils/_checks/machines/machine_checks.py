@@ -24,8 +24,8 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state i
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import Network
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.endpoint_checks import check_virtual_ip
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.node_files import NamedFile, named_files
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines import virtual_ips
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import HostInputs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model import host_needs, upgrade
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.etcd import dedicated
@@ -251,30 +251,8 @@ def check_own_names(situation: Situation) -> Iterator[Problem]:
         yield Problem("cluster_endpoint_name", f"{name} is a host name of {listed(owners)}", "write a name that no host has")
 
 
-def check_unused_address(situation: Situation) -> Iterator[Problem]:
-    """Whether somebody has the virtual IP that is to be taken; once the members of a cluster know it, it is that one's."""
-    vip, proxies = situation.endpoint_address, situation.proxies
-    if not situation.endpoint_type.floating or vip is None or any(proxy.found is None for proxy in proxies):
-        return
-    known = [host.found["resolved"]["hosts_file"] for host in situation.nodes if host.found and host.state in MEMBER_STATES and host.found["resolved"]]
-    if not situation.course.initialise and all(str(vip) in addresses or not addresses for addresses in known):
-        return
-    # What no proxy can carry is not asked for further.
-    if any(check_virtual_ip(situation)):
-        return
-    subject, write = "cluster_endpoint_address", "write an unused address of the same network"
-    found = {host.host: host.found for host in situation.hosts.values() if host.found}
-    behind = [name for name, node in found.items() if any(route["gateway"] == str(vip) for route in node["routes"])]
-    holders = [proxy for proxy in proxies if any(vip == address for _name, address, _network in proxy.networks())]
-    # A run that was cut short has left it where our HAProxy is.
-    foreign = [proxy.host for proxy in holders if not any(listener["process"] == "haproxy" for listener in found[proxy.host]["listening"])]
-    neighbour = next(((node["taken_by"], name) for name, node in found.items() if node["taken_by"]), None)
-    if behind:
-        yield Problem(subject, f"{vip} is the gateway of {listed(behind)}", write)
-    elif foreign:
-        yield Problem(subject, f"{vip} is on an interface of {listed(foreign)} already, where no HAProxy runs", f"remove it there, or {write}")
-    elif neighbour and not holders:
-        yield Problem(subject, f"{vip} is in use: a machine outside the inventory, {neighbour[0]}, answered {neighbour[1]} for it", write)
+# Kept for importers.
+check_unused_address = virtual_ips.check_unused_address
 
 
 def _contains(network: Network, other: Network) -> bool:

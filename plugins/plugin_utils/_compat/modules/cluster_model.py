@@ -17,8 +17,9 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import
     peer_addresses,
     resolve_hosts,
 )
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.network.proxy_timings import ProxyTimings
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Containerd, Kubelet, Listener, Node, Resolved
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import ETCD_PREFLIGHT, ProxyTimings, Situation, look
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import ETCD_PREFLIGHT, Situation, look
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore.plan import is_restored, restoring
 
 __all__ = [

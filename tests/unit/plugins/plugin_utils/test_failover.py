@@ -17,7 +17,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory i
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model import failover
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import ClusterInputs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import PREFIX
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import ProxyTimings
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.network.proxy_timings import ProxyTimings
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.failover import Timings, over_budget, worst_cases
 from hypothesis import given
 from hypothesis import strategies as st
