@@ -29,7 +29,8 @@ class ActionModule(SecretAction):
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         super().run(tmp, task_vars)
         arguments = plain(self.validate_argument_spec(argument_spec=OPTIONS)[1])
-        items, stage = arguments["releases"], arguments["stage"]
+        # As Helm has them: every key is a text.
+        items, stage = json.loads(json.dumps(arguments["releases"])), arguments["stage"]
         faults = ["; ".join(fault) for fault in release_faults(items, POD_NETWORK_KEYS)]
         if faults:
             raise AnsibleActionFail(f"releases: {'. '.join(faults)}")
@@ -42,7 +43,8 @@ class ActionModule(SecretAction):
         if stage == "inspect":
             return {**result, "problems": problems}
         if problems:
-            title = "The Helm releases cannot be applied; nothing on any host was changed." if stage == "check" else "A Helm release has failed."
+            done = "".join(f" Done before it: {one['action']} {one['name']}." for one in releases if one["done"])
+            title = "The Helm releases cannot be applied; nothing on any host was changed." if stage == "check" else f"A Helm release has failed.{done}"
             Display().display("\n".join([title, *(f"- {problem}" for problem in problems)]), color=constants.COLOR_ERROR)
             return {**result, "releases": [], "failed": True, "msg": f"{len(problems)} problem{'s' if problems[1:] else ''}; see the messages above"}
         planned = aligned(([f"{one['namespace']}/{one['name']}"], one["reason"]) for one in releases if one["reason"])

@@ -86,7 +86,7 @@ def test_what_is_wrong_is_refused_by_its_name(cluster, describe, served):
     )
     run = cluster.refuses("site").says(
         "/misspelt: .*has no chart simple",
-        "/too-new: .*no version 9.0.0 .*the latest are 1.0.0",
+        "/too-new: .*no version 9.0.0 .*such as 1.0.0",
         "/away: .*connection refused",
         "/locked-out: .*401",
         "/theirs: was not installed by this collection",
@@ -120,6 +120,13 @@ def test_from_a_repository_a_registry_and_a_directory(cluster, describe, served,
     assert client.get("crd", "widgets.lab.test")["spec"]["names"]["shortNames"] == ["second"]
     assert addons.helm("list", "--short", "--namespace=samples").split() == ["local", "registry"]
     assert PASSWORD not in CP1.run("journalctl", "--no-pager")
+
+
+def test_flannel_restarts_with_a_changed_value(cluster):
+    values = {"flannel": {**INPUTS["cluster_pod_network_values"]["flannel"], "mtu": 1400}}
+    cluster.run("site", cluster_pod_network_values=values)
+    assert "FLANNEL_MTU=1350" in W1.read("/run/flannel/subnet.env")
+    cluster.run("site")
 
 
 def test_a_killed_upgrade_is_completed(cluster, describe):

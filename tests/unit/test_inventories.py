@@ -44,11 +44,11 @@ YOURS = {
 # Addresses that RFC 5737 gives to documentation.
 NOBODYS = {"onprem": "192.0.2.0/24", "cloud": "198.51.100.0/24"}
 TEXTS = {name: (COPIED / name / "group_vars" / "all" / "cluster.yml").read_text(encoding="utf-8") for name in YOURS}
-COMMENTED = re.compile(rf"^# ({PREFIX}\w+: .+)$", re.MULTILINE)
+COMMENTED = re.compile(rf"^# ({PREFIX}\w+:(?: .+|(?:\n#   .+)+))$", re.MULTILINE)
 # What examples have in a vault is a key.
 IN_A_VAULT = re.compile(r'"\{\{ vault_\w+ \}\}"')
 KEY = base64.b64encode(bytes(32)).decode()
-EXAMPLES = [(name, yaml.safe_load(IN_A_VAULT.sub(KEY, line))) for name, text in TEXTS.items() for line in COMMENTED.findall(text)]
+EXAMPLES = [(name, yaml.safe_load(IN_A_VAULT.sub(KEY, line.replace("\n# ", "\n")))) for name, text in TEXTS.items() for line in COMMENTED.findall(text)]
 DEFAULTS = {PREFIX + definition.name: definition.metadata["default"] for kind in (ClusterInputs, HostInputs) for definition in fields(kind)}
 
 # What release 0.1.0 gave to kubeadm for inventories/lab, written down by its own code.
@@ -78,11 +78,18 @@ def load(directory: Path) -> tuple[Groups, Variables]:
     return Groups(*(members.get(group, []) for group in ("control_planes", "workers", "proxies"))), variables
 
 
+def dual_stack(host: str, address: str) -> dict[str, Any]:
+    """A clean machine that also has the IPv6 address that the lab would give it."""
+    machine = clean_machine(host, address)
+    machine["interfaces"][1]["addresses"].append({"address": "fd00:{}:{}:{}::{}".format(*address.split(".")), "prefix": 64})
+    return machine
+
+
 def request(name: str, **given: Any) -> Request:
     """What is asked for by an inventory of fresh machines; an input that is given as None is left out."""
     groups, variables = load(COPIED / name)
     changed = {host: {key: value for key, value in {**values, **given}.items() if value is not None} for host, values in variables.items()}
-    found: Any = {host: clean_machine(host, values["ansible_host"]) for host, values in variables.items()}
+    found: Any = {host: dual_stack(host, values["ansible_host"]) for host, values in variables.items()}
     return Request(groups=groups, run=frozenset(variables), variables=changed, found=found, procedure=SITE)
 
 
@@ -186,7 +193,7 @@ def scenario(name: str, *ages: str) -> Request:
         read = DataLoader().load_from_file(text[1:], trusted_as_template=True) if text.startswith("@") else dict([text.split("=", 1)])
         given.update(read)
     inputs = {key: Templar(loader=DataLoader(), variables=given).template(value) for key, value in given.items() if key.startswith(PREFIX)}
-    hosts = {host["name"]: clean_machine(host["name"], host["address"]) for host in described["platforms"] if host["name"] in sum(members.values(), [])}
+    hosts = {host["name"]: dual_stack(host["name"], host["address"]) for host in described["platforms"] if host["name"] in sum(members.values(), [])}
     resolved = {"addresses": [described["platforms"][0]["address"]], "hosts_file": [], "stale_copies": []}
     found: Any = {host: {**machine, "resolved": resolved} for host, machine in hosts.items()}
     return Request(groups=Groups(**members), run=frozenset(hosts), variables=dict.fromkeys(hosts, inputs), found=found, procedure=SITE)
@@ -227,11 +234,4 @@ def test_the_examples_of_the_pages_are_accepted(block: dict[str, Any]) -> None:
 
 
 def test_the_pages_have_examples() -> None:
-    assert len(SHOWN) == 25
-
-
-@pytest.mark.parametrize("name", TEXTS)
-def test_the_commented_charts_are_accepted(name):
-    (block,) = re.findall(r"(?m)^# cluster_charts:\n(?:#   .*\n)+", TEXTS[name])
-    read = read_inputs({"cp1": yaml.safe_load(re.sub("(?m)^# ", "", block))})
-    assert (read.problems, read.cluster.charts[0]["name"]) == ([], "metrics-server")
+    assert len(SHOWN) == 28

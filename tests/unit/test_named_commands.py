@@ -25,6 +25,7 @@ ELSEWHERE = {
     "etcdctl": ("of an external etcd", "etcd_defragment/plan.py", "etcd_defragment/procedure.py", "snapshot/procedure.py"),
     "etcdutl": ("says which format a snapshot has", "etcd_snapshots/README.md"),
     "ethtool": ("the message says to install it", "verify/pods.py"),
+    "helm": ("run by the user's own Helm, with a kubeconfig", "configuration/charts.md", "install/offline.md", "_helm/releases.py", "chart_source.py"),
     "lsattr": ("part of every system whose files can be immutable", "machine_checks.py", "member_checks.py"),
     "needs-restarting": ("run only where it is installed", ".md"),
     "openssl": ("run on the controller", "value_checks.py"),

@@ -91,7 +91,9 @@ class Helm:
         if not versions:
             raise Refused(f"the repository {wanted.repository} has no chart {wanted.chart}; correct the chart's name")
         if version is None:
-            raise Refused(f"the chart {wanted.chart} has no version {wanted.version} in {wanted.repository}; the latest are {', '.join(versions[:3])}")
+            raise Refused(
+                f"the chart {wanted.chart} has no version {wanted.version} in {wanted.repository}; write one that it has, such as {', '.join(versions[:3])}"
+            )
         self._run(["pull", f"{REPOSITORY}/{wanted.chart}", f"--version={version}", f"--destination={directory}"], variables)
 
     def _pull_from_registry(self, wanted: Wanted, directory: Path) -> None:

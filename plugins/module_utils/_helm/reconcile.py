@@ -19,8 +19,8 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kube import cluste
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError
 
 # Helm's errors: for what is wrong in any cluster, for what an earlier release may still change, and for an object of someone else.
-INVALID = re.compile(r"don't meet the specifications|requires kubeVersion|missing in charts/|parse error at|not installable|Chart\.yaml")
-REJECTED = re.compile(r"execution error|executing \"|YAML parse error")
+INVALID = re.compile(r"don't meet the specifications|requires kubeVersion|missing in charts/|parse error|not installable|Chart\.yaml")
+REJECTED = re.compile('execution error|executing "')
 FOREIGN = re.compile(r'(\w+ "[^"]+") in namespace "[^"]*" exists and cannot be imported')
 
 
@@ -67,8 +67,8 @@ def inspect(wanted: Wanted, kubectl: Kubectl | None) -> Release:
         pending = cluster_wait.read(kubectl.within(), workloads(kubectl, wanted, there))
         release.unready = [f"{one.target}: {one.reason}" for one in pending]
         gone = [str(one.target) for one in pending if one.found is None]
-        if gone and release.action == "none":
-            release.action, release.reason = "upgrade", f"create {', '.join(gone)} again"
+        if gone:
+            release.action, release.reason = "upgrade", "; ".join(filter(None, [release.reason, f"create {', '.join(gone)} again"]))
     return release
 
 

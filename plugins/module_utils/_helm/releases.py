@@ -105,8 +105,9 @@ def changed_values(before: Any, after: Any, path: str = "") -> Iterator[str]:
     if isinstance(before, Mapping) and isinstance(after, Mapping):
         for key in sorted({*before, *after}):
             below = f"{path}.{key}" if path else key
-            yield from changed_values(before[key], after[key], below) if key in before and key in after else [below]
-    elif before != after:
+            yield from changed_values(before[key], after[key], below) if key in before and key in after else [below if key in after else f"{below} (removed)"]
+    # Helm stores every number as a float.
+    elif json.loads(json.dumps(before), parse_int=float) != json.loads(json.dumps(after), parse_int=float):
         yield path
 
 
@@ -136,11 +137,11 @@ def decide(wanted: Wanted, there: Revision | None) -> tuple[str, str]:
         return ("none", "") if wanted.state == "absent" else ("install", f"install {wanted.chart} {wanted.version}")
     if wanted.state == "absent":
         if there.labels.get(ORIGIN) != "installed":
-            write = f"delete the entry, or run `helm uninstall --namespace {wanted.namespace} {wanted.name}`"
+            write = f"delete the entry, or run `helm uninstall --namespace {wanted.namespace} {wanted.name}` where it was installed from"
             raise Refused(f"was not installed by this collection, which therefore does not remove it; {write}")
         return "uninstall", "uninstall"
     if ORIGIN not in there.labels and not wanted.adopt:
-        write = f"copy its values from `helm get values --namespace {wanted.namespace} {wanted.name}`, and write adopt: true"
+        write = f"copy its values from your own `helm get values --namespace {wanted.namespace} {wanted.name}`, and write adopt: true"
         raise Refused(f"exists, and was not installed by this collection; to manage it here, {write}")
     if there.chart != wanted.chart.rpartition("/")[2]:
         raise Refused(f"is a release of the chart {there.chart}, whose objects {wanted.chart} would delete; write another name, or state: absent first")

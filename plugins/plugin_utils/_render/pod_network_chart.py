@@ -5,6 +5,8 @@
 
 from __future__ import annotations
 
+import hashlib
+import json
 from collections.abc import Callable
 from typing import Any
 
@@ -77,10 +79,17 @@ def _flannel(situation: Situation) -> Values:
     inputs = situation.inputs
     subnets, registry = dict(zip(families(inputs), inputs.pod_subnets)), inputs.pod_network_image_registry
     images = {"image": {"repository": f"{registry}/flannel-io/flannel"}, "flannel_cni": {"image": {"repository": f"{registry}/flannel-io/flannel-cni-plugin"}}}
+    # The daemon reads its ConfigMap once, and the chart has no annotations for its pods. So this, beside the chart's own tolerations, restarts them.
+    values = hashlib.sha256(json.dumps(json.loads(json.dumps(inputs.pod_network_values)), sort_keys=True).encode()).hexdigest()[:8]
+    tolerations = [*({"effect": effect, "operator": "Exists"} for effect in ("NoExecute", "NoSchedule")), {"key": f"quorum.kubeadm/values-{values}"}]
     return {
         "podCidr": subnets.get(4, ""),
         "podCidrv6": subnets.get(6, ""),
-        "flannel": {"args": ["--ip-masq", "--kube-subnet-mgr", *(f"--iface={name}" for name in flannel_interfaces(situation))], **(images if registry else {})},
+        "flannel": {
+            "args": ["--ip-masq", "--kube-subnet-mgr", *(f"--iface={name}" for name in flannel_interfaces(situation))],
+            "tolerations": tolerations,
+            **(images if registry else {}),
+        },
     }
 
 

@@ -22,6 +22,13 @@ HIDDEN = "(hidden)"
 SECRET_NAME = re.compile(r"(passw(or)?d|passphrase|secret|token|credentials?|psk|(api|access|private|secret|license)[-_]?key)$", re.IGNORECASE)
 
 
+class _Dumper(yaml.SafeDumper):
+    """Writes a text of several lines as a block, so that a diff shows the line that differs."""
+
+
+_Dumper.add_representer(str, lambda dumper, text: dumper.represent_scalar("tag:yaml.org,2002:str", text, style="|" if "\n" in text else None))
+
+
 def secret_texts(values: Any, marked: Any = None, is_secret: bool = False) -> Iterator[str]:
     """The values that have a telling name, or the path of one in `marked`."""
     if isinstance(values, Mapping):
@@ -82,7 +89,7 @@ def _text(one: Mapping[str, Any], earlier: Mapping[str, Any], secrets: re.Patter
         for field in ("data", "stringData")
         if one.get("kind") == "Secret" and one.get(field)
     }
-    return str(yaml.safe_dump(_masked({**one, **hidden}, secrets), allow_unicode=True, width=160)) if one else ""
+    return str(yaml.dump(_masked({**one, **hidden}, secrets), Dumper=_Dumper, allow_unicode=True, width=160)) if one else ""
 
 
 def differences(release: str, before: str, after: str, secrets: re.Pattern[str]) -> Iterator[dict[str, str]]:

@@ -33,6 +33,9 @@ def check_charts(situation: Situation) -> Iterator[Problem]:
     for subject, item in items if network else ():
         if item["name"] == situation.inputs.pod_network:
             yield Problem(subject, "is the release of cluster_pod_network", "delete it, and write its values into cluster_pod_network_values")
+    for key in ("podCidr", "podCidrv6"):
+        if network and key in network["values"] and situation.inputs.pod_network_values.get(key, network["values"][key]) != network["values"][key]:
+            yield Problem("cluster_pod_network_values", f"has a {key} that differs from cluster_pod_subnets", "leave it out")
     items += [("the chart of cluster_pod_network", network)] if network else []
     for subject, item in items:
         try:

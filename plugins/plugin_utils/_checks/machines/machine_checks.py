@@ -279,17 +279,17 @@ def check_routes(situation: Situation) -> Iterator[Problem]:
 
 def check_way_to_services(situation: Situation) -> Iterator[Problem]:
     """A packet needs a route before kube-proxy gives it another target. With IPVS, a host has the addresses of all Services itself."""
-    if situation.inputs.kube_proxy_config.get("mode") == "ipvs":
+    services = next((subnet for name, subnet in situation.subnets if name == "cluster_service_subnets"), None)
+    if services is None or situation.inputs.kube_proxy_config.get("mode") == "ipvs":
         return
-    without: dict[tuple[Network, str], list[str]] = {}
-    for services in (subnet for name, subnet in situation.subnets if name == "cluster_service_subnets"):
-        for host, found in _newcomers(situation):
-            has_default = found["default_address"] is not None and ipaddress.ip_address(found["default_address"]).version == services.version
-            # Of a host without an address of the family, check_families says that.
-            has_family = any(address.version == services.version and not address.is_loopback for _name, address, _network in host.networks())
-            if host.node and has_family and not has_default and not any(_contains(ipaddress.ip_network(one["network"]), services) for one in found["routes"]):
-                without.setdefault((services, host.interface or "INTERFACE"), []).append(host.host)
-    for (services, interface), hosts in without.items():
+    without: dict[str, list[str]] = {}
+    for host, found in _newcomers(situation):
+        has_default = found["default_address"] is not None and ipaddress.ip_address(found["default_address"]).version == services.version
+        # Of an address of another family, check_families says that.
+        counts = host.node and (host.address is None or host.address.version == services.version)
+        if counts and not has_default and not any(_contains(ipaddress.ip_network(route["network"]), services) for route in found["routes"]):
+            without.setdefault(host.interface or "INTERFACE", []).append(host.host)
+    for interface, hosts in without.items():
         yield Problem(
             listed(hosts),
             f"has no {'IPv6 ' if services.version == 6 else ''}default route, and none to the Services' network {services}",

@@ -33,8 +33,8 @@ def fetch(dest: Path, check_mode: bool = False, answer: dict[str, Any] | None = 
     play = MagicMock(no_log=False)
     action: Any = ActionModule(
         MagicMock(args={"dest": str(dest), **arguments}, check_mode=check_mode, async_val=0, environment=[]),
+        MagicMock(_play_context=play),
         MagicMock(),
-        play,
         MagicMock(),
         MagicMock(),
         MagicMock(),

@@ -54,7 +54,7 @@ class Host:
 
     def run(self, plugin: ModuleType, arguments: dict[str, Any], check_mode: bool = False) -> dict[str, Any]:
         task = MagicMock(action=plugin.__name__, args=arguments, async_val=0, check_mode=check_mode, diff=False, environment=[])
-        action = plugin.ActionModule(task, MagicMock(), self.play, self.loader, Templar(loader=self.loader), MagicMock())
+        action = plugin.ActionModule(task, MagicMock(_play_context=self.play), MagicMock(), self.loader, Templar(loader=self.loader), MagicMock())
         action._execute_module = self.execute
         result: dict[str, Any] = action.run(task_vars={})
         assert self.play.no_log is False

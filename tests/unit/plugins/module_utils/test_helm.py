@@ -30,7 +30,8 @@ def there():
     [
         ({}, {}, ("none", "")),
         ({"version": "1.1.0", "step": 1}, {}, ("upgrade", "change version 1.0.0 to 1.1.0")),
-        ({"values": {"a": {"b": 1, "c": None}}}, {"values": {"a": {"b": 1.0}, "byHand": 1}}, ("upgrade", "change a.c, byHand")),
+        ({"values": {"a": {"b": 1, "c": None}}}, {"values": {"a": {"b": 1.0}, "byHand": 1}}, ("upgrade", "change a.c, byHand (removed)")),
+        ({"values": {"a": [12345678901234567890]}}, {"values": {"a": [12345678901234567000]}}, ("none", "")),
         ({"digest": "other"}, {}, ("upgrade", "apply the changed files of the chart")),
         ({}, {"status": "failed"}, ("upgrade", "replace revision 1, which is failed")),
         ({"adopt": True}, {"labels": {}}, ("upgrade", "adopt it")),

@@ -165,6 +165,7 @@ def test_a_network_that_works() -> None:
             {"from_node": "w2", "to_node": "w1", "address": "10.244.1.2:8080", "ok": True, "error": ""},
         ],
         "dns": [{"node": "w1", "ok": True, "error": ""}, {"node": "w2", "ok": True, "error": ""}],
+        "services": [],
     }
     assert answers.verbs() == ["apply --server-side --filename=-", "delete namespace quorum-verify-1"]
     asked = sorted(call[-1] for call in answers.calls if call[0] == "exec")

@@ -169,3 +169,13 @@ def test_verify_has_a_line_for_releases(change, passed, words):
 def test_a_secret_stays_hidden_in_other_forms_and_after_it_left_the_inventory(form, item, stored):
     found = {"releases": [{**NAMED, "action": "none", "problem": form, "secret": {"values": stored}}]}
     assert shown([{**NAMED, **item}], found, {})[2] == ["web/web: (hidden)"]
+
+
+def test_flannel_keeps_the_pod_subnet():
+    with pytest.raises(Refused, match="has a podCidr that differs from cluster_pod_subnets"):
+        plan(inputs={"cluster_pod_network": "flannel", "cluster_pod_network_values": {"podCidr": "10.99.0.0/16"}})
+
+
+@pytest.mark.parametrize(("run", "managed"), [(SIX, True), (("w1",), False)])
+def test_a_run_that_is_limited_to_workers_leaves_releases_alone(run, managed):
+    assert plan(inputs={"cluster_charts": [WEB]}, found=living(), cluster=CLUSTER, run=run)["charts"]["managed"] is managed

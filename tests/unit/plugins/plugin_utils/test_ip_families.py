@@ -72,11 +72,11 @@ def test_a_second_address_that_a_neighbour_answers_for_is_refused():
         plan(inputs={SECOND: "fd00::10"}, found=found)
 
 
-def test_each_family_needs_a_route_to_its_services():
+def test_the_first_family_needs_a_route_to_its_services():
     found = with_ipv6()
     found["w1"]["routes"].pop()
     with pytest.raises(Refused, match="w1: has no IPv6 default route, and none to the Services' network fd00:10:96::/112"):
-        plan(inputs=DUAL, found=found)
+        plan(inputs=IPV6_FIRST, found=found)
 
 
 def failed(world):

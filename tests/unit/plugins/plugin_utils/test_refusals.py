@@ -162,7 +162,7 @@ WRITTEN = [
     ("cluster_extra_sans: [198.51.100.256]", "is neither a DNS name nor an IP address"),
     ("cluster_extra_sans: [198.51.100.7/24]", "is neither a DNS name nor an IP address"),
     # The pod network.
-    ("cluster_pod_network: flannel", "write calico, manifests or none"),
+    ("cluster_pod_network: weave", "write calico, cilium, flannel, manifests or none"),
     ("cluster_calico_encapsulation: off", "is the boolean false; write vxlan"),
     ("{cluster_pod_network: manifests, cluster_pod_network_manifests: [podnet.yaml]}", "cluster_pod_network_manifests: 'podnet.yaml' is not an absolute path"),
     ("cluster_pod_network_manifests: [/etc/hosts]", "has no effect. Write cluster_pod_network: manifests"),
@@ -474,7 +474,7 @@ WRITTEN = [
     ("cluster_kubeadm_config: {etcd: {local: {extraArgs: [{name: heartbeat-interval, value: '500'}]}}}", "1000 ms, to be at least five times as long"),
     ("cluster_kubeadm_config: {certificateValidityPeriod: 87600h, caCertificateValidityPeriod: 8760h}", "valid for longer than their CA"),
     ("cluster_kubeadm_config: {certificateValidityPeriod: 1h}", "write a day or more"),
-    ("cluster_kubeadm_config: {proxy: {disabled: true}}", "Calico does not start without kube-proxy; leave it out, or write cluster_pod_network: manifests"),
+    ("cluster_kubeadm_config: {proxy: {disabled: true}}", "Calico does not start without kube-proxy; leave it out, or write cluster_pod_network: cilium"),
     ("cluster_kubeadm_node_config: {skipPhases: [addon/kube-proxy]}", "Calico does not start without kube-proxy"),
     ("cluster_kubeadm_node_config: {nodeRegistration: {taints: [{key: a}]}}", "has nodeRegistration.taints[0] without effect"),
     ("cluster_kubelet_config: {reservedSystemCPUs: all}", 'write numbers and ranges of processors in quotes, such as "0,2-3"'),
