@@ -168,6 +168,36 @@ releases:
         name: role_template
         namespace: null
     release_date: '2026-12-28'
+  0.11.0:
+    changes:
+      bugfixes:
+      - Turning on IPv6 forwarding no longer deletes a default route that was learned
+        from a router advertisement.
+      - '``cluster_scope`` lists the workers of a new cluster under ``nodes`` again,
+        and ``tasks/endpoint/proxies.yml`` creates the CA if there is none.'
+      major_changes:
+      - Clusters can have IPv6 alone, or both families with either one first. ``cluster_endpoint_second_address``
+        adds a virtual IP of the other family.
+      - '``cluster_charts`` installs Helm releases from a repository, an OCI registry,
+        a directory or the bundle.'
+      - '``cluster_pod_network`` accepts ``cilium`` and ``flannel``.'
+      minor_changes:
+      - A downloaded bundle contains Helm.
+      - A procedure's report names the errors of failed requests.
+      - The plan refuses to replace the pod network of a running cluster.
+      release_summary: IPv6 and dual stack, Helm charts, Cilium and Flannel.
+      security_fixes:
+      - With ``-vvv`` or more, Ansible's SSH connection printed what modules had returned
+        to ``fetch_kubeconfig``, ``snapshot_archive``, ``etcd_authority`` and other
+        actions that handle secrets. If you have kept or shared such output, treat
+        the administrator's kubeconfig and the cluster's keys in it as disclosed.
+    fragments:
+    - network.yml
+    modules:
+    - description: Install, upgrade and uninstall Helm releases
+      name: helm_releases
+      namespace: ''
+    release_date: '2026-12-28'
   0.2.0:
     changes:
       breaking_changes:

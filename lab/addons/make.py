@@ -73,7 +73,7 @@ def cilium(maker: Maker) -> None:
     names = {"agent": "daemon", "dbg": "cilium-dbg", "health": "cilium-health", "health-responder": "responder", "mount": "mount", "sysctlfix": "sysctlfix"}
     scripts = ("images/cilium/init-container.sh", "plugins/cilium-cni/install-plugin.sh", "plugins/cilium-cni/cni-uninstall.sh")
     tree = {
-        **of_packages("bash bpftool clang-19 coreutils findutils grep iproute2 ipset iptables kmod mount util-linux".split(), maker.cache),
+        **of_packages("bash bpftool clang-19 coreutils findutils grep iproute2 ipset iptables kmod mount util-linux zlib1g".split(), maker.cache),
         **{f"usr/bin/cilium-{name}": File(built / program) for name, program in names.items()},
         **{Path(script).name: File(source / script) for script in scripts},
         **files_below(source / "bpf", "var/lib/cilium/bpf/"),

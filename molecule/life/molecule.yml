@@ -7,7 +7,6 @@ platforms:
   - {name: life-cp3, address: 198.18.78.13, families: dual, groups: [control_planes]}
   - {name: life-w1, address: 198.18.78.21, families: dual, groups: [workers]}
   - {name: life-w2, address: 198.18.78.22, families: dual, groups: [workers]}
-  - {name: life-w3, address: 198.18.78.23, families: dual, groups: [workers]}
 provisioner:
   # What is done to the cluster later is done by the user's own command, in run.yml, with the same inputs and those of a later age.
   ansible_args:

@@ -119,7 +119,7 @@
 
     - name: Check that the answer names every node
       ansible.builtin.assert:
-        that: nodes.stdout_lines | length == 7
+        that: nodes.stdout_lines | length == 6
       when: not before.proxy.holds_vip
 
     - name: Power it on again
