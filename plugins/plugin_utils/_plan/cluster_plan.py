@@ -251,6 +251,7 @@ def make_plan(request: Request) -> Plan:
     refusal = _refusal_of_kubeadm(situation, kubeadm, nodes[course.primary]["init_configuration"])
     if refusal:
         raise RefusedPlan([refusal], request.procedure)
+    has_primary = primary.in_run or not request.procedure.needs_hosts
     shared = Plan(
         inputs=without_secrets(inputs) | {"calico_version": situation.calico_version or inputs.calico_version, "endpoint_name": situation.endpoint_host},
         endpoint=Endpoint(
@@ -321,7 +322,7 @@ def make_plan(request: Request) -> Plan:
         calico_manifest=situation.calico_manifest,
         calico_installed=situation.calico_installed,
         charts=Charts(
-            managed=request.procedure.manages_charts and primary.in_run and (bool(inputs.charts) or pod_network_chart.is_chart(inputs)),
+            managed=request.procedure.manages_charts and has_primary and (bool(inputs.charts) or pod_network_chart.is_chart(inputs)),
             daemon_set=POD_NETWORKS[inputs.pod_network].daemon_set if pod_network_chart.is_chart(inputs) else "",
             bundle=pod_network_chart.chart_bundle(situation),
             pod_network=pod_network_chart.release(situation),

@@ -179,3 +179,7 @@ def test_flannel_keeps_the_pod_subnet():
 @pytest.mark.parametrize(("run", "managed"), [(SIX, True), (("w1",), False)])
 def test_a_run_that_is_limited_to_workers_leaves_releases_alone(run, managed):
     assert plan(inputs={"cluster_charts": [WEB]}, found=living(), cluster=CLUSTER, run=run)["charts"]["managed"] is managed
+
+
+def test_verify_inspects_the_releases():
+    assert plan(inputs={"cluster_charts": [WEB]}, found=living(), cluster=CLUSTER, procedure="verify")["charts"]["managed"]
