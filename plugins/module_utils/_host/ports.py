@@ -40,7 +40,7 @@ class Port(NamedTuple):
     reached_from: tuple[Peer, ...] = ()
     """The hosts that a firewall must let in, a node with its pods; none: the host itself alone asks."""
     address: str = "*"
-    """Where the process listens: `*`, every address of the host; `own`, its address in the cluster; `loopback`, of that address's family; or a literal address."""
+    """Where the process listens: `*`, every address of the host; `own`, its address in the cluster; `loopback`, of its family; or a literal address."""
 
 
 # kubeadm's preflight wants those of Kubernetes free on every address (PortOpenCheck in cmd/kubeadm/app/preflight/checks.go), whatever their

@@ -53,7 +53,11 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.p
     check_pod_network,
     check_pools,
 )
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.release_checks import check_charts, check_pod_network_hosts, check_same_pod_network
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.release_checks import (
+    check_charts,
+    check_pod_network_hosts,
+    check_same_pod_network,
+)
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines import machine_checks, new_nodes, package_checks
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines.host_checks import check_names, check_reached, check_systems
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines.installation_checks import check_certificates_dir
