@@ -16,7 +16,7 @@ from urllib.parse import urlsplit
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
-from ansible_collections.quorum.kubeadm.plugins.module_utils._helm.releases import Wanted
+from ansible_collections.quorum.kubeadm.plugins.module_utils._helm.releases import Wanted, same_version
 
 SECONDS = 120
 REPOSITORY = "repository"
@@ -87,7 +87,7 @@ class Helm:
             raise Refused(f"the repository {wanted.repository} cannot be read: {why}; correct its URL or login, or set cluster_http_proxy") from None
         found = json.loads(self._run(["search", "repo", f"{REPOSITORY}/{wanted.chart}", "--versions", "--devel", "--output=json"], variables))
         versions = [one["version"] for one in found if one["name"] == f"{REPOSITORY}/{wanted.chart}"]
-        version = next((one for one in versions if one.lstrip("v") == wanted.version.lstrip("v")), None)
+        version = next((one for one in versions if same_version(one, wanted.version)), None)
         if not versions:
             raise Refused(f"the repository {wanted.repository} has no chart {wanted.chart}; correct the chart's name")
         if version is None:

@@ -39,12 +39,16 @@ class Source(NamedTuple):
     """The bundle's file, once it is on this host."""
 
 
+def _version(program: Path) -> str:
+    return run([str(program), "version", "--template={{.Version}}"], timeout=SECONDS).stdout
+
+
 def is_installed(source: Source) -> bool:
     if not os.access(INSTALLED, os.X_OK):
         return False
     if source.sha256:
         return sha256_of(str(INSTALLED)) == source.sha256
-    return run([str(INSTALLED), "version", "--template={{.Version}}"], timeout=SECONDS).stdout == f"v{source.version}"
+    return _version(INSTALLED) == f"v{source.version}"
 
 
 def _get(url: str, proxy: Mapping[str, str]) -> bytes:
@@ -80,7 +84,7 @@ def provide(source: Source, proxy: Mapping[str, str], path: Path) -> None:
     path.parent.mkdir(mode=0o755, parents=True, exist_ok=True)
     partial.write_bytes(content)
     partial.chmod(0o755)
-    version = run([str(partial), "version", "--template={{.Version}}"], timeout=SECONDS).stdout
+    version = _version(partial)
     if not version.startswith("v4."):
         partial.unlink()
         raise Refused(f"Helm has the version {version or 'unknown'}; provide Helm 4, such as {VERSION}")
