@@ -22,6 +22,7 @@
         drill_endpoint_second_address: "{{ (plan.inputs.pod_subnets | length > 1) | ternary(plan.inputs.endpoint_second_address, '') }}"
         drill_endpoint_port: "{{ plan.endpoint.port }}"
         drill_ca_certificate: "{{ hostvars[plan.primary].found.node.ca_certificate }}"
+        drill_cluster_name: "{{ plan.inputs.name }}"
         drill_budget: "{{ plan.inputs.failover_budget }}"
         drill_nodes: "{{ plan.nodes }}"
         drill_proxies: "{{ plan.proxies }}"

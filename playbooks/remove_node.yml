@@ -61,6 +61,13 @@
         - plan.firewall_changes and inventory_hostname in plan.firewall.openings
         - walk.visits.nodes | quorum.kubeadm.failed_visits(hostvars) | length == 0
 
+    - name: Remove the nodes from the hosts that may scrape metrics
+      ansible.builtin.import_tasks: tasks/nodes/metrics.yml
+      when:
+        - inventory_hostname in plan.metrics.addresses and found.node.exposes_metrics | default(false)
+        - plan.metrics.networks != plan.inputs.metrics_networks
+        - walk.visits.nodes | quorum.kubeadm.failed_visits(hostvars) | length == 0
+
 - name: Copy the admin kubeconfig to the controller
   ansible.builtin.import_playbook: kubeconfig.yml
 

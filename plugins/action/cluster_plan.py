@@ -101,7 +101,8 @@ class ActionModule(ControllerAction):
             lease_verdict=judge(living["lease"]["run"], own) if living and living.get("lease") else "unknown",
             vault=vault.has_identity(self._loader),
         )
-        request = procedure.prepare(request, ControllerFiles(self._loader.path_dwim, self._text, lambda text: vault.decrypt(self._loader, text)))
+        files = ControllerFiles(self._loader.path_dwim, self._text, lambda text: vault.decrypt(self._loader, text), constants.DEFAULT_LOCAL_TMP)
+        request = procedure.prepare(request, files)
         try:
             plan = make_plan(request)
         except RefusedPlan as refused:

@@ -14,11 +14,16 @@ from ansible import constants
 from ansible.utils.display import Display
 from ansible_collections.quorum.kubeadm.plugins.module_utils._compat.drill_names import current_fault, current_round, with_aliases, without_aliases
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_analysis import Row, doubt, row, table
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill import drill_alerts
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_analysis import Row, columns, doubt, row, table
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_faults import FAULTS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_page import page
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_timings import together
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.failover import Timings, worst_cases
+
+
+def _problems(kept: dict[str, Any]) -> list[str]:
+    return [kept["problem"], *kept.get("connections", {}).get("problems", ()), *map(drill_alerts.problem_of, kept.get("alerts", ()))]
 
 
 class ActionModule(ControllerAction):
@@ -56,13 +61,14 @@ class ActionModule(ControllerAction):
                         planned=fault.planned,
                         undisturbed=fault.undisturbed,
                         rounds=[list(one["figures"].values()) for one in of_it],
-                        wrong=list(dict.fromkeys(said for one in of_it for said in (one["problem"], *one.get("connections", {}).get("problems", ())) if said)),
+                        wrong=list(dict.fromkeys(said for one in of_it for said in _problems(one) if said)),
                     )
                 )
         doubted = doubt([list(one["figures"].values()) for one in rounds if "load" not in one])
         # Programs find a fault under the name by which they asked for it.
         asked = {current_fault(one["fault"]): one["fault"] for one in stored}
-        faults = [with_aliases({**one, "fault": asked[one["fault"]]}) for one in rows]
+        alerts = {one["fault"]: {"alerts": one["alerts"]} for one in rounds if "alerts" in one}
+        faults = [with_aliases({**one, "fault": asked[one["fault"]], **alerts.get(one["fault"], {})}) for one in rows]
         summary = {"cluster": arguments["cluster"], "timings": with_aliases(timings.__dict__), "faults": faults, "doubt": doubted}
         (directory / "drill.json").write_text(json.dumps(summary, indent=2) + "\n", encoding="utf-8")
         computed_from = {name: case.computed_from for name, case in computed.items()}
@@ -71,6 +77,9 @@ class ActionModule(ControllerAction):
             Display().display(line, color=None if index == 0 else constants.COLOR_OK if rows[index - 1]["held"] else constants.COLOR_ERROR)
         # docs/reference/failover.md has the whole of it.
         Display().display("In seconds. The limit is for the outage, or for writes (w). The client can measure up to 0.1 s more than is computed.")
+        if alerts:
+            lines = columns([drill_alerts.HEADS, *drill_alerts.cells(rounds)], left=(0, 1, 3))
+            Display().display("\n".join(["", *lines, drill_alerts.LEGEND]))
         if doubted:
             Display().warning(doubted)
         Display().display(f"To look at: {directory / 'drill.html'}; for programs: {directory / 'drill.json'}")

@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 import base64
-from pathlib import Path
 from typing import Any
 
 import yaml
@@ -30,7 +29,7 @@ class ActionModule(SecretAction):
         arguments = dict(self._task.args)
         if arguments.get("archive"):
             try:
-                archive = Archive(Path(arguments["archive"]), lambda text: vault.decrypt(self._loader, text))
+                archive = vault.opened_archive(self._loader, arguments["archive"], arguments.get("identity"))
                 documents = archive.contents["cluster"]["documents"]
                 etcd = arguments.get("cluster_configuration", {}).get("etcd") or {}
                 for name, document in (("cluster_configuration", documents["cluster"]), ("kubelet_configuration", documents["kubelet"])):

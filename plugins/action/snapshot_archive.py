@@ -15,6 +15,7 @@ from ansible.errors import AnsibleActionFail
 from ansible.utils.display import Display
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.file_parts import PART
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.archive import Contents, describe, part_count, taken_at
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import vault
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.ansible_values import plain
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.secret_modules import SecretAction
@@ -41,17 +42,17 @@ class ActionModule(SecretAction):
                 "encrypt": {"type": "bool", "default": True},
             }
         )
-        description = archive.describe(plain(given["snapshot"]), plain(given["cluster"]), given["host"], given["ca_hash"], PART, given["encrypt"])
+        description = describe(plain(given["snapshot"]), plain(given["cluster"]), given["host"], given["ca_hash"], PART, given["encrypt"])
         directory = Path(given["directory"])
-        path = directory / archive.archive_name(description["cluster"], archive.taken_at(description))
+        path = directory / archive.archive_name(description["cluster"], taken_at(description))
         if self._task.check_mode:
             return {**result, "changed": True, "path": str(path), "size": None, "removed": []}
         if given["encrypt"] and not vault.has_identity(self._loader):
             raise AnsibleActionFail("there is no vault password to encrypt the archive with: add --ask-vault-pass or --vault-id, or set encrypt to false")
-        contents = archive.Contents(files=self.secretly("shared_keys", {}, task_vars)["files"], cluster=plain(given["cluster"]), key="")
+        contents = Contents(files=self.secretly("shared_keys", {}, task_vars)["files"], cluster=plain(given["cluster"]), key="")
 
         def parts() -> Iterator[bytes]:
-            for number in range(archive.part_count(description)):
+            for number in range(part_count(description)):
                 yield base64.b64decode(self.secretly("file_part", {"path": given["snapshot"]["path"], "number": number}, task_vars)["content"])
 
         try:

@@ -11,17 +11,16 @@ from typing import Any
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import vault
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import RefusedValue
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.snapshot_archive import Archive
 
 
 class ActionModule(ControllerAction):
     """Connects to no host."""
 
-    OPTIONS = {"archive": {"type": "path", "required": True}, "dest": {"type": "path", "required": True}}
+    OPTIONS = {"archive": {"type": "path", "required": True}, "dest": {"type": "path", "required": True}, "identity": {"type": "path"}}
 
     def work(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         try:
-            archive = Archive(Path(arguments["archive"]), lambda text: vault.decrypt(self._loader, text))
+            archive = vault.opened_archive(self._loader, arguments["archive"], arguments["identity"])
             changed = archive.extract(Path(arguments["dest"]), self._task.check_mode)
         except (RefusedValue, OSError) as error:
             return {"failed": True, "msg": str(error)}

@@ -178,82 +178,21 @@ cluster:
       type: bool
 """
 
-from concurrent.futures import ThreadPoolExecutor
-from pathlib import Path
-from typing import Any, Callable
+from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
-
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd, external
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import (
-    NAMED,
-    Cluster,
-    Pool,
-    parse_cluster,
-    parse_pools,
-    strict_budgets,
-    unreachable,
-)
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster import cluster_reading
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_reading import BUDGETS, all_nodes, cluster
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import unreachable
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.drain_facts import DrainFacts, read_drain_facts
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError, KubernetesObject, may_pass
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.bootstrap_tokens import SECRET_TYPE
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import read_external
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError
 
-ROOT = Path("/")
-NODES = "/api/v1/nodes"
-BUDGETS = "/apis/policy/v1/poddisruptionbudgets"
 # Seconds for a page of pods, at least.
 PODS_TIMEOUT = 120
-
-
-def etcd_members(root: Path = ROOT, asker: Callable[[Path], etcd.Ask] = etcd.asker) -> list[etcd.Member]:
-    """Return etcd's members, asked of the one on this node; none where etcd is not run by kubeadm."""
-    urls = etcd.local_endpoints(root)
-    if not urls:
-        return []
-    ask = asker(root)
-    return etcd.with_status(ask, urls, etcd.list_members(ask, urls))
-
-
-def calico_pools(kubectl: Kubectl) -> list[Pool]:
-    """Return Calico's pools; none where there is no Calico."""
-    try:
-        return parse_pools(kubectl.pages("/apis/crd.projectcalico.org/v1/ippools"))
-    except KubectlError as error:
-        if may_pass(str(error)):
-            raise
-        return []
-
-
-def all_nodes(kubectl: Kubectl) -> list[KubernetesObject]:
-    """Return the Nodes without their largest parts, which nothing here reads."""
-    return [
-        {**node, "metadata": {**node["metadata"], "managedFields": []}, "status": {**node.get("status", {}), "images": []}} for node in kubectl.pages(NODES)
-    ]
-
-
-def cluster(kubectl: Kubectl, root: Path = ROOT, asker: Callable[[Path], etcd.Ask] = etcd.asker) -> Cluster:
-    """Read the cluster."""
-    with ThreadPoolExecutor() as side_by_side:
-        nodes = side_by_side.submit(all_nodes, kubectl)
-        objects = side_by_side.submit(kubectl.objects, "--namespace", "kube-system", "get", *NAMED, "--ignore-not-found")
-        tokens = side_by_side.submit(lambda: list(kubectl.pages("/api/v1/namespaces/kube-system/secrets", f"type={SECRET_TYPE}")))
-        pools = side_by_side.submit(calico_pools, kubectl)
-        members = side_by_side.submit(etcd_members, root, asker)
-        elsewhere = side_by_side.submit(external.read, named, root) if (named := read_external(root)) else None
-        budgets = side_by_side.submit(lambda: strict_budgets(kubectl.pages(BUDGETS)))
-    found = parse_cluster(nodes.result(), [*objects.result(), *tokens.result()])
-    found["strict_budgets"] = budgets.result()
-    found["calico_pools"] = pools.result()
-    if elsewhere:
-        found["external_etcd"] = elsewhere.result()
-    try:
-        found["etcd_members"] = members.result()
-    except (etcd.EtcdError, OSError) as error:
-        found["etcd_problem"] = str(error)
-    return found
+# Kept for importers.
+ROOT, NODES, etcd_members, calico_pools = cluster_reading.ROOT, cluster_reading.NODES, cluster_reading.etcd_members, cluster_reading.calico_pools
 
 
 def drain_facts(kubectl: Kubectl) -> DrainFacts:

@@ -44,6 +44,7 @@ options:
       - snapshot
       - restore
       - guide
+      - monitoring
     default: site
   control_planes:
     description: The hosts of the inventory that are to be control planes. When not given, the group of that name.
@@ -356,6 +357,10 @@ plan:
       description: Whether any Helm release is C(managed) in this run, the C(bundle) with Helm, and the release of the C(pod_network) and its C(daemon_set).
       type: dict
       version_added: 0.11.0
+    metrics:
+      description: The C(networks) that may scrape metrics, and the C(addresses) on which the hosts serve them, by host.
+      type: dict
+      version_added: 0.12.0
     calico_manifest:
       description: Calico's manifest, the user's or the bundle's; empty when it is upstream's of the release.
       type: str

@@ -43,6 +43,11 @@ options:
     elements: list
     default: []
     version_added: 0.2.0
+  alerts:
+    description: The C(alerts) that M(quorum.kubeadm.drill_alerts) returned.
+    type: list
+    elements: dict
+    version_added: 0.12.0
   problem:
     description: What went wrong in the round beside what was measured.
     type: str

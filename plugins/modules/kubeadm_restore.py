@@ -30,6 +30,10 @@ options:
     type: str
     choices: [prepared, started]
     required: true
+  identity:
+    description: The file on the controller with the secret key of age, for an archive that a control plane has uploaded. It may be in a vault.
+    type: path
+    version_added: 0.12.0
   archive:
     description: The archive on the controller, as M(quorum.kubeadm.snapshot_archive) has written it.
     type: path
@@ -229,6 +233,7 @@ def main() -> None:
     module = SilentModule(
         argument_spec={
             "phase": {"type": "str", "choices": ["prepared", "started"], "required": True},
+            "identity": {"type": "path"},
             "archive": {"type": "path"},
             "path": {"type": "path"},
             "cluster_configuration": {"type": "dict", "required": True},

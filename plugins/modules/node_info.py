@@ -378,6 +378,16 @@ node:
           that have an older copy of that file, with the template that cloud-init makes it from at every boot, if that says something else.
       type: dict
       sample: {addresses: [192.0.2.10], hosts_file: [192.0.2.10], stale_copies: []}
+    exposes_metrics:
+      description: Whether the service of the role P(quorum.kubeadm.metrics#role) is installed.
+      type: bool
+      version_added: 0.12.0
+    uploads:
+      description:
+        - Whether the timer of the role P(quorum.kubeadm.snapshot_uploads#role) is C(installed) and C(scheduled), and which of its C(programs) the host has.
+        - When the C(last) archive was taken, its C(url), when the next one is C(due), and the C(problem) of the last attempt.
+      type: dict
+      version_added: 0.12.0
     snapshots:
       description:
         - What is known of the snapshots of etcd that the role P(quorum.kubeadm.etcd_snapshots#role) lets this host take - whether they are C(scheduled),
@@ -487,8 +497,10 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._host.pod_interface
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.restored_node import BEGUN, data_revision, find, keys_to_restore
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.scheduled_snapshots import read_scheduled
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import STARTING, is_starting, outdated, why_unhealthy
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.settings_files import METRICS_UNIT
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.upgrade_facts import read_upgrade_facts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import read_etcd_facts
+from ansible_collections.quorum.kubeadm.plugins.module_utils._uploads.status import read_uploads
 
 ROOT = Path("/")
 # A process that is just being started again has another socket by the time that processes are read.
@@ -768,6 +780,8 @@ def node(
         "reboot_required": reboot.result() or (reboot_hint and bool(replaced.result())),
         "resolved": meant.result() if meant else None,
         "snapshots": read_scheduled(runner, root),
+        "uploads": read_uploads(runner, root),
+        "exposes_metrics": (root / METRICS_UNIT.lstrip("/")).exists(),
         "snapshot": find(root, snapshot) if snapshot else None,
         "etcd": read_etcd_facts(root),
         "etcd_revision": data_revision(root) if etcd_revision else None,

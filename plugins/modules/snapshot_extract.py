@@ -21,6 +21,10 @@ options:
     description: The archive on the controller.
     type: path
     required: true
+  identity:
+    description: The file on the controller with the secret key of age, for an archive that a control plane has uploaded. It may be in a vault.
+    type: path
+    version_added: 0.12.0
   dest:
     description: The file to write on the controller.
     type: path

@@ -26,6 +26,8 @@ LAYERS = [
     "module_utils._etcd",
     "module_utils._cluster",
     "module_utils._node",
+    "module_utils._uploads",
+    "module_utils._metrics",
     "module_utils._endpoint_change",
     "module_utils._comparison",
     "module_utils._drill",

@@ -4,6 +4,7 @@
   module_defaults:
     quorum.kubeadm.kubeadm_restore:
       archive: "{{ (plan.restore.host | length > 0) | ternary(omit, plan.restore.path) }}"
+      identity: "{{ plan.words.restore_identity | default(omit, true) }}"
       path: "{{ (plan.restore.host | length > 0) | ternary(plan.restore.path, omit) }}"
       cluster_configuration: "{{ node.cluster_configuration | default(plan.kubeadm.cluster_configuration) }}"
       kubelet_configuration: "{{ plan.kubeadm.kubelet_configuration }}"

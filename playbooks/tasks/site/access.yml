@@ -19,3 +19,7 @@
 - name: Configure the firewall
   ansible.builtin.include_tasks: ../nodes/firewall.yml
   when: "'firewall' in ways"
+
+- name: Configure the metrics exporter
+  ansible.builtin.import_tasks: ../nodes/metrics.yml
+  when: "'metrics' in ways"

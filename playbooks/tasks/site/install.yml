@@ -27,3 +27,21 @@
     etcd_snapshots_keep: "{{ plan.inputs.snapshot_keep }}"
   # Also where the schedule of an earlier run is to go.
   when: node.runs_etcd and (plan.inputs.snapshot_schedule | length > 0 or found.node.snapshots.scheduled)
+
+- name: Schedule the upload of archives
+  ansible.builtin.include_role:
+    name: quorum.kubeadm.snapshot_uploads
+    rolespec_validate: false
+  vars:
+    snapshot_uploads_destination: "{{ plan.inputs.snapshot_destination }}"
+    snapshot_uploads_schedule: "{{ plan.inputs.snapshot_schedule }}"
+    snapshot_uploads_recipients: "{{ plan.inputs.snapshot_recipients }}"
+    snapshot_uploads_keep: "{{ plan.inputs.snapshot_destination_keep }}"
+    snapshot_uploads_node: "{{ found.node }}"
+    # Past the plan, which holds no secret.
+    snapshot_uploads_s3: "{{ cluster_snapshot_s3 | default({}, true) }}"
+    snapshot_uploads_proxy:
+      HTTP_PROXY: "{{ cluster_http_proxy | default('', true) }}"
+      HTTPS_PROXY: "{{ cluster_https_proxy | default('', true) }}"
+      NO_PROXY: "{{ plan.http_proxy.given | ternary(plan.http_proxy.exceptions | join(','), '') }}"
+  when: node.control_plane and (plan.inputs.snapshot_destination | length > 0 or found.node.uploads.installed | default(false))

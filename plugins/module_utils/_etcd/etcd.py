@@ -163,6 +163,14 @@ def is_healthy(ask: Ask, urls: Sequence[str]) -> bool:
     return False
 
 
+def first_healthy(ask: Ask, urls: Sequence[str]) -> str:
+    """Return the first of these client URLs whose member serves; raise EtcdError if there is none."""
+    healthy = next((url for url in urls if is_healthy(ask, [url])), None)
+    if healthy is None:
+        raise EtcdError(f"none of {', '.join(urls)} is healthy")
+    return healthy
+
+
 def with_health(ask: Ask, members: Iterable[Member]) -> list[Member]:
     """Ask every member for its health, all at once."""
 

@@ -43,10 +43,7 @@ def read(external: Mapping[str, Any], root: Path) -> ExternalEtcd:
 def fetch_snapshot(external: Mapping[str, Any], path: Path, timeout: float, root: Path) -> etcd_snapshot.Written:
     """Fetch a snapshot from a healthy member: one that has lost the others would give its old data."""
     context = client(external, root)
-    ask = etcd.asker_with(context)
-    healthy = next((url for url in external["endpoints"] if etcd.is_healthy(ask, [url])), None)
-    if healthy is None:
-        raise etcd.EtcdError(f"none of {', '.join(external['endpoints'])} is healthy")
+    healthy = etcd.first_healthy(etcd.asker_with(context), external["endpoints"])
     return etcd_snapshot.fetch(healthy, path, context, timeout)
 
 

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import re
 from datetime import datetime, timezone
 from pathlib import Path
 from typing import TypedDict
@@ -37,3 +38,12 @@ def read_scheduled(runner: Runner, root: Path) -> ScheduledSnapshots:
     return ScheduledSnapshots(
         scheduled=units.get(TIMER, {}).get("ActiveState") == "active", last=last, failed=units.get(SERVICE, {}).get("Result", "success") != "success"
     )
+
+
+def next_due(timer: Path, last: str | None, runner: Runner) -> str | None:
+    """Return when a timer's schedule asks for the snapshot after the last one, or for the first one; None if never."""
+    schedule = re.findall(r"(?m)^OnCalendar=(.+)$", timer.read_text(encoding="utf-8"))
+    since = datetime.fromisoformat(last.replace("Z", "+00:00")).timestamp() if last else timer.stat().st_mtime
+    shown = runner(["systemd-analyze", "calendar", f"--base-time=@{since:.0f}", *schedule[:1]]).stdout
+    due = re.search(r"(?:Next elapse|\(in UTC\)): \w+ (\S+) (\S+) UTC", shown)
+    return f"{due[1]}T{due[2]}Z" if due else None

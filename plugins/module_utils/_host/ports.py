@@ -16,10 +16,14 @@ ENDPOINT = 16443
 MONITOR = 16444
 API_HEALTH = ETCD_HEALTH = 16445
 STATISTICS = 1080
+METRICS = 16446
+EXPORTER = "quorum-metrics"
+"""The process that serves a host's own metrics, and forwards the ports of COMPONENT_METRICS from the host's address to the loopback address."""
+COMPONENT_METRICS = {"etcd": ETCD_METRICS, "kube-controller-manager": 10257, "kube-scheduler": 10259, "kube-proxy": 10249}
 REPORTER = "api-health"
 """The process that reports the health of an API server to the proxies."""
 
-On = Literal["node", "control_plane", "etcd_member", "proxy", "proxied"]
+On = Literal["node", "control_plane", "etcd_member", "proxy", "proxied", "monitored"]
 """The hosts that have a port; `proxied` is a control plane behind HAProxy of this collection."""
 Peer = Literal["control planes", "etcd hosts", "every node", "proxies", "client", "monitoring", "metrics-server"]
 """Who connects to a port from another host; `client` stands for every client of the API."""
@@ -50,6 +54,7 @@ PORTS = (
     Port(STATISTICS, "haproxy", "proxy", "HAProxy's statistics page", ("monitoring",), "own"),
     Port(MONITOR, "haproxy", "proxy", "HAProxy's monitor", address="127.0.0.1"),
     Port(API_HEALTH, REPORTER, "proxied", "the health of the API server", ("proxies",), "own"),
+    Port(METRICS, EXPORTER, "monitored", "the host's metrics", address="own"),
     # Pods reach it past every proxy, through the Service `kubernetes`.
     Port(API_SERVER, "kube-apiserver", "control_plane", "the API server", ("every node", "proxies")),
     Port(ETCD_CLIENTS, "etcd", "etcd_member", "etcd's clients", ("control planes",)),
@@ -57,10 +62,10 @@ PORTS = (
     Port(ETCD_METRICS, "etcd", "etcd_member", "etcd's health and metrics", address="loopback"),
     Port(10250, "kubelet", "node", "the kubelet", ("control planes", "metrics-server")),
     Port(10248, "kubelet", "node", "the kubelet's health"),
-    Port(10249, "kube-proxy", "node", "kube-proxy's metrics"),
+    Port(COMPONENT_METRICS["kube-proxy"], "kube-proxy", "node", "kube-proxy's metrics"),
     Port(10256, "kube-proxy", "node", "kube-proxy's health"),
-    Port(10257, "kube-controller-manager", "control_plane", "the controller manager"),
-    Port(10259, "kube-scheduler", "control_plane", "the scheduler"),
+    Port(COMPONENT_METRICS["kube-controller-manager"], "kube-controller-manager", "control_plane", "the controller manager"),
+    Port(COMPONENT_METRICS["kube-scheduler"], "kube-scheduler", "control_plane", "the scheduler"),
 )
 
 

@@ -33,7 +33,9 @@ SEPARATE: dict[str, dict[str, Any]] = {
     "ansible.builtin.yum_repository": {},
 }
 # Those that tasks/site/compared.yml includes.
-COMPARED_ROLES = "containerd control_plane_files endpoint etcd_snapshots firewall haproxy keepalived kubeadm_init kubeadm_patches kubernetes node".split()
+COMPARED_ROLES = (
+    "containerd control_plane_files endpoint etcd_snapshots firewall haproxy keepalived kubeadm_init kubeadm_patches kubernetes metrics node snapshot_uploads"
+).split()
 
 
 def _variables_of(role: str) -> list[str]:

@@ -5,6 +5,8 @@
 
 from __future__ import annotations
 
+import os
+from pathlib import Path
 from typing import Any
 
 from ansible import constants
@@ -12,6 +14,8 @@ from ansible.errors import AnsibleError
 from ansible.parsing.vault import VaultLib, match_encrypt_secret
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import RefusedValue
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import age
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.snapshot_archive import Archive
 
 # Kept for importers.
 VaultError = RefusedValue
@@ -39,3 +43,13 @@ def decrypt(loader: Any, encrypted: bytes) -> bytes:
         return bytes(loader._vault.decrypt(encrypted))
     except AnsibleError as error:
         raise RefusedValue("no vault password of this run is the one that it was written with") from error
+
+
+def opened_archive(loader: Any, path: str, identity_file: str | None) -> Archive:
+    """Open an archive with the run's vault passwords, or with a secret key of age, whose file may be in a vault. Raises RefusedValue."""
+    try:
+        is_needed = identity_file and age.is_encrypted(Path(path))
+        identity = str(loader.get_text_file_contents(os.path.abspath(os.path.expanduser(str(identity_file))))) if is_needed else ""
+    except AnsibleError:
+        raise RefusedValue("the identity file cannot be read: check its path, and add the vault password if it is encrypted") from None
+    return Archive(Path(path), lambda text: decrypt(loader, text), identity)

@@ -296,9 +296,13 @@ def table(rows: Sequence[Row]) -> list[str]:
             *costs(one),
         )
 
-    body = [heads, *map(cells, rows)]
-    widths = [max(len(line[column]) for line in body) for column in range(len(heads))]
+    return columns([heads, *map(cells, rows)], left=(0, 1))
+
+
+def columns(body: Sequence[Sequence[str]], left: Sequence[int]) -> list[str]:
+    """Align the cells of a table: in these columns to the left, in the others to the right."""
+    widths = [max(len(line[column]) for line in body) for column in range(len(body[0]))]
     lines = []
     for line in body:
-        lines.append("  ".join(cell.ljust(width) if column < 2 else cell.rjust(width) for column, (cell, width) in enumerate(zip(line, widths))).rstrip())
+        lines.append("  ".join(cell.ljust(width) if column in left else cell.rjust(width) for column, (cell, width) in enumerate(zip(line, widths))).rstrip())
     return lines

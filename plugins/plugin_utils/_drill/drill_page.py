@@ -9,6 +9,7 @@ import math
 from html import escape
 from typing import Any, Iterable, Mapping, NamedTuple, Sequence
 
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill import drill_alerts
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_analysis import Row, costs, outage_of, requests_of, windows
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_overload import summary
 
@@ -207,6 +208,13 @@ TERMS = (
 )
 
 
+def _alerts(rounds: Sequence[Mapping[str, Any]]) -> str:
+    rows = "".join(f"<tr>{''.join(f'<td>{escape(cell)}</td>' for cell in row)}</tr>" for row in drill_alerts.cells(rounds))
+    heads = "".join(f"<th>{head}</th>" for head in drill_alerts.HEADS)
+    table = f'<div class="scroll"><table><thead><tr>{heads}</tr></thead><tbody>{rows}</tbody></table></div>'
+    return f'<h2>Alerts</h2>{table}<p class="soft">{drill_alerts.LEGEND}</p>' if rows else ""
+
+
 def page(cluster: str, rows: Sequence[Row], rounds: Sequence[Mapping[str, Any]], computed_from: Mapping[str, str], doubt: str) -> str:
     """The whole page; `doubt`: what speaks against its figures."""
     held = [one for one in rows if one["held"]]
@@ -225,6 +233,7 @@ def page(cluster: str, rows: Sequence[Row], rounds: Sequence[Mapping[str, Any]],
         *(_line(one, scale) for one in rows),
         "</tbody></table></div><p class='soft'>Seconds. Bar: worst measured; solid mark: computed; dashed mark: the limit.</p>",
         "<dl>" + "".join(f"<dt>{name}</dt><dd>{meaning}</dd>" for name, meaning in TERMS) + "</dl>",
+        _alerts(rounds),
         '<div class="key"><b>In the pictures</b><span><i class="dot" style="background:var(--point)"></i>answered</span><span><i class="dot" '
         'style="background:var(--slow)"></i>answered late</span><span><i class="dot" style="background:var(--bad)"></i>failed</span>'
         "<span>shaded: the outage</span><span>address: to which machine this client's packets went</span></div>",

@@ -15,108 +15,38 @@ Unless the user wants everything plain, secrets.json and the files are each encr
 everything in memory, and makes it four times as large. So the parts of the database are encrypted by a random key in secrets.json (AES-256-GCM), and their
 names end in `.sealed`. Each has its number for a nonce, and is bound to snapshot.json; secrets.json has the hashes of the files. So nothing can be changed,
 left out or taken from another archive.
+
+An archive that a control plane uploads is a plain one, encrypted as a whole with age.
 """
 
 from __future__ import annotations
 
 import contextlib
 import hashlib
-import io
 import json
 import os
 import secrets
 import tarfile
+import weakref
 import zlib
 from collections.abc import Callable, Iterable, Iterator, Mapping
-from datetime import datetime, timezone
+from datetime import datetime
 from pathlib import Path
-from typing import Any, TypedDict, cast
-from urllib.parse import urlsplit
+from typing import IO, Any, cast
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd_snapshot
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import archive, etcd_snapshot
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.archive import DESCRIPTION, FILES, FORMAT, SECRETS, SUMS, Contents, Description, part_count
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import RefusedValue
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import age
 
-FORMAT = 1
-DESCRIPTION, SECRETS, FILES, SUMS = "snapshot.json", "secrets.json", "files", "SHA256SUMS"
 GZIP = 16 + zlib.MAX_WBITS
 HASH = hashlib.sha256().digest_size
-TIME = "%Y-%m-%dT%H:%M:%SZ"
 
 Cipher = Callable[[bytes], bytes]
 
 # Kept for importers.
 ArchiveError = RefusedValue
-
-
-class EtcdMember(TypedDict):
-    """A member of etcd when the snapshot was taken."""
-
-    name: str
-    address: str
-
-
-class Description(TypedDict):
-    """What an archive says of itself without a password."""
-
-    format: int
-    cluster: str
-    ca_hash: str
-    kubernetes_version: str
-    taken: str
-    """In UTC, as TIME says."""
-    host: str
-    members: list[EtcdMember]
-    revision: int
-    """etcd's, of the last change in the snapshot."""
-    keys: int
-    size: int
-    """Bytes of the snapshot: the database, and behind it its hash."""
-    sha256: str
-    """That hash, hexadecimal."""
-    part_size: int
-    encrypted: bool
-
-
-class Contents(TypedDict):
-    """What is secret in an archive, the database aside."""
-
-    files: dict[str, str]
-    """By their paths on a control plane: CAs, service account keys, and the file of encryption at rest."""
-    cluster: dict[str, Any]
-    """What module cluster_info told, kubeadm's documents with it."""
-    key: str
-    """Of the database's parts, hexadecimal; empty where nothing is encrypted."""
-
-
-def describe(snapshot: Mapping[str, Any], cluster: Mapping[str, Any], host: str, ca_hash: str, part_size: int, encrypted: bool) -> Description:
-    """What is written about a snapshot that module etcd_snapshot has taken on a host, of a cluster as cluster_info told it."""
-    known = cluster["external_etcd"]["members"] if "external_etcd" in cluster else cluster["etcd_members"]
-    members = [EtcdMember(name=member["name"], address=urlsplit(url).hostname or "") for member in known for url in member["peer_urls"][:1]]
-    return Description(
-        format=FORMAT,
-        cluster=cluster["name"],
-        ca_hash=ca_hash,
-        kubernetes_version=cluster["version"],
-        taken=snapshot["taken"],
-        host=host,
-        members=members,
-        revision=snapshot["revision"] or 0,
-        keys=snapshot["keys"] or 0,
-        size=snapshot["size"] or 0,
-        sha256=snapshot["sha256"] or "",
-        part_size=part_size,
-        encrypted=encrypted,
-    )
-
-
-def taken_at(description: Description) -> datetime:
-    """When the snapshot was taken."""
-    return datetime.strptime(description["taken"], TIME).replace(tzinfo=timezone.utc)
-
-
-def part_count(description: Description) -> int:
-    """In how many parts the database is."""
-    return -(-description["size"] // description["part_size"])
+TIME, EtcdMember, describe, taken_at = archive.TIME, archive.EtcdMember, archive.describe, archive.taken_at
 
 
 def checked(parts: Iterable[bytes], description: Description) -> Iterator[bytes]:
@@ -135,16 +65,8 @@ def checked(parts: Iterable[bytes], description: Description) -> Iterator[bytes]
         raise RefusedValue("the database does not match the hash that etcd gave it")
 
 
-def _part_name(number: int, encrypted: bool) -> str:
-    return f"etcd/{number:05}.gz{'.sealed' if encrypted else ''}"
-
-
 def _nonce(number: int) -> bytes:
     return number.to_bytes(12, "big")
-
-
-def _digest(content: bytes) -> str:
-    return hashlib.sha256(content).hexdigest()
 
 
 def _bound(description: bytes) -> bytes:
@@ -159,29 +81,17 @@ def write(path: Path, description: Description, contents: Contents, parts: Itera
     path.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
     partial = path.with_name(f".{path.name}.partial")
     partial.unlink(missing_ok=True)
-    described = json.dumps(description, indent=2).encode()
     key = secrets.token_bytes(32) if encrypt else b""
     # Imported here: documentation and checks load plugins where nothing but ansible-core's code is.
     from cryptography.hazmat.primitives.ciphers.aead import AESGCM
 
-    sealer = AESGCM(key) if encrypt else None
-    files = {name: text.encode() for name, text in contents["files"].items()}
-    secret = json.dumps({**contents, "files": {name: _digest(content) for name, content in files.items()}, "key": key.hex()}, indent=2).encode()
-    sums: list[str] = []
+    parts = checked(parts, description)
+    if encrypt:
+        sealer, bound = AESGCM(key), _bound(archive.as_json(description))
+        parts = (sealer.encrypt(_nonce(number), part, bound) for number, part in enumerate(parts))
     try:
         with open(os.open(partial, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600), "wb") as file:
-            with tarfile.open(fileobj=file, mode="w") as tar:
-
-                def add(name: str, content: bytes) -> None:
-                    sums.append(f"{_digest(content)}  {name}\n")
-                    _add(tar, name, content)
-
-                add(DESCRIPTION, described)
-                for name, content in {SECRETS: secret, **{FILES + path: content for path, content in files.items()}}.items():
-                    add(name, encrypt(content) if encrypt else content)
-                for number, part in enumerate(checked(parts, description)):
-                    add(_part_name(number, sealer is not None), sealer.encrypt(_nonce(number), part, _bound(described)) if sealer else part)
-                _add(tar, SUMS, "".join(sums).encode())
+            archive.write_tar(file, description, {**contents, "key": key.hex()}, parts, encrypt)
             file.flush()
             os.fsync(file.fileno())
         os.replace(partial, path)
@@ -189,21 +99,18 @@ def write(path: Path, description: Description, contents: Contents, parts: Itera
         partial.unlink(missing_ok=True)
 
 
-def _add(tar: tarfile.TarFile, name: str, content: bytes) -> None:
-    member = tarfile.TarInfo(name)
-    member.size, member.mode = len(content), 0o600
-    tar.addfile(member, io.BytesIO(content))
-
-
 class Archive:
     """An archive that is read. Whatever it returns was checked before."""
 
-    def __init__(self, path: Path, decrypt: Cipher) -> None:
+    def __init__(self, path: Path, decrypt: Cipher, identity: str = "") -> None:
         """Read the small part; raise RefusedValue when it is no archive, or `decrypt` does not know its password.
 
-        decrypt: raises ValueError with a reason where it cannot.
+        decrypt: raises ValueError with a reason where it cannot. identity: the secret key, for an archive that is encrypted with age.
         """
         self.path = path
+        self._decrypted: IO[bytes] | None = age.decrypted(path, identity) if age.is_encrypted(path) else None
+        if self._decrypted:
+            weakref.finalize(self, self._decrypted.close)
         with self._opened() as tar:
             self._sums = self._read_sums(tar)
             self._described = self._read(tar, DESCRIPTION)
@@ -214,7 +121,7 @@ class Archive:
                 )
             secret = self._json(self._small(tar, SECRETS, decrypt))
             files = {name: self._small(tar, FILES + name, decrypt) for name in secret["files"]}
-        if any(_digest(content) != secret["files"][name] for name, content in files.items()):
+        if any(archive.digest(content) != secret["files"][name] for name, content in files.items()):
             raise RefusedValue(f"{path} is damaged: its files are not those that were written")
         self.contents = cast(Contents, {**secret, "files": {name: content.decode() for name, content in files.items()}})
 
@@ -229,8 +136,10 @@ class Archive:
 
     @contextlib.contextmanager
     def _opened(self) -> Iterator[tarfile.TarFile]:
+        if self._decrypted:
+            self._decrypted.seek(0)
         try:
-            with tarfile.open(self.path, "r:") as tar:
+            with tarfile.open(self.path, "r:", self._decrypted) as tar:
                 yield tar
         except FileNotFoundError:
             raise RefusedValue(f"there is no {self.path} on the controller") from None
@@ -257,7 +166,7 @@ class Archive:
 
     def _read(self, tar: tarfile.TarFile, name: str) -> bytes:
         content = self._content(tar, name)
-        if _digest(content) != self._sums.get(name):
+        if archive.digest(content) != self._sums.get(name):
             raise RefusedValue(f"{self.path} is damaged: {name} does not match {SUMS}")
         return content
 
@@ -271,7 +180,7 @@ class Archive:
         sealer = AESGCM(bytes.fromhex(self.contents["key"])) if sealed else None
         with self._opened() as tar:
             for number in range(part_count(self.description)):
-                part = self._read(tar, _part_name(number, sealed))
+                part = self._read(tar, archive.part_name(number, sealed))
                 try:
                     yield sealer.decrypt(_nonce(number), part, _bound(self._described)) if sealer else part
                 except InvalidTag:
@@ -320,7 +229,7 @@ def surplus(directory: Path, cluster: str, keep: int) -> list[Path]:
 
 def written(path: Path, description: Description, size: int, removed: Iterable[Path]) -> list[str]:
     """What a person reads of an archive that was written: size is its own, in bytes."""
-    old = [archive.name for archive in removed]
+    old = [one.name for one in removed]
     how = "encrypted by Ansible's vault" if description["encrypted"] else "NOT encrypted: whoever reads it has the keys of the cluster and all its Secrets"
     # Only the trial counts the keys, and it needs a member on the same host.
     proof = "restored on trial, revision {revision}, {keys} keys" if description["keys"] else "verified by its hash, revision {revision}"

@@ -17,7 +17,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_a
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_conversion import from_pairs, without_v
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.containerd_config import faults as containerd_faults
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.node_marks import canonical_taints, label_faults, taint_faults
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs import security_profile
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs import security_profile, upload_checks
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.document_checks import (
     _encrypted_resources,
     _encryption_keys,
@@ -26,6 +26,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.document_ch
     _firewall_ports,
     _kernel_modules,
     _kubeadm_config,
+    _metrics_networks,
     _socket_path,
     _sysctls,
 )
@@ -72,7 +73,7 @@ SWITCHES = ("measure",)
 # No message shows their values, and no plan holds them. Playbooks pass them to roles as they are written, so they are never converted.
 SECRETS = tuple(
     "statistics_password statistics_certificate proxy_check_certificate files registry_mirrors http_proxy https_proxy encryption_keys "
-    "charts pod_network_values pod_network_chart".split()
+    "charts pod_network_values pod_network_chart snapshot_s3".split()
 )
 
 
@@ -146,6 +147,31 @@ class ClusterInputs(ProxyInputs, ChartInputs, NetworkInputs, SoftwareInputs, Ide
         "mode 0600. They contain only etcd's data. Not set: no scheduled snapshots.",
         check=_calendar,
         example="daily",
+    )
+    snapshot_destination: str = option(
+        "",
+        "Where the control planes upload an encrypted archive of the cluster on `cluster_snapshot_schedule`: `s3://BUCKET/PREFIX`, or a directory on "
+        "mounted storage; see `docs/operations/remote-backups.md`. Not set: no uploads.",
+        check=upload_checks.destination_faults,
+        example="s3://backups/production",
+    )
+    snapshot_destination_keep: int = option(30, "Number of archives to keep at the destination. With 0, none is deleted.", check=upload_checks.keep_faults)
+    snapshot_recipients: list[str] = option(
+        [], "Public age keys for which uploaded archives are encrypted. Any one of their secret keys opens an archive.", check=upload_checks.recipient_faults
+    )
+    snapshot_s3: dict[str, Any] = option(
+        {},
+        "How the bucket is reached: `access_key_id` and `secret_access_key`, or `env_auth`; optionally `endpoint`, `region`, `provider`, `ca`, "
+        "`storage_class` and `server_side_encryption`. Keep the credentials in a vault.",
+        check=upload_checks.s3_faults,
+        example='{region: eu-west-1, access_key_id: "{{ vault_s3_id }}", secret_access_key: "{{ vault_s3_secret }}"}',
+    )
+    metrics_networks: list[str] = option(
+        [],
+        "From where Prometheus may scrape etcd, the controller manager, the scheduler, kube-proxy and the collection's own metrics: IP addresses, CIDRs, "
+        "`pods` and `nodes`; see `docs/operations/monitoring.md`. Not set: no metrics are exposed.",
+        check=_metrics_networks,
+        example="[192.0.2.40]",
     )
     security_profile: str = option(
         "none",

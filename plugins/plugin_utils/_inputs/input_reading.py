@@ -207,6 +207,8 @@ OTHER_WORDS = {
     "kubeadm_config": "apiserver_extra_args api_server_extra_args certificate_validity",
     "kubelet_config": "max_pods kubelet_extra_args kubelet_args",
     "snapshot_directory": "backup_dir backup_directory backup_path",
+    "metrics_networks": "metrics monitoring monitoring_networks metrics_from metrics_sources prometheus",
+    "snapshot_destination": "snapshot_bucket snapshot_url backup_bucket backup_destination",
     "snapshot_schedule": "backup_schedule etcd_backup_schedule",
     "swap": "swap_off disable_swap swap_enabled",
     "node_address": "node_ip host_ip host_address ip address advertise_address",

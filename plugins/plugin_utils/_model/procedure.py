@@ -49,6 +49,8 @@ class ControllerFiles(NamedTuple):
     read: Callable[[str], str]
     """The text of a file; empty where it cannot be read."""
     decrypt: Callable[[bytes], bytes]
+    scratch: str = ""
+    """A private directory that is deleted when the run ends."""
 
 
 @dataclass(frozen=True)

@@ -24,6 +24,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts i
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.machine_condition import Condition
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import Membership
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.upgrade_facts import UpgradeFacts
+from ansible_collections.quorum.kubeadm.plugins.module_utils._uploads.status import Uploads
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import Groups
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import Procedure
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure_run import Run, Verdict, this_run
@@ -119,6 +120,8 @@ class Node(Membership):
     absent_files: NotRequired[list[str]]
     resolved: Resolved | None
     snapshots: ScheduledSnapshots
+    uploads: NotRequired[Uploads]
+    exposes_metrics: NotRequired[bool]
     snapshot: FoundSnapshot | None
     etcd: NotRequired[EtcdFacts]
     etcd_revision: int | None

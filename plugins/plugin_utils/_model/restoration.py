@@ -18,6 +18,8 @@ class Snapshot(TypedDict):
     """What a cluster is restored from."""
 
     path: str
+    url: NotRequired[str]
+    """Where an archive is from."""
     host: str
     """The control plane or dedicated etcd host that has the file; empty for an archive on the controller."""
     keys_host: NotRequired[str]

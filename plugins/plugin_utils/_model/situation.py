@@ -177,6 +177,7 @@ class Situation:
             "etcd_member": host in self.etcd_members,
             "proxy": self.is_proxy(host),
             "proxied": host.control_plane and bool(self.proxies),
+            "monitored": bool(self.inputs.metrics_networks),
         }
         given: dict[int, dict[str, Any]] = {
             ports.ENDPOINT: {"number": self.endpoint_port, "address": self.endpoint_type.proxy_address},

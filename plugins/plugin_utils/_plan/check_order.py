@@ -58,6 +58,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.r
     check_pod_network_hosts,
     check_same_pod_network,
 )
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.upload_checks import check_uploads
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines import machine_checks, new_nodes, package_checks
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines.host_checks import check_names, check_reached, check_systems
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines.installation_checks import check_certificates_dir
@@ -75,6 +76,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation im
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.earlier_runs import check_lease, check_old_endpoint, warn_of_nodes_left
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.registry import refused_words
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.firewall_rules import check_firewall, warn_of_firewalls
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.metrics import warn_of_metrics
 
 # In the order of a message that has several.
 CHECKS: tuple[tuple[Aspect, Check], ...] = (
@@ -118,6 +120,7 @@ CHECKS: tuple[tuple[Aspect, Check], ...] = (
     ("building", check_charts),
     ("building", check_pools),
     ("building", check_firewall),
+    ("building", check_uploads),
     ("building", check_kubeconfig),
     ("building", check_component_configs),
     ("building", check_feature_gates),
@@ -225,6 +228,7 @@ def warnings_of(situation: Situation) -> list[str]:
     warnings += endpoint_checks.warn_of_proxies(situation)
     warnings += _eviction_warnings(situation) if situation.request.procedure.applies_settings else []
     warnings += warn_of_firewalls(situation) if situation.request.procedure.gives_steps else []
+    warnings += warn_of_metrics(situation) if situation.request.procedure.gives_steps else []
     warnings += machine_checks.warnings_of_machines(situation)
     for host in situation.control_planes:
         if host.state == "control_plane" and host.found and not host.found["api_ready"]:

@@ -64,6 +64,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render import (
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.firewall_rules import Place, plan_firewall, plan_places
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.kubeadm_documents import Document
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.kubelet_certificates import kubelet_certificates
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.metrics import plan_metrics
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.minors import MINORS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import cluster_bundle
 
@@ -208,6 +209,7 @@ def _ways(situation: Situation, balancer: Balancer, places: Mapping[str, list[Pl
             "http_proxy": given or node["package_proxy"],
             "packages": node["packages_interrupted"],
             "firewall": inputs.firewall != "none" or bool(node["firewall"]),
+            "metrics": bool(inputs.metrics_networks or node.get("exposes_metrics")),
             "ports": inputs.port_test != "skip" and bool(places.get(host)),
             "balancer": balancer["test"] != "skip" and situation.hosts[host].node,
         }
@@ -252,6 +254,7 @@ def make_plan(request: Request) -> Plan:
     if refusal:
         raise RefusedPlan([refusal], request.procedure)
     has_primary = primary.in_run or not request.procedure.needs_hosts
+    firewall = plan_firewall(situation, {host: proxy["peers"] for host, proxy in proxies.items()} if situation.endpoint_type.floating else {})
     shared = Plan(
         inputs=without_secrets(inputs) | {"calico_version": situation.calico_version or inputs.calico_version, "endpoint_name": situation.endpoint_host},
         endpoint=Endpoint(
@@ -297,7 +300,8 @@ def make_plan(request: Request) -> Plan:
         proxies=proxies,
         proxy_ports=ProxyPorts(monitor=ports.MONITOR, etcd=ports.ETCD_HEALTH, statistics=ports.STATISTICS),
         proxy_timings=situation.proxy_timings,
-        firewall=plan_firewall(situation, {host: proxy["peers"] for host, proxy in proxies.items()} if situation.endpoint_type.floating else {}),
+        firewall=firewall,
+        metrics=plan_metrics(situation, firewall["peers"]),
         places=places,
         vrrp_tests=network_tests.plan_vrrp(situation),
         repository_tests=network_tests.plan_repositories(situation),

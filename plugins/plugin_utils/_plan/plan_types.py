@@ -23,6 +23,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.encryption 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.firewall_rules import Place, PlannedFirewall
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.kubeadm_documents import Document
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.kubelet_certificates import KubeletCertificates
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.metrics import PlannedMetrics
 
 
 class Endpoint(TypedDict):
@@ -241,6 +242,7 @@ class Plan(TypedDict):
     proxy_ports: ProxyPorts
     proxy_timings: ProxyTimings
     firewall: PlannedFirewall
+    metrics: PlannedMetrics
     places: dict[str, list[Place]]
     vrrp_tests: dict[str, network_tests.VrrpTest]
     repository_tests: dict[str, network_tests.RepositoryTest]

@@ -17,7 +17,8 @@ HOST = f"{MARK}host{MARK}"
 
 # Of the plan: what is the same for all hosts, mappings by host, and lists of hosts.
 COMMON = (
-    "backends ca_certificate containerd endpoint firewall.peers http_proxy initialise inputs kubeadm primary proxy_ports proxy_timings restore vrrp"
+    "backends ca_certificate containerd endpoint firewall.peers http_proxy initialise inputs kubeadm metrics.networks primary proxy_ports "
+    "proxy_timings restore vrrp"
 ).split()
 BY_HOST = "etcd_hosts firewall.openings firewall.ssh_ports package_managers".split()
 HOST_LISTS = "reporters unnamed".split()
@@ -63,6 +64,7 @@ def worker_view(plan: Mapping[str, Any], host: str, found: Mapping[str, Any]) ->
         **{path: {HOST: by_host[host]} if host in by_host else {} for path, by_host in _picked(plan, BY_HOST, "plan.").items()},
         **{path: [HOST] if host in hosts else [] for path, hosts in _picked(plan, HOST_LISTS, "plan.").items()},
         "plan.proxies": own_proxy,
+        "plan.metrics.addresses": {HOST: placeholder(node, "address")},
         "ways": plan["ways"].get(host, []),
         **_picked(node, NODE, "node."),
         **{f"node.{name}": placeholder(node, name) for name in IDENTITY},

@@ -18,6 +18,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.change_
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.drill.procedure import DRILL
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.etcd_defragment.procedure import ETCD_DEFRAGMENT
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.guide.procedure import GUIDE
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.monitoring.procedure import MONITORING
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.reboot.procedure import REBOOT
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.reconfigure.procedure import RECONFIGURE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.remove_node.procedure import REMOVE_NODE
@@ -48,6 +49,7 @@ PROCEDURES = {
         SNAPSHOT,
         RESTORE,
         GUIDE,
+        MONITORING,
     )
 }
 

@@ -21,6 +21,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.etcd import 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.kubeadm_documents import node_addresses
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.metrics import metrics_ports
 
 NODES, PODS, CONTROL_PLANES, PROXIES = FIREWALL_PEERS
 SOURCES: dict[Peer, list[str]] = {
@@ -29,7 +30,7 @@ SOURCES: dict[Peer, list[str]] = {
     "every node": [NODES, PODS],
     "proxies": [PROXIES],
     "client": [EVERYBODY],
-    # Only the user knows where that is: cluster_firewall_ports.
+    # Only the user knows where that is: cluster_metrics_networks.
     "monitoring": [],
     # It runs on any node, if there is one.
     "metrics-server": [NODES, PODS],
@@ -97,7 +98,8 @@ def _reached(host: Host, situation: Situation) -> Iterator[Port]:
 
 def _openings(host: Host, situation: Situation, vrrp_peers: Sequence[str]) -> Iterator[Opening]:
     named: dict[Peer, list[str]] = {**SOURCES, "etcd hosts": _addresses(dedicated.hosts(situation), situation) if host.etcd_only else []}
-    for port in _reached(host, situation):
+    named["monitoring"] = situation.inputs.metrics_networks
+    for port in (*_reached(host, situation), *metrics_ports(host, situation)):
         sources = list(dict.fromkeys(source for peer in port.reached_from for source in named[peer]))
         yield Opening(purpose=port.purpose, protocol="tcp", port=str(port.number), sources=[EVERYBODY] if EVERYBODY in sources else sources)
     if vrrp_peers:

@@ -46,3 +46,6 @@ drill_boot_command: []
 drill_block_vrrp_command: []
 drill_pass_vrrp_command: []
 drill_endpoint_second_address: ""
+
+drill_prometheus: ""
+drill_cluster_name: kubernetes

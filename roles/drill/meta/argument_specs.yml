@@ -186,3 +186,12 @@ argument_specs:
         type: list
         elements: str
         default: []
+      drill_prometheus:
+        description: >-
+          The URL of a Prometheus that scrapes the cluster. The first round of each fault then lasts until its alerts are due, and fails if one stays silent.
+        type: str
+        default: ""
+      drill_cluster_name:
+        description: The value of the label cluster on the cluster's targets in that Prometheus.
+        type: str
+        default: kubernetes

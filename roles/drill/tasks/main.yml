@@ -54,7 +54,7 @@
 
     - name: Create credentials for the probes
       quorum.kubeadm.drill_access:
-        seconds: "{{ [86400, 600 + __drill_rounds | length * (drill_recovery + drill_hold + 60)] | min | int }}"
+        seconds: "{{ [86400, 600 + __drill_rounds | length * (drill_recovery + drill_hold + (900 if drill_prometheus else 60))] | min | int }}"
       delegate_to: "{{ __drill_control_planes | first }}"
       become: true
       no_log: true

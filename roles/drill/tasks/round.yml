@@ -15,7 +15,7 @@
         hosts: "{{ __drill_addresses }}"
         readyz: "{{ __drill_scene.readyz }}"
         rate: "{{ drill_rate }}"
-        seconds: "{{ [3600, drill_lead + [drill_hold, __drill_scene.hold] | max + 2 * drill_recovery] | min }}"
+        seconds: "{{ [3600, drill_lead + __drill_hold + 2 * drill_recovery] | min }}"
       delegate_to: "{{ item }}"
       become: true
       loop: "{{ __drill_scene.probes }}"
@@ -30,7 +30,7 @@
         api_servers: "{{ dict(__drill_control_planes | zip(__drill_control_planes | map('extract', drill_nodes, 'address'))) }}"
         lists: "{{ __drill_scene.load.lists }}"
         direct_lists: "{{ __drill_scene.load.direct_lists }}"
-        seconds: "{{ drill_lead + [drill_hold, __drill_scene.hold] | max + 60 }}"
+        seconds: "{{ drill_lead + __drill_hold + 60 }}"
       delegate_to: "{{ __drill_scene.probes | first }}"
       become: true
       when: __drill_scene.load | length > 0
@@ -42,7 +42,7 @@
         break_command: "{{ __drill_scene.break_command }}"
         mend_command: "{{ __drill_scene.mend_command }}"
         lead: "{{ drill_lead }}"
-        hold: "{{ [drill_hold, __drill_scene.hold] | max }}"
+        hold: "{{ __drill_hold }}"
         quiet: "{{ drill_quiet }}"
         returns_first: "{{ __drill_returns }}"
         directory: "{{ __drill_where_directory }}"
@@ -53,7 +53,7 @@
 
     - name: Round | Wait until the target host is reachable
       ansible.builtin.wait_for_connection:
-        delay: "{{ __drill_leaves | ternary((drill_lead + drill_hold + 1) | int, 0) }}"
+        delay: "{{ __drill_leaves | ternary((drill_lead + __drill_hold + 1) | int, 0) }}"
         timeout: "{{ drill_recovery }}"
       delegate_to: "{{ __drill_scene.target }}"
       when: __drill_scene.loses_host
@@ -62,7 +62,7 @@
       quorum.kubeadm.drill_fault:
         state: ended
         lead: "{{ drill_lead }}"
-        hold: "{{ [drill_hold, __drill_scene.hold] | max }}"
+        hold: "{{ __drill_hold }}"
         quiet: "{{ drill_quiet }}"
         directory: "{{ __drill_where_directory }}"
       delegate_to: "{{ item }}"
@@ -103,16 +103,23 @@
       loop: "{{ __drill_scene.probes }}"
       register: __drill_measured
 
+    - name: Round | Wait until the alerts have cleared
+      ansible.builtin.import_tasks: alerts.yml
+      vars:
+        __drill_past_events: "{{ __drill_events }}"
+      when: __drill_problem is not defined
+
     - name: Round | Save the measurements
       quorum.kubeadm.drill_record:
         path: "{{ __drill_directory.path }}/{{ drill_fault }}-{{ '%02d' | format(drill_repeat | int) }}.json"
         fault: "{{ drill_fault }}"
         repeat: "{{ drill_repeat }}"
         scene: "{{ __drill_scene }}"
-        events: "{{ __drill_mended.results[0].events or __drill_broken.results[0].events }}"
+        events: "{{ __drill_events }}"
+        alerts: "{{ __drill_alerts.alerts | default(omit) }}"
         measured: "{{ __drill_measured.results }}"
         load: "{{ __drill_loaded.records | default([]) }}"
-        problem: "{{ __drill_problem | default('') }}"
+        problem: "{{ __drill_problem | default(__drill_alerts.problem) | default('') }}"
 
 - name: Round | Fail if the cluster did not recover
   ansible.builtin.fail:

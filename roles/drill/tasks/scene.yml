@@ -13,3 +13,6 @@
     probe_count: "{{ drill_probe_count }}"
     commands: "{{ __drill_commands }}"
   register: __drill_set
+
+- name: Hosts | Check that Prometheus is ready for the fault
+  ansible.builtin.import_tasks: alerts.yml

@@ -8,20 +8,15 @@ read all of its database beside its work. Without a majority etcd gives no lock;
 
 from __future__ import annotations
 
-import base64
-import contextlib
 import http.client
-import json
 import os
 import ssl
 import sys
 import time
-import urllib.error
-import urllib.request
 from pathlib import Path
-from typing import Any, Callable, Iterator
 
-# Beside this file; it is plugins/module_utils/etcd_snapshot.py of the collection.
+# Beside this file; they are in plugins/module_utils/_etcd of the collection.
+from etcd_lock import asker, turn
 from etcd_snapshot import SnapshotError, fetch, surplus
 
 # kubeadm lets etcd listen on the loopback address of its IP family, too, and makes this certificate for the probes of its pod
@@ -32,56 +27,11 @@ MANIFEST = Path("/etc/kubernetes/manifests/etcd.yaml")
 PKI = "/etc/kubernetes/pki/etcd"
 # The names of the files begin so; those of procedures have other names, and are kept apart.
 PREFIX = "timer-"
-LOCK = "quorum.kubeadm/snapshot"
-# Seconds after which a lock is free whose holder was killed, and for how long a turn is waited for.
-HELD, PATIENCE = 900, 1200
-# Seconds for what etcd answers at once.
-ANSWER = 5
-UNANSWERED = (OSError, ValueError, http.client.HTTPException)
-
-Ask = Callable[[str, "dict[str, Any]", float], Any]
 
 
 def endpoint_of(manifest: str) -> str:
     """Return the loopback URL of the member that has this manifest."""
     return IPV6_ENDPOINT if IPV6_ENDPOINT in manifest else ENDPOINT
-
-
-def asker(context: ssl.SSLContext, endpoint: str) -> Ask:
-    """Return what asks etcd's JSON gateway: a path, what is posted, and for how many seconds the answer is waited for."""
-    opener = urllib.request.build_opener(urllib.request.ProxyHandler({}), urllib.request.HTTPSHandler(context=context))
-
-    def ask(path: str, body: dict[str, Any], seconds: float) -> Any:
-        request = urllib.request.Request(endpoint + path, json.dumps(body).encode(), {"Content-Type": "application/json"})
-        with opener.open(request, timeout=seconds) as answer:
-            return json.load(answer)
-
-    return ask
-
-
-@contextlib.contextmanager
-def turn(ask: Ask) -> Iterator[bool]:
-    """Wait until no other control plane takes a snapshot; yield whether etcd could say so."""
-    lease = None
-    try:
-        granted = ask("/v3/lease/grant", {"TTL": HELD}, ANSWER)
-        lease = granted["ID"]
-    except UNANSWERED as error:
-        print(f"etcd gives no lock ({error}): it has no majority, so nobody waits for it")
-    if lease is None:
-        yield False
-        return
-    # Every snapshot has the lock in it that it was taken under. A cluster that is restored from it has another id, and waits for nobody of the past.
-    name = base64.b64encode(f"{LOCK}/{granted['header']['cluster_id']}".encode()).decode()
-    try:
-        ask("/v3/lock/lock", {"name": name, "lease": lease}, PATIENCE)
-        yield True
-    finally:
-        try:
-            ask("/v3/lease/revoke", {"ID": lease}, ANSWER)
-        # The snapshot is complete all the same. A large one has just kept etcd's disk busy.
-        except UNANSWERED as error:
-            print(f"etcd has not confirmed that the lock is free ({error}): it is after {HELD} seconds at the latest")
 
 
 def metrics(now: float, seconds: float, size: int, kept: int) -> str:

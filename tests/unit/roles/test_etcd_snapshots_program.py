@@ -14,11 +14,12 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd_snapshot, scheduled_snapshots
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd_lock, etcd_snapshot, scheduled_snapshots
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
 
 SOURCE = Path(__file__).parents[3] / "roles" / "etcd_snapshots" / "files" / "etcd_snapshots.py"
-# On a control plane the two files lie side by side.
+# On a control plane the files lie side by side.
+sys.modules["etcd_lock"] = etcd_lock
 sys.modules["etcd_snapshot"] = etcd_snapshot
 SPEC = importlib.util.spec_from_file_location("etcd_snapshots_program", SOURCE)
 assert SPEC is not None and SPEC.loader is not None

@@ -29,7 +29,7 @@ def _check_inputs(situation: Situation) -> Iterator[Problem]:
         yield Problem(TOPOLOGY, f"is {inputs.etcd_topology}, and cluster_kubeadm_config has etcd.external", "write external, or leave that field out")
     elif not external and not topology.ours and "cluster_kubeadm_config" not in situation.refused_inputs:
         yield Problem(TOPOLOGY, "is external, and cluster_kubeadm_config has no etcd.external", f"write its endpoints and certificate files there: see {PAGE}")
-    for name in ("snapshot_schedule", "etcd_election_timeout") if not topology.ours else ():
+    for name in ("snapshot_schedule", "snapshot_destination", "etcd_election_timeout") if not topology.ours else ():
         if getattr(inputs, name):
             yield Problem(f"cluster_{name}", "is set, and someone else operates etcd", "leave it out")
 

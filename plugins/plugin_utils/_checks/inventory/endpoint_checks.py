@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import fields
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import NODE_PORTS, REPORTER, Port
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import EXPORTER, NODE_PORTS, REPORTER, Port
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import as_address
@@ -297,7 +297,8 @@ def _is_strange(listener: Listener, port: Port, host: Host) -> bool:
     if port.process == REPORTER:
         # It too comes before the cluster, and takes the port over from a HAProxy that reports on etcd itself.
         return listener["process"] not in (REPORTER, PROXY)
-    if listener["process"] == BALANCER_TEST:
+    # The exporter gives a component's port up when that stops.
+    if listener["process"] in (BALANCER_TEST, EXPORTER):
         return False
     # On a machine that has nothing of Kubernetes, nobody has business there; of another kubelet, machine_checks knows what to do.
     return listener["process"] != port.process or (host.state == "clean" and not host.in_service and port.process != "kubelet")

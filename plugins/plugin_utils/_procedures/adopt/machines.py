@@ -5,12 +5,20 @@
 
 from __future__ import annotations
 
+import json
 import re
 from collections.abc import Iterator, Sequence
 from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import firewall
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.settings_files import MODULES, SNAPSHOT_SERVICE, SNAPSHOT_TIMER, SYSCTLS
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.settings_files import (
+    METRICS_NETWORKS,
+    MODULES,
+    SNAPSHOT_SERVICE,
+    SNAPSHOT_TIMER,
+    SYSCTLS,
+    UPLOAD_SETTINGS,
+)
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.host_needs import network_modules
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.adopt.facts import INPUTS, Description, Facts, mapping
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.firewall_rules import plan_firewall
@@ -91,6 +99,14 @@ def _snapshots(facts: Facts, description: Description) -> None:
     keep = re.search(r"etcd_snapshots\.py \S+ (\d+)", facts.first_own_text(control_planes, SNAPSHOT_SERVICE))
     if schedule and keep:
         description.set(snapshot_schedule=schedule[1], snapshot_keep=int(keep[1]))
+        for text in [text for host in control_planes if (text := facts.text(host, UPLOAD_SETTINGS))][:1]:
+            uploads = json.loads(text)
+            description.set(
+                snapshot_destination=uploads["destination"],
+                snapshot_destination_keep=uploads["keep"],
+                snapshot_recipients=uploads["recipients"],
+                snapshot_s3={key: value for key, value in uploads["s3"].items() if value},
+            )
 
 
 def describe_swap(facts: Facts, description: Description) -> None:
@@ -105,5 +121,6 @@ def describe(facts: Facts, description: Description) -> None:
     of_network = network_modules(description.situation(facts).inputs)
     for host in description.nodes:
         _kernel(host, of_network, facts, description)
+    description.set(metrics_networks=_lines(facts.first_own_text(description.nodes, METRICS_NETWORKS)))
     _firewall(facts, description)
     _snapshots(facts, description)

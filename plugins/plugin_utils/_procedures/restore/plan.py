@@ -19,6 +19,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure im
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Node, Request
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.restoration import PlannedRestore, Restoration, Snapshot
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore.download import Unavailable, local_archive
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore.restoration import (
     from_archive,
     from_etcd_host,
@@ -102,7 +103,7 @@ def _snapshot(request: Request, controller: ControllerFiles) -> tuple[Snapshot |
     host, path = place(said)
     write = f"write an archive on the controller, or a file on {'an etcd host as etcd1' if request.etcd_hosts else 'a control plane as cp1'}:/path"
     if not said:
-        return None, Problem("-e restore", "is not set", write)
+        return None, Problem("-e restore", "is not set", f"{write}; for an uploaded archive, its URL or newest")
     if not ETCD_TOPOLOGIES[read_inputs(request.variables).cluster.etcd_topology].ours:
         write = "give its operator the snapshot; docs/operations/backup.md says how to take it out of an archive"
         return None, Problem("cluster_etcd_topology", "is external, so someone else restores etcd", write)
@@ -114,7 +115,11 @@ def _snapshot(request: Request, controller: ControllerFiles) -> tuple[Snapshot |
             raise RefusedValue(f"{host} is not in the group etcd")
         if host:
             return from_host(host, request.found[host]["snapshot"] if host in request.groups.control_planes and host in request.found else None), None
-        snapshot = from_archive(controller.locate(path), controller.decrypt)
+        archive = local_archive(path, request, controller)
+        write = "check -e restore_identity, or name an older archive" if archive.identity else write
+        snapshot: Snapshot = {**from_archive(archive.path, controller.decrypt, archive.identity), "url": archive.url}
+    except Unavailable as error:
+        return None, error.problem
     except RefusedValue as error:
         return None, Problem("-e restore", str(error), write)
     if any(values.get("cluster_encryption_keys") or values.get("cluster_encryption_kms_socket") for values in request.variables.values()):

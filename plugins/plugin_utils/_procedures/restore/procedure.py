@@ -8,14 +8,14 @@ from __future__ import annotations
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.membership_checks import check_outside_etcd, check_registered
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.visits.procedure_checks import check_nodes_serve, check_words
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import DISCARD_SETTINGS, TAKEOVER, Procedure
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore import checks, plan, summary
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore import checks, download, plan, summary
 
 RESTORE = Procedure(
     name=plan.NAME,
     playbook="quorum.kubeadm.restore",
     aspects=frozenset({"description", "reached", "machines", "one cluster", "building", "unchanged", "alone", "encrypting"}),
     gives_steps=True,
-    words=("restore", "restore_over", TAKEOVER, DISCARD_SETTINGS),
+    words=("restore", "restore_over", download.IDENTITY, TAKEOVER, DISCARD_SETTINGS),
     checks_after=((check_registered, check_outside_etcd), (check_nodes_serve, check_words), (check_nodes_serve, checks.check_restoration)),
     questions=plan.questions,
     prepare=plan.prepare,

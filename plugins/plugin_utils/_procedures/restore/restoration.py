@@ -20,6 +20,8 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates i
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state import encryption_at_rest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import CA_CERTIFICATE, ETCD_CA
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.shared_keys import SHARED, missing
+from ansible_collections.quorum.kubeadm.plugins.module_utils._uploads.destination import S3
+from ansible_collections.quorum.kubeadm.plugins.module_utils._uploads.names import SUFFIX
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem, RefusedValue
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.snapshot_archive import Archive, Cipher, taken_at
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import runs_pods
@@ -43,9 +45,9 @@ OF_NO_CLUSTER: Mapping[str, Any] = {
 }
 
 
-def from_archive(path: str, decrypt: Cipher) -> Snapshot:
+def from_archive(path: str, decrypt: Cipher, identity: str = "") -> Snapshot:
     """Read an archive and check all of it; raise RefusedValue with the reason why no cluster can be restored from it."""
-    archive = Archive(Path(path), decrypt)
+    archive = Archive(Path(path), decrypt, identity)
     files = archive.contents["files"]
     lacking = missing(files)
     if lacking:
@@ -67,7 +69,7 @@ def from_archive(path: str, decrypt: Cipher) -> Snapshot:
 def place(restore: str) -> tuple[str, str]:
     """Where the file is that the user has named: the host, empty for the controller, and the path there."""
     host, colon, path = restore.partition(":")
-    return (host, path) if colon and path.startswith("/") and "/" not in host else ("", restore)
+    return (host, path) if colon and path.startswith("/") and "/" not in host and not restore.startswith((S3, "http://", "https://")) else ("", restore)
 
 
 def from_host(host: str, found: FoundSnapshot | None) -> Snapshot:
@@ -119,6 +121,8 @@ def lacking_keys(snapshot: Snapshot, described: Mapping[str, str]) -> Problem | 
             continue
         lacking = [name for kind, name, secret in _keys(text) if (kind, name, secret) not in set(_keys(described.get(path, "")))]
         archived = f"`tar -xf {snapshot['path']} files{path}` and `ansible-vault view files{path}` show the file as it was"
+        if snapshot["path"].endswith(SUFFIX):
+            archived = f"`age --decrypt --identity KEY ARCHIVE | tar -xO files{path}` shows the file as it was"
         if path not in described:
             return Problem("cluster_files", f"lacks {path}, by which Secrets in the snapshot are encrypted", f"write it there; {archived}")
         if lacking:

@@ -23,7 +23,8 @@ def summary(situation: Situation) -> list[str]:
         (kept, f"{verb(kept, 'stops', 'stop')} first; what {verb(kept, 'it has', 'they have')} is kept in {KEPT}"),
         (["lost"], lost(restored.snapshot, situation.request.now)),
     ]
-    heading = f"Plan: restore the cluster {inputs.name} (Kubernetes {inputs.kubernetes_version}) from {restored.snapshot['path']}."
+    source = restored.snapshot.get("url", restored.snapshot["path"])
+    heading = f"Plan: restore the cluster {inputs.name} (Kubernetes {inputs.kubernetes_version}) from {source}."
     return site_summary(situation, "restores the snapshot", heading, rows)
 
 

@@ -1,0 +1,75 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The files of a program that runs on a host without Ansible."""
+
+from __future__ import annotations
+
+import ast
+from collections.abc import Iterator
+from pathlib import Path, PurePosixPath
+from typing import Any
+
+from ansible.plugins.lookup import LookupBase
+
+DOCUMENTATION = r"""
+name: host_program
+short_description: List the files of one of the collection's services
+version_added: 0.12.0
+author: Quorum contributors (@quorum)
+description:
+  - Returns an executable that calls C(main) of a Python module in the collection's C(module_utils), and the modules that it imports. So services share
+    their code with Ansible modules.
+  - For the collection's own roles.
+options:
+  _terms:
+    description: The dotted name of the module below C(module_utils), and the path of the executable, which needs a directory of its own.
+    type: list
+    elements: str
+    required: true
+"""
+
+EXAMPLES = r"""
+- name: Install the exporter
+  quorum.kubeadm.config_files:
+    files: "{{ query('quorum.kubeadm.host_program', '_metrics.exporter', '/usr/local/libexec/quorum-kubeadm/metrics/quorum-metrics') }}"
+"""
+
+RETURN = r"""
+_raw:
+  description: The files, as M(quorum.kubeadm.config_files) takes them.
+  type: list
+  elements: dict
+"""
+
+PACKAGE = "ansible_collections.quorum.kubeadm.plugins.module_utils."
+SOURCES = Path(__file__).resolve().parents[1] / "module_utils"
+# -S: nothing that is installed on the host takes the place of these modules.
+EXECUTABLE = "#!/usr/bin/python3 -BS\nimport sys\n\nfrom {module} import main\n\nmain(*sys.argv[1:])\n"
+
+
+def _file(module: str) -> str:
+    return f"{module.replace('.', '/')}.py"
+
+
+def _imported(source: str) -> Iterator[str]:
+    for statement in ast.parse(source).body:
+        if isinstance(statement, ast.ImportFrom) and (statement.module or "").startswith(PACKAGE):
+            name = str(statement.module).removeprefix(PACKAGE)
+            yield from [name] if (SOURCES / _file(name)).exists() else (f"{name}.{alias.name}" for alias in statement.names)
+
+
+def program_files(module: str, executable: str) -> list[dict[str, str]]:
+    sources: dict[str, str] = {}
+    unread = {module}
+    while unread:
+        name = unread.pop()
+        sources[name] = (SOURCES / _file(name)).read_text(encoding="utf-8")
+        unread |= set(_imported(sources[name])) - set(sources)
+    files = [{"path": str(PurePosixPath(executable).parent / _file(PACKAGE + name)), "content": sources[name]} for name in sorted(sources)]
+    return [*files, {"path": executable, "content": EXECUTABLE.format(module=PACKAGE + module), "mode": "0755"}]
+
+
+class LookupModule(LookupBase):  # type: ignore[misc]  # the base class is untyped
+    def run(self, terms: list[str], variables: dict[str, Any] | None = None, **kwargs: Any) -> list[dict[str, str]]:
+        return program_files(*terms)

@@ -1,0 +1,43 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The names of uploaded archives. They contain a part of the CA's hash, so that a new cluster of the same name never deletes the old one's archives."""
+
+from __future__ import annotations
+
+import re
+from datetime import datetime, timezone
+from typing import Iterable, NamedTuple
+
+SUFFIX = ".tar.age"
+TIME = "%Y%m%dT%H%M%SZ"
+
+
+class ArchiveName(NamedTuple):
+    taken: datetime
+    cluster: str
+    ca: str
+
+    def __str__(self) -> str:
+        return f"{self.cluster}-{self.ca}-{self.taken.strftime(TIME)}{SUFFIX}"
+
+
+def short_hash(ca_hash: str) -> str:
+    return ca_hash.rpartition(":")[2][:12]
+
+
+def archives(files: Iterable[str]) -> list[ArchiveName]:
+    """Return the archives among the names of files, the oldest first."""
+    found = []
+    for match in filter(None, (re.fullmatch(rf"([^/]+)-([0-9a-f]{{12}})-(\d{{8}}T\d{{6}}Z){re.escape(SUFFIX)}", name) for name in files)):
+        try:
+            found.append(ArchiveName(datetime.strptime(match[3], TIME).replace(tzinfo=timezone.utc), match[1], match[2]))
+        except ValueError:
+            continue
+    return sorted(found)
+
+
+def surplus(earlier: Iterable[ArchiveName], uploaded: ArchiveName, keep: int) -> list[ArchiveName]:
+    """Return what is deleted after an upload; nothing if `keep` is 0. Archives with a later time, as after a wrong clock, stay and do not count."""
+    older = sorted((one for one in earlier if one._replace(taken=uploaded.taken) == uploaded and one < uploaded), reverse=True)
+    return older[keep - 1 :] if keep else []

@@ -1,0 +1,79 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The result of a control plane's last upload, for `verify` and the metrics."""
+
+from __future__ import annotations
+
+import contextlib
+import fcntl
+import json
+import shutil
+from pathlib import Path
+from typing import Any, Iterator, Optional, TypedDict
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import SEARCH_PATH, Runner
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.scheduled_snapshots import next_due
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state import kept_files
+
+TIMER = "quorum-snapshot-uploads.timer"
+DIRECTORY = "var/lib/quorum-kubeadm/snapshot-uploads"
+STATUS, RUNNING = f"{DIRECTORY}/status.json", f"{DIRECTORY}/running"
+INTERRUPTED = "the upload was interrupted"
+
+
+class Uploads(TypedDict):
+    """Times are in UTC, ISO 8601."""
+
+    installed: bool
+    scheduled: bool
+    """Whether the timer runs."""
+    programs: list[str]
+    """Those of age and rclone that the host has."""
+    last: Optional[str]
+    """When the newest archive was taken that this host has uploaded, or found in place of its own."""
+    url: Optional[str]
+    due: Optional[str]
+    problem: str
+    """Why the last attempt failed."""
+
+
+def _is_running(root: Path) -> bool:
+    with (root / RUNNING).open("rb") as lock:
+        try:
+            fcntl.flock(lock, fcntl.LOCK_SH | fcntl.LOCK_NB)
+        except BlockingIOError:
+            return True
+    return False
+
+
+def _read(root: Path) -> dict[str, Any]:
+    try:
+        status: dict[str, Any] = json.loads((root / STATUS).read_bytes())
+        return {**status, "problem": INTERRUPTED} if status["unfinished"] and not _is_running(root) else status
+    except (FileNotFoundError, ValueError):
+        return {}
+
+
+@contextlib.contextmanager
+def attempt(root: Path) -> Iterator[dict[str, Any]]:
+    """Yield the status, which is stored when the block ends. A process that is killed or crashes in it counts as interrupted."""
+    status = _read(root)
+    with (root / RUNNING).open("wb") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        kept_files.write(root / STATUS, json.dumps({**status, "unfinished": True}).encode(), 0o600)
+        yield status
+        kept_files.write(root / STATUS, json.dumps({**status, "unfinished": False}).encode(), 0o600)
+
+
+def read_uploads(runner: Runner, root: Path) -> Uploads:
+    timer, status = root / "etc/systemd/system" / TIMER, _read(root)
+    return Uploads(
+        installed=timer.exists() or (root / DIRECTORY).exists(),
+        scheduled=timer.exists() and runner(["systemctl", "is-active", TIMER]).rc == 0,
+        programs=[name for name in ("age", "rclone") if any(shutil.which(str(root / path[1:] / name)) for path in SEARCH_PATH.split(":"))],
+        last=status.get("last"),
+        url=status.get("url"),
+        due=next_due(timer, status.get("last"), runner) if timer.exists() else None,
+        problem=status.get("problem", ""),
+    )

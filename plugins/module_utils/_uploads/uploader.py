@@ -1,0 +1,149 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The service of the role snapshot_uploads: archive the cluster, encrypt the archive, and upload it.
+
+All control planes start at the same time and take turns. The first uploads; the others find its archive, or try themselves if it has failed. Local snapshots
+have a service of their own, so nothing that goes wrong here affects them.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import logging
+import shutil
+import signal
+import socket
+import ssl
+import subprocess
+from datetime import datetime, timedelta, timezone
+from pathlib import Path
+from typing import IO, Any, Callable, Iterator, Mapping, Sequence, cast
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import FAILURES
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.file_parts import PART, read_part
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_reading import cluster
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import archive, etcd, etcd_lock, etcd_snapshot, external
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import wait_ready
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl, read_control_plane
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import RESTART, KubectlError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state import shared_keys
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import read_external
+from ansible_collections.quorum.kubeadm.plugins.module_utils._uploads import status
+from ansible_collections.quorum.kubeadm.plugins.module_utils._uploads.destination import Destination, Directory, destination_at
+from ansible_collections.quorum.kubeadm.plugins.module_utils._uploads.names import ArchiveName, archives, short_hash, surplus
+
+ROOT = Path("/")
+LOCK = "quorum.kubeadm/upload"
+# By how much the timers and clocks of control planes may differ. If they differ by more, there is a second archive.
+TOLERANCE = timedelta(seconds=10)
+PROBLEMS = (*FAILURES, Refused, NoControlPlane, KubectlError, etcd.EtcdError, etcd_snapshot.SnapshotError)
+
+
+def _now() -> datetime:
+    return datetime.now(timezone.utc).replace(microsecond=0)
+
+
+def checked_destination(settings: Mapping[str, Any], root: Path) -> Destination:
+    """A directory whose mount is missing would take the archives silently, onto the disk whose loss they are for."""
+    destination = destination_at(settings["destination"], settings["s3"], settings["proxy"])
+    if isinstance(destination, Directory):
+        # Listing it triggers an automount.
+        destination.names()
+        if destination.path.stat().st_dev in (root.stat().st_dev, (root / status.DIRECTORY).stat().st_dev):
+            raise Refused(f"{destination.path} is on this host's own file system: mount the storage there")
+    return destination
+
+
+@contextlib.contextmanager
+def encrypting(path: Path, recipients: Sequence[str]) -> Iterator[IO[bytes]]:
+    """Yield a pipe whose content age writes to a file."""
+    command = ["age", *(f"--recipient={recipient}" for recipient in recipients), f"--output={path}"]
+    with subprocess.Popen(command, stdin=subprocess.PIPE, stderr=subprocess.PIPE) as age:
+        with contextlib.suppress(BrokenPipeError):
+            yield cast("IO[bytes]", age.stdin)
+        _output, error = age.communicate()
+    if age.returncode:
+        raise Refused(error.decode(errors="replace").partition("\n")[0] or f"age ended with status {age.returncode}")
+
+
+def _healthy_member(root: Path) -> tuple[ssl.SSLContext, str]:
+    """The old data of a member that has lost the others must not become the newest archive."""
+    elsewhere = read_external(root)
+    context, urls = (external.client(elsewhere, root), elsewhere["endpoints"]) if elsewhere else (etcd.client(root), etcd.local_endpoints(root))
+    return context, etcd.first_healthy(etcd.asker_with(context, 15), urls)
+
+
+def _write_archive(path: Path, recipients: Sequence[str], ca_hash: str, root: Path) -> ArchiveName:
+    database = path.with_name("etcd.db")
+    context, url = _healthy_member(root)
+    with etcd_lock.turn(etcd_lock.asker(context, url)):
+        taken = _now()
+        written = etcd_snapshot.fetch(url, database, context, copies=2)
+    contents = archive.Contents(files=shared_keys.read(root), cluster=dict(cluster(local_kubectl(Deadline(RESTART), root), root)), key="")
+    if missing := shared_keys.missing(contents["files"]):
+        raise Refused(f"this control plane has no {', '.join(missing)}, without which the cluster cannot be restored")
+    snapshot = {"taken": taken.strftime(archive.TIME), "revision": etcd_snapshot.revision(database), "size": database.stat().st_size, "sha256": written.sha256}
+    description = archive.describe({**snapshot, "keys": None}, contents["cluster"], socket.gethostname(), ca_hash, PART, encrypted=False)
+    with encrypting(path, recipients) as pipe:
+        archive.write_tar(pipe, description, contents, (read_part(database, number) for number in range(archive.part_count(description))))
+    database.unlink()
+    return ArchiveName(taken, description["cluster"], short_hash(ca_hash))
+
+
+def store(destination: Destination, ca: str, began: datetime, keep: int, file: Path, write: Callable[[], ArchiveName]) -> tuple[ArchiveName, str]:
+    """Upload the file that `write` makes, unless another control plane has uploaded since `began`. Return the archive, and why old ones were not deleted."""
+    earlier = archives(destination.names())
+    for name in earlier:
+        if name.ca == ca and began - TOLERANCE <= name.taken <= _now() + TOLERANCE:
+            logging.info("%s has just been uploaded", name)
+            return name, ""
+    name = write()
+    destination.put(file, str(name))
+    logging.info("uploaded %s, %.1f MiB", name, file.stat().st_size / 2**20)
+    try:
+        for old in surplus(earlier, name, keep):
+            destination.delete(str(old))
+            logging.info("deleted %s", old)
+    except OSError as error:
+        return name, f"the archive was uploaded, but old ones were not deleted: {error}"
+    return name, ""
+
+
+def upload(settings: Mapping[str, Any], root: Path) -> dict[str, str]:
+    """Return what changes in the status."""
+    began, own, destination = _now(), read_control_plane(root), checked_destination(settings, root)
+    # After a boot, or during an upgrade.
+    if problem := wait_ready(root, own.api_server, RESTART):
+        raise Refused(problem)
+    file = root / status.DIRECTORY / "staging/archive"
+    shutil.rmtree(file.parent, ignore_errors=True)
+    with etcd_lock.turn(etcd_lock.asker(*_healthy_member(root)), LOCK):
+        name, problem = store(
+            destination, short_hash(own.ca_hash), began, settings["keep"], file, lambda: _write_archive(file, settings["recipients"], own.ca_hash, root)
+        )
+    return {"last": name.taken.strftime(archive.TIME), "url": f"{settings['destination'].rstrip('/')}/{name}", "problem": problem}
+
+
+def main(action: str, settings_file: str) -> None:
+    """`action` is `upload`, or `test` to list the destination only."""
+    logging.basicConfig(format="%(message)s", level=logging.INFO)
+    settings = json.loads(Path(settings_file).read_bytes())
+    if action == "test":
+        try:
+            checked_destination(settings, ROOT).names()
+        except PROBLEMS as error:
+            raise SystemExit(str(error)) from None
+        return
+    # So that a service which is stopped releases its locks.
+    signal.signal(signal.SIGTERM, signal.default_int_handler)
+    with status.attempt(ROOT) as result:
+        try:
+            result.update(upload(settings, ROOT))
+        except (*PROBLEMS, KeyboardInterrupt) as error:
+            result.update(problem=str(error) or status.INTERRUPTED)
+    if result["problem"]:
+        raise SystemExit(result["problem"])

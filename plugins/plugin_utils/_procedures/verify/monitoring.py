@@ -1,0 +1,40 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The checks of uploaded archives and of the metrics exporter."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from datetime import datetime, timedelta
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import EXPORTER, METRICS
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import Check, Evidence, _judge, _listed, _together
+
+# As in the alert QuorumSnapshotTooOld.
+OVERDUE = timedelta(hours=1)
+RETRY = "`systemctl start quorum-snapshot-uploads` on a control plane"
+
+
+def _uploads(evidence: Evidence) -> Iterator[Check]:
+    if not evidence.plan["inputs"].get("snapshot_destination"):
+        return
+    found = {host: evidence.found[host]["uploads"] for host in evidence.planned(control_plane=True) if host in evidence.found}
+    problems = _together((host, "the timer does not run: run quorum.kubeadm.site") for host, one in found.items() if not one["scheduled"])
+    problems += _together((host, f"the last upload failed: {one['problem']}") for host, one in found.items() if one["problem"])
+    due = max((one["due"] for one in found.values() if one["due"]), default=None)
+    if due and evidence.now - datetime.fromisoformat(due) > OVERDUE:
+        problems.append(f"the archive that was due at {due} is missing")
+    _taken, newest = max(((one["last"], one["url"]) for one in found.values() if one["last"]), default=("", ""))
+    state = f"the newest is {newest}" if newest else "none has been uploaded yet"
+    advice = f"{state}; {RETRY} uploads one now"
+    judged = _judge("Archives are uploaded on schedule", [*problems, advice] if problems else [], state if newest else advice)
+    yield judged._replace(warning=not (problems or newest))
+
+
+def _metrics(evidence: Evidence) -> Iterator[Check]:
+    networks = evidence.plan["inputs"].get("metrics_networks")
+    if networks:
+        idle = [host for host, found in evidence.found.items() if all((one["port"], one["process"]) != (METRICS, EXPORTER) for one in found["listening"])]
+        problems = _together((host, "the exporter does not run: run quorum.kubeadm.site, or see `journalctl -u quorum-metrics`") for host in idle)
+        yield _judge("Metrics are exposed", problems, f"to {_listed(networks)}")
