@@ -70,6 +70,7 @@ def test_an_existing_cluster_is_scraped_without_a_restart(cluster):
         return [one.pid for one in CP1.processes() if one.program.startswith(("kube-", "etcd"))]
 
     before = components()
+    assert len(before) == 5
     cluster.inventory.describe(OLDER)
     cluster.run("site", "--check", "--diff")
     cluster.run("site")
@@ -226,8 +227,10 @@ def test_the_cluster_comes_back_from_the_bucket_behind_a_firewall(scraped, vault
     assert_no_credential(run.output)
     assert client.get("secret", name)["data"] == {"word": "c3Vydml2ZXM="}
     assert client.stored_secrets()[f"default/{name}"].startswith(b"k8s:enc:secretbox:")
+    before = set(archives())
     CP2.run("systemctl", "start", UPLOADS)
-    assert archives()[0] == newest
+    # It might be a copy, so it deletes nothing of the cluster that it was restored from.
+    assert before < set(archives())
     assert_converged(scraped, NODES)
     services.wait_for_targets()
     assert {port: answer(port) for port in PORTS} == dict.fromkeys(PORTS, "dropped")

@@ -11,12 +11,13 @@ import http.client
 import json
 import ssl
 import sys
+import threading
 import urllib.request
 from typing import Any, Callable, Iterator
 
 LOCK = "quorum.kubeadm/snapshot"
 # Seconds after which a lock is free whose holder was killed, and for how long a turn is waited for.
-HELD, PATIENCE = 900, 1200
+HELD, PATIENCE = 60, 1200
 # Seconds for what etcd answers at once.
 ANSWER = 5
 UNANSWERED = (OSError, ValueError, http.client.HTTPException)
@@ -36,8 +37,14 @@ def asker(context: ssl.SSLContext, endpoint: str) -> Ask:
     return ask
 
 
+def _renew(ask: Ask, lease: str, done: threading.Event) -> None:
+    while not done.wait(HELD / 4):
+        with contextlib.suppress(*UNANSWERED):
+            ask("/v3/lease/keepalive", {"ID": lease}, ANSWER)
+
+
 @contextlib.contextmanager
-def turn(ask: Ask, lock: str = LOCK) -> Iterator[bool]:
+def turn(ask: Ask, lock: str = LOCK, patience: float = PATIENCE) -> Iterator[bool]:
     """Wait until no other control plane has the lock; yield whether etcd could say so."""
     lease = None
     try:
@@ -50,10 +57,13 @@ def turn(ask: Ask, lock: str = LOCK) -> Iterator[bool]:
         return
     # Every snapshot has the lock in it that it was taken under. A cluster that is restored from it has another id, and waits for nobody of the past.
     name = base64.b64encode(f"{lock}/{granted['header']['cluster_id']}".encode()).decode()
+    done = threading.Event()
+    threading.Thread(target=_renew, args=(ask, lease, done), daemon=True).start()
     try:
-        ask("/v3/lock/lock", {"name": name, "lease": lease}, PATIENCE)
+        ask("/v3/lock/lock", {"name": name, "lease": lease}, patience)
         yield True
     finally:
+        done.set()
         try:
             ask("/v3/lease/revoke", {"ID": lease}, ANSWER)
         # The snapshot is complete all the same. A large one has just kept etcd's disk busy.

@@ -26,6 +26,8 @@ RCLONE_OPTIONS = ("endpoint", "region", "provider", *CREDENTIALS, "env_auth", "s
 class Directory:
     """All methods raise OSError."""
 
+    PROGRAMS = ()
+
     def __init__(self, path: Path) -> None:
         self.path = path
 
@@ -56,6 +58,8 @@ class Directory:
 
 class Bucket:
     """rclone gets its settings in the environment, which other users cannot read. All methods raise OSError."""
+
+    PROGRAMS = ("rclone",)
 
     def __init__(self, url: str, settings: Mapping[str, Any], proxy: Mapping[str, str]) -> None:
         self._url, self._ca = url.rstrip("/"), settings.get("ca") or ""

@@ -1,7 +1,11 @@
 # Copyright: Quorum contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The names of uploaded archives. They contain a part of the CA's hash, so that a new cluster of the same name never deletes the old one's archives."""
+"""The names of uploaded archives.
+
+They contain parts of the CA's hash and of etcd's cluster ID, which a restore changes. So neither a new cluster of the same name nor a restored copy deletes
+or replaces the archives of the original.
+"""
 
 from __future__ import annotations
 
@@ -17,21 +21,26 @@ class ArchiveName(NamedTuple):
     taken: datetime
     cluster: str
     ca: str
+    etcd: str
 
     def __str__(self) -> str:
-        return f"{self.cluster}-{self.ca}-{self.taken.strftime(TIME)}{SUFFIX}"
+        return f"{self.cluster}-{self.ca}-{self.etcd}-{self.taken.strftime(TIME)}{SUFFIX}"
 
 
 def short_hash(ca_hash: str) -> str:
-    return ca_hash.rpartition(":")[2][:12]
+    return ca_hash.rpartition(":")[2][:8]
+
+
+def short_id(cluster_id: str) -> str:
+    return f"{int(cluster_id):016x}"[:8]
 
 
 def archives(files: Iterable[str]) -> list[ArchiveName]:
     """Return the archives among the names of files, the oldest first."""
     found = []
-    for match in filter(None, (re.fullmatch(rf"([^/]+)-([0-9a-f]{{12}})-(\d{{8}}T\d{{6}}Z){re.escape(SUFFIX)}", name) for name in files)):
+    for match in filter(None, (re.fullmatch(rf"([^/]+)-([0-9a-f]{{8}})-([0-9a-f]{{8}})-(\d{{8}}T\d{{6}}Z){re.escape(SUFFIX)}", name) for name in files)):
         try:
-            found.append(ArchiveName(datetime.strptime(match[3], TIME).replace(tzinfo=timezone.utc), match[1], match[2]))
+            found.append(ArchiveName(datetime.strptime(match[4], TIME).replace(tzinfo=timezone.utc), *match.group(1, 2, 3)))
         except ValueError:
             continue
     return sorted(found)

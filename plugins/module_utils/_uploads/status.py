@@ -15,9 +15,11 @@ from typing import Any, Iterator, Optional, TypedDict
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import SEARCH_PATH, Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.scheduled_snapshots import next_due
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state import kept_files
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.settings_files import UPLOAD_SETTINGS
 
 TIMER = "quorum-snapshot-uploads.timer"
-DIRECTORY = "var/lib/quorum-kubeadm/snapshot-uploads"
+SETTINGS = UPLOAD_SETTINGS.lstrip("/")
+DIRECTORY = SETTINGS.rpartition("/")[0]
 STATUS, RUNNING = f"{DIRECTORY}/status.json", f"{DIRECTORY}/running"
 INTERRUPTED = "the upload was interrupted"
 
@@ -50,8 +52,11 @@ def _is_running(root: Path) -> bool:
 def _read(root: Path) -> dict[str, Any]:
     try:
         status: dict[str, Any] = json.loads((root / STATUS).read_bytes())
+        destination = json.loads((root / SETTINGS).read_bytes())["destination"].rstrip("/")
+        if (status.get("url") or "").rpartition("/")[0] != destination:
+            status.update(last=None, url=None)
         return {**status, "problem": INTERRUPTED} if status["unfinished"] and not _is_running(root) else status
-    except (FileNotFoundError, ValueError):
+    except (FileNotFoundError, KeyError, ValueError):
         return {}
 
 

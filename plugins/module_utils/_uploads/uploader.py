@@ -21,6 +21,7 @@ from datetime import datetime, timedelta, timezone
 from pathlib import Path
 from typing import IO, Any, Callable, Iterator, Mapping, Sequence, cast
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import SEARCH_PATH
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import FAILURES
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.file_parts import PART, read_part
@@ -33,13 +34,15 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl impor
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state import shared_keys
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import read_external
 from ansible_collections.quorum.kubeadm.plugins.module_utils._uploads import status
-from ansible_collections.quorum.kubeadm.plugins.module_utils._uploads.destination import Destination, Directory, destination_at
-from ansible_collections.quorum.kubeadm.plugins.module_utils._uploads.names import ArchiveName, archives, short_hash, surplus
+from ansible_collections.quorum.kubeadm.plugins.module_utils._uploads.destination import TRANSFER, Destination, Directory, destination_at
+from ansible_collections.quorum.kubeadm.plugins.module_utils._uploads.names import ArchiveName, archives, short_hash, short_id, surplus
 
 ROOT = Path("/")
 LOCK = "quorum.kubeadm/upload"
 # By how much the timers and clocks of control planes may differ. If they differ by more, there is a second archive.
 TOLERANCE = timedelta(seconds=10)
+# Seconds.
+ETCD_ANSWER = 15
 PROBLEMS = (*FAILURES, Refused, NoControlPlane, KubectlError, etcd.EtcdError, etcd_snapshot.SnapshotError)
 
 
@@ -50,6 +53,8 @@ def _now() -> datetime:
 def checked_destination(settings: Mapping[str, Any], root: Path) -> Destination:
     """A directory whose mount is missing would take the archives silently, onto the disk whose loss they are for."""
     destination = destination_at(settings["destination"], settings["s3"], settings["proxy"])
+    if missing := [name for name in ("age", *destination.PROGRAMS) if not shutil.which(name, path=SEARCH_PATH)]:
+        raise Refused(f"{' and '.join(missing)} could not be installed: make the packages available (on EL, enable EPEL), and run quorum.kubeadm.site")
     if isinstance(destination, Directory):
         # Listing it triggers an automount.
         destination.names()
@@ -74,34 +79,38 @@ def _healthy_member(root: Path) -> tuple[ssl.SSLContext, str]:
     """The old data of a member that has lost the others must not become the newest archive."""
     elsewhere = read_external(root)
     context, urls = (external.client(elsewhere, root), elsewhere["endpoints"]) if elsewhere else (etcd.client(root), etcd.local_endpoints(root))
-    return context, etcd.first_healthy(etcd.asker_with(context, 15), urls)
+    return context, etcd.first_healthy(etcd.asker_with(context, ETCD_ANSWER), urls)
 
 
-def _write_archive(path: Path, recipients: Sequence[str], ca_hash: str, root: Path) -> ArchiveName:
+def _write_archive(path: Path, recipients: Sequence[str], ca_hash: str, root: Path) -> archive.Description:
     database = path.with_name("etcd.db")
     context, url = _healthy_member(root)
     with etcd_lock.turn(etcd_lock.asker(context, url)):
         taken = _now()
         written = etcd_snapshot.fetch(url, database, context, copies=2)
     contents = archive.Contents(files=shared_keys.read(root), cluster=dict(cluster(local_kubectl(Deadline(RESTART), root), root)), key="")
-    if missing := shared_keys.missing(contents["files"]):
-        raise Refused(f"this control plane has no {', '.join(missing)}, without which the cluster cannot be restored")
     snapshot = {"taken": taken.strftime(archive.TIME), "revision": etcd_snapshot.revision(database), "size": database.stat().st_size, "sha256": written.sha256}
     description = archive.describe({**snapshot, "keys": None}, contents["cluster"], socket.gethostname(), ca_hash, PART, encrypted=False)
     with encrypting(path, recipients) as pipe:
         archive.write_tar(pipe, description, contents, (read_part(database, number) for number in range(archive.part_count(description))))
     database.unlink()
-    return ArchiveName(taken, description["cluster"], short_hash(ca_hash))
+    return description
 
 
-def store(destination: Destination, ca: str, began: datetime, keep: int, file: Path, write: Callable[[], ArchiveName]) -> tuple[ArchiveName, str]:
-    """Upload the file that `write` makes, unless another control plane has uploaded since `began`. Return the archive, and why old ones were not deleted."""
+def store(
+    destination: Destination, ids: tuple[str, str], began: datetime, keep: int, file: Path, write: Callable[[], archive.Description]
+) -> tuple[ArchiveName, str]:
+    """Upload the file that `write` makes, unless another control plane has uploaded since `began`. Return the archive, and why old ones were not deleted.
+
+    ids: of the CA and of etcd, as names have them.
+    """
     earlier = archives(destination.names())
     for name in earlier:
-        if name.ca == ca and began - TOLERANCE <= name.taken <= _now() + TOLERANCE:
+        if (name.ca, name.etcd) == ids and began - TOLERANCE <= name.taken <= _now() + TOLERANCE:
             logging.info("%s has just been uploaded", name)
             return name, ""
-    name = write()
+    description = write()
+    name = ArchiveName(archive.taken_at(description), description["cluster"], *ids)
     destination.put(file, str(name))
     logging.info("uploaded %s, %.1f MiB", name, file.stat().st_size / 2**20)
     try:
@@ -116,22 +125,24 @@ def store(destination: Destination, ca: str, began: datetime, keep: int, file: P
 def upload(settings: Mapping[str, Any], root: Path) -> dict[str, str]:
     """Return what changes in the status."""
     began, own, destination = _now(), read_control_plane(root), checked_destination(settings, root)
+    if missing := shared_keys.missing(shared_keys.read(root)):
+        raise Refused(f"this control plane has no {', '.join(missing)}, without which the cluster cannot be restored")
     # After a boot, or during an upgrade.
     if problem := wait_ready(root, own.api_server, RESTART):
         raise Refused(problem)
     file = root / status.DIRECTORY / "staging/archive"
     shutil.rmtree(file.parent, ignore_errors=True)
-    with etcd_lock.turn(etcd_lock.asker(*_healthy_member(root)), LOCK):
-        name, problem = store(
-            destination, short_hash(own.ca_hash), began, settings["keep"], file, lambda: _write_archive(file, settings["recipients"], own.ca_hash, root)
-        )
+    ask = etcd_lock.asker(*_healthy_member(root))
+    ids = short_hash(own.ca_hash), short_id(ask("/v3/maintenance/status", {}, ETCD_ANSWER)["header"]["cluster_id"])
+    with etcd_lock.turn(ask, LOCK, etcd_lock.PATIENCE + TRANSFER):
+        name, problem = store(destination, ids, began, settings["keep"], file, lambda: _write_archive(file, settings["recipients"], own.ca_hash, root))
     return {"last": name.taken.strftime(archive.TIME), "url": f"{settings['destination'].rstrip('/')}/{name}", "problem": problem}
 
 
-def main(action: str, settings_file: str) -> None:
+def main(action: str) -> None:
     """`action` is `upload`, or `test` to list the destination only."""
     logging.basicConfig(format="%(message)s", level=logging.INFO)
-    settings = json.loads(Path(settings_file).read_bytes())
+    settings = json.loads((ROOT / status.SETTINGS).read_bytes())
     if action == "test":
         try:
             checked_destination(settings, ROOT).names()

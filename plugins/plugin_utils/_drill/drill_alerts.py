@@ -19,7 +19,7 @@ HOST, PROXY, BACKEND, NOT_READY = "QuorumHostDown", "QuorumProxyDown", "QuorumPr
 MEMBER, AT_RISK, NO_LEADER, API_DOWN = "QuorumEtcdMemberDown", "QuorumEtcdQuorumAtRisk", "QuorumEtcdNoLeader", "QuorumAPIDown"
 DUPLICATED, SLOW_DISK = "QuorumVirtualIPDuplicated", "QuorumEtcdSlowDisk"
 # A round begins and ends without these. A slow disk may be the normal state.
-OF_FAULTS = frozenset({HOST, PROXY, BACKEND, NOT_READY, MEMBER, AT_RISK, NO_LEADER, API_DOWN, DUPLICATED, "QuorumVirtualIPMissing"})
+OF_FAULTS = frozenset({HOST, PROXY, BACKEND, NOT_READY, MEMBER, AT_RISK, NO_LEADER, API_DOWN, DUPLICATED, "QuorumVirtualIPMissing", "QuorumEndpointDown"})
 # Seconds: the limit of the module drill_fault.
 LONGEST_HOLD = 600
 HEADS = ("", "fault", "outage", "alert", "fired", "cleared")

@@ -11,6 +11,7 @@ from typing import NotRequired, TypedDict
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import Cluster
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import Membership
+from ansible_collections.quorum.kubeadm.plugins.module_utils._uploads.names import SUFFIX
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 
 
@@ -35,6 +36,13 @@ class Snapshot(TypedDict):
     """What the cluster was; None where the file is etcd's data alone."""
     encryption: dict[str, str]
     """The file by which Secrets in it are encrypted, by its path on control planes; nothing where they are not, or it is not known."""
+
+
+def commands_to_view(snapshot: Snapshot, file: str) -> str:
+    """The two commands that print a file of an archive."""
+    if snapshot["path"].endswith(SUFFIX):
+        return f"`age --decrypt -i KEY -o plain.tar {snapshot['path'].rpartition('/')[2]}`, on a copy of the archive, and `tar -xOf plain.tar files{file}`"
+    return f"`tar -xf {snapshot['path']} files{file}` and `ansible-vault view files{file}`"
 
 
 @dataclass(frozen=True)

@@ -39,6 +39,9 @@ def warn_of_metrics(situation: Situation) -> Iterator[str]:
     given = situation.inputs.metrics_networks
     if "pods" in given and not set(given) - {"pods"}:
         yield "cluster_metrics_networks has only pods. A pod usually reaches other nodes from its own node's address: add nodes."
+    excluded = [name for name, host in situation.hosts.items() if not host.in_run]
+    if "nodes" in given and excluded and situation.course.joining:
+        yield f"{listed(excluded)}: excluded from this run, so a Prometheus on {listed(situation.course.joining)} cannot scrape it. Run again without --limit."
     exposed: dict[str, list[str]] = {}
     for host in situation.hosts.values() if given and situation.inputs.firewall == "none" else ():
         for one in host.found["listening"] if host.found else ():

@@ -49,6 +49,17 @@ groups:
           summary: Several hosts have the virtual IP.
           description: The virtual IP {{ $labels.address }} is on {{ $value }} hosts, which do not receive each other's VRRP advertisements.
 
+      - alert: QuorumEndpointDown
+        expr: |
+          max by (cluster) (quorum_endpoint_up) == 0
+          and on (cluster) quorum_api_server_ready == 1
+          unless on (cluster) sum by (cluster) (quorum_vip_held) == 0
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: The endpoint does not answer, although an API server is ready.
+          description: No control plane of the cluster {{ $labels.cluster }} reaches an API server through the endpoint.
+
       - alert: QuorumHostDown
         expr: up{job="quorum", role!="worker"} == 0
         for: 30s

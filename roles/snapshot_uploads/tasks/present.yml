@@ -20,6 +20,8 @@
   quorum.kubeadm.host_packages:
     packages: "{{ __snapshot_uploads_packages }}"
     package_format: "{{ snapshot_uploads_node.system.packages | default('') }}"
+  # Neither missing packages nor storage that is down must stop a restore, or the replacement of a control plane. The last task warns of both.
+  failed_when: false
   when: __snapshot_uploads_packages | length > 0
 
 - name: Present | Install the uploader and its systemd units
@@ -41,11 +43,10 @@
 
 - name: Present | Test the destination
   ansible.builtin.command:
-    argv: [timeout, --verbose, --signal=KILL, "150", "{{ __snapshot_uploads_program }}", test, "{{ __snapshot_uploads_directory }}/settings.json"]
+    argv: [timeout, --verbose, --signal=KILL, "150", "{{ __snapshot_uploads_program }}", test]
   changed_when: false
-  # Storage that is down must not keep a control plane from being replaced.
   failed_when: false
-  when: __snapshot_uploads_written is changed and not ansible_check_mode
+  when: (__snapshot_uploads_written is changed or __snapshot_uploads_packages | length > 0) and not ansible_check_mode
   register: __snapshot_uploads_tested
 
 - name: Present | Warn that uploads will fail

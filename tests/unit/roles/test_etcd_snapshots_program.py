@@ -67,7 +67,7 @@ def test_a_snapshot_counts_although_its_lock_cannot_be_given_back(capsys: pytest
 
     with program.turn(ask) as locked:
         assert locked
-    assert "after 900 seconds at the latest" in capsys.readouterr().out
+    assert "after 60 seconds at the latest" in capsys.readouterr().out
 
 
 def test_without_a_majority_nobody_waits(capsys: pytest.CaptureFixture[str]) -> None:

@@ -26,6 +26,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases impor
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.document_checks import NEW_SECRET
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.security_profile import PROFILES
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.restoration import commands_to_view
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render import encryption
 
@@ -78,8 +79,7 @@ def check_encryption_keys(situation: Situation) -> Iterator[Problem]:
     restoration = situation.request.restoration
     where = f"{FILE} on {listed(sorted(holders))} has it"
     if not holders and restoration and restoration.snapshot:
-        path = restoration.snapshot["path"]
-        where = " and ".join(f"`tar -xf {path} files{file}` and `ansible-vault view files{file}` show it" for file in restoration.snapshot["encryption"])
+        where = " and ".join(f"{commands_to_view(restoration.snapshot, file)} show it" for file in restoration.snapshot["encryption"])
     stop = f"to turn encryption off, also set {PROVIDER}: {IDENTITY}, and run `ansible-playbook quorum.kubeadm.rotate_encryption_key`"
     for one in (one for number, one in enumerate(lacking) if one not in lacking[:number]):
         if one["kind"] == KMS:

@@ -23,7 +23,7 @@ HOSTS, VAULT = "hosts.yml", "group_vars/all/vault.yml"
 PATCHES = ".patches"
 WORD = "-e adopt_to"
 # The names of inputs, connection variables and fields whose values are secrets.
-SECRET_NAME = re.compile(r".*(password|_pass|passphrase|_certificate|private_key)|secret")
+SECRET_NAME = re.compile(r".*(password|_pass|passphrase|_certificate|private_key)|secret|access_key_id|secret_access_key")
 SECRET_FLAG = re.compile(r".*(password|token|secret)")
 # What a reader would not guess from an input's name and value.
 COMMENTS = {

@@ -99,14 +99,29 @@ def _snapshots(facts: Facts, description: Description) -> None:
     keep = re.search(r"etcd_snapshots\.py \S+ (\d+)", facts.first_own_text(control_planes, SNAPSHOT_SERVICE))
     if schedule and keep:
         description.set(snapshot_schedule=schedule[1], snapshot_keep=int(keep[1]))
-        for text in [text for host in control_planes if (text := facts.text(host, UPLOAD_SETTINGS))][:1]:
-            uploads = json.loads(text)
-            description.set(
-                snapshot_destination=uploads["destination"],
-                snapshot_destination_keep=uploads["keep"],
-                snapshot_recipients=uploads["recipients"],
-                snapshot_s3={key: value for key, value in uploads["s3"].items() if value},
-            )
+
+
+def _uploads(facts: Facts, description: Description) -> None:
+    text = next(filter(None, (facts.text(host, UPLOAD_SETTINGS) for host in description.groups["control_planes"])), "")
+    if text and not description.get("snapshot_schedule"):
+        description.note("unmanaged", "uploads", "site removes the timer that uploads archives, unless you set cluster_snapshot_destination again")
+    elif text:
+        uploads = json.loads(text)
+        description.set(
+            snapshot_destination=uploads["destination"],
+            snapshot_destination_keep=uploads["keep"],
+            snapshot_recipients=uploads["recipients"],
+            snapshot_s3={key: value for key, value in uploads["s3"].items() if value},
+        )
+
+
+def _metrics(facts: Facts, description: Description) -> None:
+    """Hosts have the addresses that words such as `nodes` stand for. Only the word would include a node that joins later."""
+    networks = _lines(facts.first_own_text(description.nodes, METRICS_NETWORKS))
+    for word, addresses in plan_firewall(description.situation(facts), {})["peers"].items() if networks else ():
+        if addresses and set(addresses) <= set(networks):
+            networks = [*(network for network in networks if network not in addresses), word]
+    description.set(metrics_networks=networks)
 
 
 def describe_swap(facts: Facts, description: Description) -> None:
@@ -121,6 +136,7 @@ def describe(facts: Facts, description: Description) -> None:
     of_network = network_modules(description.situation(facts).inputs)
     for host in description.nodes:
         _kernel(host, of_network, facts, description)
-    description.set(metrics_networks=_lines(facts.first_own_text(description.nodes, METRICS_NETWORKS)))
+    _metrics(facts, description)
     _firewall(facts, description)
     _snapshots(facts, description)
+    _uploads(facts, description)

@@ -42,16 +42,19 @@ class LocalArchive(NamedTuple):
 
 def newest(files: Sequence[str], where: str, cluster: str, ca_hashes: Collection[str]) -> str:
     """If clusters share a name and a destination, the CA that the remaining hosts have tells which one is meant."""
-    by_ca = {one.ca: one for one in archives(files) if one.cluster == cluster}
-    found = [one for ca, one in by_ca.items() if ca in map(short_hash, ca_hashes)] or list(by_ca.values())
+    named = [one for one in archives(files) if one.cluster == cluster]
+    found = [one for one in named if one.ca in map(short_hash, ca_hashes)] or named
     if not found:
-        raise Unavailable(
-            "-e restore", f"{where} has no uploaded archive of a cluster named {cluster}", "name an archive, or check the prefix and cluster_name"
-        )
-    if len(found) > 1:
-        choices = " or ".join(f"{where}/{one}" for one in found)
-        raise Unavailable("-e restore", f"{where} has archives of {len(found)} clusters named {cluster}", f"write {choices}")
-    return str(found[0])
+        write = "name an archive, or check the prefix and cluster_name"
+        raise Unavailable("-e restore", f"{where} has no uploaded archive of a cluster named {cluster}", write)
+    last = found[-1]
+    since = next(one.taken for one in found if one.etcd == last.etcd)
+    # A cluster that stopped uploading before this one began is the one that it was restored from. One that went on is running beside its copy.
+    rivals = {(one.ca, one.etcd): one for one in found if one.ca != last.ca or one.taken >= since}
+    if len(rivals) > 1:
+        choices = " or ".join(f"{where}/{one}" for one in rivals.values())
+        raise Unavailable("-e restore", f"{where} has archives of {len(rivals)} clusters named {cluster}", f"write {choices}")
+    return str(last)
 
 
 def _identity(request: Request, controller: ControllerFiles) -> str:

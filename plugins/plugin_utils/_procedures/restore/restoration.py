@@ -21,12 +21,11 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state import encry
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import CA_CERTIFICATE, ETCD_CA
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.shared_keys import SHARED, missing
 from ansible_collections.quorum.kubeadm.plugins.module_utils._uploads.destination import S3
-from ansible_collections.quorum.kubeadm.plugins.module_utils._uploads.names import SUFFIX
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem, RefusedValue
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.snapshot_archive import Archive, Cipher, taken_at
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import runs_pods
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Node
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.restoration import Snapshot
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.restoration import Snapshot, commands_to_view
 
 TIME = "%Y-%m-%d %H:%M UTC"
 # Revisions a second: more than any cluster writes on average. The Leases of 5,000 nodes, the most that Kubernetes supports, make 500.
@@ -120,9 +119,7 @@ def lacking_keys(snapshot: Snapshot, described: Mapping[str, str]) -> Problem | 
         if path == encryption_at_rest.FILE:
             continue
         lacking = [name for kind, name, secret in _keys(text) if (kind, name, secret) not in set(_keys(described.get(path, "")))]
-        archived = f"`tar -xf {snapshot['path']} files{path}` and `ansible-vault view files{path}` show the file as it was"
-        if snapshot["path"].endswith(SUFFIX):
-            archived = f"`age --decrypt --identity KEY ARCHIVE | tar -xO files{path}` shows the file as it was"
+        archived = f"{commands_to_view(snapshot, path)} show the file as it was"
         if path not in described:
             return Problem("cluster_files", f"lacks {path}, by which Secrets in the snapshot are encrypted", f"write it there; {archived}")
         if lacking:

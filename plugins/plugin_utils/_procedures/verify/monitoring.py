@@ -13,7 +13,6 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.
 
 # As in the alert QuorumSnapshotTooOld.
 OVERDUE = timedelta(hours=1)
-RETRY = "`systemctl start quorum-snapshot-uploads` on a control plane"
 
 
 def _uploads(evidence: Evidence) -> Iterator[Check]:
@@ -27,7 +26,8 @@ def _uploads(evidence: Evidence) -> Iterator[Check]:
         problems.append(f"the archive that was due at {due} is missing")
     _taken, newest = max(((one["last"], one["url"]) for one in found.values() if one["last"]), default=("", ""))
     state = f"the newest is {newest}" if newest else "none has been uploaded yet"
-    advice = f"{state}; {RETRY} uploads one now"
+    failed = [host for host, one in found.items() if one["problem"]]
+    advice = f"{state}; to upload now, run `systemctl start quorum-snapshot-uploads` on {_listed(failed) if failed else 'a control plane'}"
     judged = _judge("Archives are uploaded on schedule", [*problems, advice] if problems else [], state if newest else advice)
     yield judged._replace(warning=not (problems or newest))
 
