@@ -15,6 +15,7 @@ description:
   - Installs files from a bundle, which is a directory on the controller with a C(SHA256SUMS) file.
   - Transfers only the files that are missing on the node or have another checksum. A node that is up to date needs one round trip.
   - Verifies each file against C(SHA256SUMS) on the node, and installs it atomically, owned by root.
+  - If an earlier task has installed a file under its destination's name with C(.new) appended, it is verified and renamed without a transfer.
 extends_documentation_fragment: [quorum.kubeadm.bundle, quorum.kubeadm.units, quorum.kubeadm.attributes.changes]
 attributes:
   diff_mode:
@@ -146,10 +147,10 @@ texts:
 import os
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.backups import back_up
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_files import OPTIONS, Wanted, has_mode, install, to_install
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_files import OPTIONS, Wanted, beside, has_mode, install, to_install, to_transfer
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.config_files import SilentModule, content_of, mode_of
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import TextFile, difference, unwritten, write
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import TextFile, difference, replace, unwritten, write
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.unit_files import enable, look_at_units, run_anew
 
 
@@ -167,21 +168,23 @@ def main() -> None:
     hidden = {text["path"]: text["hidden"] for text in module.params["texts"]}
     missing, own = to_install(files), [file for file in files if not file.shared]
     installed = [file.dest for file in missing]
-    staging = module.params["_staging"]
+    staging, absent = module.params["_staging"], to_transfer(missing, mode)
     try:
         units = look_at_units(run, module.params["run_units"], [*(file.dest for file in own), *(text.path for text in texts)])
         inspected = look_at_units(run, module.params["units"], [file.dest for file in own])
         disabled = look_at_units(run, module.params["boot_units"], []).disabled
         pending = unwritten(texts)
         # Where the action has files to bring, it asks again, and nothing is written before they are there.
-        backups = back_up(module, (text for text, _found in pending)) if module.check_mode or staging or not missing else {}
-        if not module.check_mode and (staging or not missing):
+        backups = back_up(module, (text for text, _found in pending)) if module.check_mode or staging or not absent else {}
+        if not module.check_mode and (staging or not absent):
             for text, _found in pending:
                 write(text)
                 module.set_default_selinux_context(text.path, False)
-        if staging and not module.check_mode:
             for file in missing:
-                install(os.path.join(staging, file.sha256), file, mode)
+                if file in absent:
+                    install(os.path.join(staging, file.sha256), file, mode)
+                else:
+                    replace(beside(file).dest, file.dest)
                 module.set_default_selinux_context(file.dest, False)
             missing = []
         for file in own:
@@ -209,7 +212,7 @@ def main() -> None:
             *([{"prepared": f"files of the bundle: {', '.join(installed)}\n"}] if installed else []),
             *(difference(text, found, hidden[text.path]) for text, found in pending),
         ],
-        _missing=[file.sha256 for file in missing],
+        _missing=[file.sha256 for file in missing if file in absent],
     )
 
 

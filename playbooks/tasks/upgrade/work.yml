@@ -18,3 +18,4 @@
   ansible.builtin.include_tasks: ../nodes/kubernetes.yml
   vars:
     version_change: true
+    kubernetes_prepared: true

@@ -130,6 +130,17 @@ def has_mode(path: str, mode: int) -> bool:
     return stat.S_IMODE(status.st_mode) == mode and status.st_uid == 0 and status.st_gid == 0
 
 
+def beside(file: Wanted) -> Wanted:
+    """Return the place from which a file is renamed to its destination."""
+    return file._replace(dest=f"{file.dest}.new")
+
+
+def to_transfer(files: Sequence[Wanted], mode: int) -> list[Wanted]:
+    """Return the files that are not ready beside their destination already."""
+    absent = differing([beside(file) for file in files])
+    return [file for file in files if beside(file) in absent or not has_mode(beside(file).dest, mode)]
+
+
 def install(staged: str, file: Wanted, mode: int) -> None:
     """Put a staged copy in its place, whole and verified or not at all.
 
@@ -137,16 +148,16 @@ def install(staged: str, file: Wanted, mode: int) -> None:
     and is impossible from another file system.
     """
     os.makedirs(os.path.dirname(file.dest), mode=0o755, exist_ok=True)
-    beside = f"{file.dest}.new"
+    copy = beside(file).dest
     digest = hashlib.sha256()
-    with open(staged, "rb", buffering=0) as source, open(beside, "wb") as target:
+    with open(staged, "rb", buffering=0) as source, open(copy, "wb") as target:
         while chunk := source.read(_CHUNK):
             digest.update(chunk)
             target.write(chunk)
         os.fchown(target.fileno(), 0, 0)
         os.fchmod(target.fileno(), mode)
     if digest.hexdigest() != file.sha256:
-        os.unlink(beside)
+        os.unlink(copy)
         raise BundleError(f"{file.src} has SHA-256 {digest.hexdigest()} on arrival, but {SUMS} says {file.sha256}.")
-    replace(beside, file.dest)
+    replace(copy, file.dest)
     os.unlink(staged)

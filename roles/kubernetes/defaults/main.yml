@@ -29,6 +29,9 @@ kubernetes_cluster_configuration: {}
 # Whether a node that is part of a cluster may get another version here. Upgrading wants an order that a role for one node cannot keep.
 kubernetes_allow_version_change: false
 
+# Whether the entry point prepare has run for this version, whose work is then not repeated.
+kubernetes_prepared: false
+
 # Whether someone else has installed the programs and the kubelet's unit. They are used where they are; only an upgrade from a bundle replaces the programs.
 kubernetes_existing: false
 

@@ -51,6 +51,10 @@ argument_specs:
           - Fields of kubeadm's ClusterConfiguration. Where they name other images of etcd or CoreDNS, those are pulled before an upgrade.
         type: dict
         default: {}
+      kubernetes_prepared:
+        description: Whether the entry point prepare has run for this version, so that the bundle's crictl is installed already.
+        type: bool
+        default: false
       kubernetes_allow_version_change:
         description:
           - Whether a cluster member may get another version. Otherwise the role refuses, because a cluster must be upgraded in a specific order.

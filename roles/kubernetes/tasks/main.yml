@@ -19,6 +19,7 @@
   ansible.builtin.include_tasks: crictl.yml
   when:
     - not kubernetes_existing
+    - not (kubernetes_prepared and kubernetes_source == 'bundle' and __kubernetes_outdated)
     - "'crictl' in (__kubernetes_node.condition.missing_programs | default([])) or (__kubernetes_member and __kubernetes_outdated)"
 
 - name: Load the images

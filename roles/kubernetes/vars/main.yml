@@ -31,9 +31,14 @@ __kubernetes_run_units: "{{ ['kubelet.service'] if __kubernetes_with_kubelet and
 __kubernetes_boot_units: "{{ ['kubelet.service'] if __kubernetes_with_kubelet else [] }}"
 __kubernetes_texts: "{{ __kubernetes_leaving_files if __kubernetes_with_kubelet else [] }}"
 __kubernetes_texts_with_unit: "{{ __kubernetes_unit_files + __kubernetes_leaving_files if __kubernetes_with_kubelet else [] }}"
-__kubernetes_bundle_files: "{{ __kubernetes_bundle_kubeadm + (__kubernetes_bundle_others if __kubernetes_with_kubelet else []) }}"
+__kubernetes_bundle_files: "{{ __kubernetes_bundle_kubeadm + (__kubernetes_bundle_others if __kubernetes_with_kubelet else __kubernetes_bundle_ahead) }}"
 __kubernetes_bundle_kubeadm:
   - {src: bin/kubeadm, dest: /usr/bin/}
+# Copied while the node is still in service; after the drain they are only renamed.
+__kubernetes_bundle_ahead: "{{ __kubernetes_bundle_new if __kubernetes_present != kubernetes_version else [] }}"
+__kubernetes_bundle_new:
+  - {src: bin/kubelet, dest: /usr/bin/kubelet.new}
+  - {src: bin/kubectl, dest: /usr/bin/kubectl.new}
 __kubernetes_bundle_others:
   - {src: bin/kubelet, dest: /usr/bin/}
   - {src: bin/kubectl, dest: /usr/bin/}

@@ -5,6 +5,9 @@ __node_reset_files:
   - /usr/bin/kubelet
   - /usr/bin/kubeadm
   - /usr/bin/kubectl
+  # Of an upgrade that has not reached the node.
+  - /usr/bin/kubelet.new
+  - /usr/bin/kubectl.new
   - /usr/bin/crictl
   - /opt/cni/bin
   - /usr/local/bin/containerd

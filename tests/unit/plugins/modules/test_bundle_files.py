@@ -161,3 +161,13 @@ def test_units_are_only_inspected(run_module: RunModule, arguments: dict[str, An
     arguments["_wanted"].pop()
     answer = run_module("bundle_files", **arguments, units=["containerd.service"])
     assert (answer["changed"], answer["stale_units"], systemd.asked) == (True, ["containerd.service"], [])
+
+
+@pytest.mark.parametrize(("content", "is_used"), [("kubeadm", True), ("kubea", False)])
+def test_a_complete_copy_beside_the_destination_saves_the_transfer(run_module, arguments, tmp_path, monkeypatch, content, is_used):
+    monkeypatch.setitem(bundle_files.to_transfer.__globals__, "has_mode", bundle_files.has_mode)
+    (tmp_path / "kubeadm.new").write_text(content)
+    (tmp_path / "kubeadm.new").chmod(0o755)
+    answer = run_module("bundle_files", **arguments)
+    assert (answer["changed"], answer["_missing"]) == (True, [] if is_used else [SUMS["kubeadm"]])
+    assert [path.name for path in tmp_path.glob("kubeadm*")] == ["kubeadm" if is_used else "kubeadm.new"]
