@@ -11,7 +11,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._compat.drill_names
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_faults import FAULTS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import RefusedValue
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_alerts import expectation, hold_for, watch
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_alerts import expectation, hold_for, watch, watched_round
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.prometheus import Prometheus
 
 
@@ -32,7 +32,7 @@ class ActionModule(ControllerAction):
     }
 
     def work(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
-        if arguments["repeat"] > 1:
+        if arguments["repeat"] != watched_round(current_fault(arguments["fault"])):
             return {"changed": False, "hold": 0}
         fault, scene, control_planes = current_fault(arguments["fault"]), arguments["scene"], arguments["control_planes"]
         members = len(control_planes) if arguments["stacked_etcd"] else 0

@@ -60,7 +60,7 @@ class ActionModule(ControllerAction):
                         writes=fault.writes,
                         planned=fault.planned,
                         undisturbed=fault.undisturbed,
-                        rounds=[list(one["figures"].values()) for one in of_it],
+                        rounds=[list(one["figures"].values()) for one in of_it if drill_alerts.has_limit(one)],
                         wrong=list(dict.fromkeys(said for one in of_it for said in _problems(one) if said)),
                     )
                 )

@@ -12,6 +12,7 @@ from ansible.errors import AnsibleFilterError
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._compat.drill_names import current_fault
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import RefusedValue
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_alerts import UNLIMITED, UNLIMITED_ROUND
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_scene import rounds_of
 
 DOCUMENTATION = r"""
@@ -37,6 +38,11 @@ options:
     type: bool
     default: true
     version_added: 0.6.0
+  alerts:
+    description: Whether alerts are watched. The fault C(etcd_without_quorum) then has an additional round, with the number 0.
+    type: bool
+    default: false
+    version_added: 0.12.0
 """
 
 EXAMPLES = r"""
@@ -54,13 +60,16 @@ _value:
 """
 
 
-def drill_rounds(faults: Sequence[str], repeats: int = 1, stacked_etcd: bool = True) -> list[tuple[int, str]]:
+def drill_rounds(faults: Sequence[str], repeats: int = 1, stacked_etcd: bool = True, alerts: bool = False) -> list[tuple[int, str]]:
     """The rounds, each with its number and its fault."""
     asked = {current_fault(fault): fault for fault in faults}
     try:
-        return [(repeat, asked.get(fault, fault)) for repeat, fault in rounds_of([current_fault(fault) for fault in faults], int(repeats), stacked_etcd)]
+        rounds = rounds_of([current_fault(fault) for fault in faults], int(repeats), stacked_etcd)
     except RefusedValue as error:
         raise AnsibleFilterError(str(error)) from error
+    if alerts and (1, UNLIMITED) in rounds:
+        rounds.append((UNLIMITED_ROUND, UNLIMITED))
+    return [(repeat, asked.get(fault, fault)) for repeat, fault in rounds]
 
 
 class FilterModule:

@@ -14,7 +14,7 @@ author: Quorum contributors (@quorum)
 description:
   - Before a fault, checks that Prometheus scrapes the cluster and has the alert rules, and returns how long the fault must last for its alerts to fire.
   - After the fault, with O(events), waits until they have cleared, and returns their times.
-  - Only the first round of each fault is watched. Runs on the controller and connects to no host.
+  - Only one round of each fault is watched. Runs on the controller and connects to no host.
 extends_documentation_fragment:
   - quorum.kubeadm.drill.round
   - quorum.kubeadm.attributes.reads

@@ -30,7 +30,8 @@ UPLOADS, LOCAL = "quorum-snapshot-uploads.service", "quorum-etcd-snapshots.servi
 # In parts, each of which fits the time limit of a run.
 FAULTS = {
     "proxies": "haproxy_killed haproxy_hung keepalived_killed vrrp_blocked active_router_drained haproxy_reloaded keepalived_reloaded active_router_busy",
-    "components": "api_server_killed api_server_hung etcd_leader_killed etcd_leader_frozen api_server_restarted etcd_without_quorum",
+    "components": "api_server_killed api_server_hung etcd_leader_killed etcd_leader_frozen api_server_restarted",
+    "majority": "etcd_without_quorum",
     "machines": "active_router_powered_off active_router_frozen active_router_cut_off cable_pulled active_router_rebooted",
     "disk": "etcd_disk_slow",
 }

@@ -216,6 +216,7 @@ SECRET = '"-----BEGIN CERTIFICATE----- -----BEGIN PRIVATE KEY-----"'
 PAGES = "".join(page.read_text(encoding="utf-8") for folder in ("operations", "configuration") for page in sorted((ROOT / "docs" / folder).glob("*.md")))
 for written, meant in (
     (r'"\{\{ vault_encryption_key\w* \}\}"', KEY),
+    (r"age1\.\.\.", "age16eky935hp6ex329qcgr5tfuqx4arpcjc2zuympfj5azz6dnax58s7gf3gj"),
     (r'"\{\{ (vault_|lookup).*? \}\}"', SECRET),
     (r'"\{\{ inventory_dir \}\}/.*?"', __file__),
 ):
@@ -234,4 +235,4 @@ def test_the_examples_of_the_pages_are_accepted(block: dict[str, Any]) -> None:
 
 
 def test_the_pages_have_examples() -> None:
-    assert len(SHOWN) == 28
+    assert len(SHOWN) == 30

@@ -22,6 +22,9 @@ DUPLICATED, SLOW_DISK = "QuorumVirtualIPDuplicated", "QuorumEtcdSlowDisk"
 OF_FAULTS = frozenset({HOST, PROXY, BACKEND, NOT_READY, MEMBER, AT_RISK, NO_LEADER, API_DOWN, DUPLICATED, "QuorumVirtualIPMissing", "QuorumEndpointDown"})
 # Seconds: the limit of the module drill_fault.
 LONGEST_HOLD = 600
+# The limit of this fault holds only for its usual length: after half a minute without etcd, an API server stops answering from its cache. Its alerts
+# therefore get an additional round, whose outage is reported but has no limit.
+UNLIMITED, UNLIMITED_ROUND = "etcd_without_quorum", 0
 HEADS = ("", "fault", "outage", "alert", "fired", "cleared")
 LEGEND = "In seconds: fired after the fault began, cleared after it was reverted. ! marks an unexpected alert."
 
@@ -42,6 +45,11 @@ class Fired(TypedDict):
     """Seconds after the fault began."""
     cleared: int | None
     """Seconds after it was reverted."""
+
+
+def watched_round(fault: str) -> int:
+    """The number of the round that lasts until the fault's alerts are due."""
+    return UNLIMITED_ROUND if fault == UNLIMITED else 1
 
 
 def expectation(fault: str, by_command: bool, on_control_plane: bool, stacked_members: int, own_proxies: bool) -> Expectation:
@@ -115,6 +123,11 @@ def watch(prometheus: Prometheus, expected: Expectation, events: Mapping[str, fl
     # Whole seconds, the last of which is after that answer.
     start, end = int(events["begin"]), int(time.time()) + 1
     return observed(prometheus.firing(start, end), expected, events["begin"], events.get("mended", end), end)
+
+
+def has_limit(kept: Mapping[str, Any]) -> bool:
+    """Whether a round's figures count for its fault. A lost write always does."""
+    return (kept["fault"], kept["repeat"]) != (UNLIMITED, UNLIMITED_ROUND) or any(one["lost_writes"] for one in kept["figures"].values())
 
 
 def problem_of(one: Fired) -> str:

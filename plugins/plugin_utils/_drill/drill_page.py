@@ -239,7 +239,7 @@ def page(cluster: str, rows: Sequence[Row], rounds: Sequence[Mapping[str, Any]],
         "<span>shaded: the outage</span><span>address: to which machine this client's packets went</span></div>",
     ]
     for one in rows:
-        of_it = [kept for kept in rounds if kept["fault"] == one["fault"] and kept["figures"]]
+        of_it = [kept for kept in rounds if kept["fault"] == one["fault"] and kept["figures"] and drill_alerts.has_limit(kept)]
         parts.append(f'<section id="{one["fault"]}"><h2>{escape(one["title"])}</h2>')
         if one["fault"] in computed_from:
             sum_of = escape(computed_from[one["fault"]])

@@ -188,7 +188,7 @@ argument_specs:
         default: []
       drill_prometheus:
         description: >-
-          The URL of a Prometheus that scrapes the cluster. The first round of each fault then lasts until its alerts are due, and fails if one stays silent.
+          The URL of a Prometheus that scrapes the cluster. One round of each fault then lasts until its alerts are due, and fails if one stays silent.
         type: str
         default: ""
       drill_cluster_name:

@@ -28,18 +28,25 @@ groups:
       - record: cluster:quorum_tolerated_failures
         labels: {component: proxy backends}
         expr: min by (cluster) (sum by (cluster, instance) (quorum_proxy_server_up)) - 1
+      # These two exist only during an outage.
+      - record: cluster:quorum_tolerated_failures
+        labels: {component: endpoint}
+        expr: (max by (cluster) (quorum_endpoint_up) == 0) - 1
+      - record: cluster:quorum_tolerated_failures
+        labels: {component: etcd alarm}
+        expr: 0 - (max by (cluster) (quorum_etcd_alarm) == 1)
 
-      # If the endpoint answers, a host that cannot be scraped may have it. The last line is for separate proxies that are all down.
+      # If the endpoint answers, a host that cannot be scraped may have it.
       - alert: QuorumVirtualIPMissing
         expr: |
           sum by (cluster, address) (quorum_vip_held) == 0
           unless on (cluster) (quorum_endpoint_up == 1 and on (cluster) up{job="quorum", role=~"control-plane|proxy"} == 0)
-          or count by (cluster) (up{job="quorum", role="proxy"}) unless on (cluster) (quorum_vip_held or quorum_endpoint_up == 1)
         for: 30s
         labels: {severity: critical}
         annotations:
           summary: No host has the virtual IP.
           description: No proxy of the cluster {{ $labels.cluster }} has the virtual IP {{ $labels.address }}.
+          runbook_url: https://github.com/quorum/kubeadm/blob/main/docs/operations/alerts.md#quorumvirtualipmissing
 
       - alert: QuorumVirtualIPDuplicated
         expr: sum by (cluster, address) (quorum_vip_held) > 1
@@ -48,6 +55,7 @@ groups:
         annotations:
           summary: Several hosts have the virtual IP.
           description: The virtual IP {{ $labels.address }} is on {{ $value }} hosts, which do not receive each other's VRRP advertisements.
+          runbook_url: https://github.com/quorum/kubeadm/blob/main/docs/operations/alerts.md#quorumvirtualipduplicated
 
       - alert: QuorumEndpointDown
         expr: |
@@ -59,6 +67,7 @@ groups:
         annotations:
           summary: The endpoint does not answer, although an API server is ready.
           description: No control plane of the cluster {{ $labels.cluster }} reaches an API server through the endpoint.
+          runbook_url: https://github.com/quorum/kubeadm/blob/main/docs/operations/alerts.md#quorumendpointdown
 
       - alert: QuorumHostDown
         expr: up{job="quorum", role!="worker"} == 0
@@ -67,6 +76,7 @@ groups:
         annotations:
           summary: A control plane, etcd host or proxy cannot be scraped.
           description: The host {{ $labels.node }} or its metrics exporter is down.
+          runbook_url: https://github.com/quorum/kubeadm/blob/main/docs/operations/alerts.md#quorumhostdown
 
       - alert: QuorumProxyDown
         expr: quorum_proxy_up == 0
@@ -75,6 +85,7 @@ groups:
         annotations:
           summary: HAProxy or keepalived is down.
           description: On {{ $labels.node }}, {{ $labels.daemon }} is stopped or does not answer.
+          runbook_url: https://github.com/quorum/kubeadm/blob/main/docs/operations/alerts.md#quorumproxydown
 
       - alert: QuorumProxyBackendDown
         expr: count by (cluster, server) (quorum_proxy_server_up == 0)
@@ -83,6 +94,7 @@ groups:
         annotations:
           summary: Proxies have fewer API servers than the cluster.
           description: The API server on {{ $labels.server }} is not used by {{ $value }} of the proxies.
+          runbook_url: https://github.com/quorum/kubeadm/blob/main/docs/operations/alerts.md#quorumproxybackenddown
 
       - alert: QuorumAPIServerNotReady
         expr: quorum_api_server_ready == 0
@@ -91,6 +103,7 @@ groups:
         annotations:
           summary: An API server is not ready.
           description: The API server on {{ $labels.node }} fails its readiness check.
+          runbook_url: https://github.com/quorum/kubeadm/blob/main/docs/operations/alerts.md#quorumapiservernotready
 
       - alert: QuorumAPIDown
         expr: cluster:quorum_tolerated_failures{component="API servers"} < 0
@@ -99,6 +112,7 @@ groups:
         annotations:
           summary: No API server is ready.
           description: No control plane of the cluster {{ $labels.cluster }} reports a ready API server.
+          runbook_url: https://github.com/quorum/kubeadm/blob/main/docs/operations/alerts.md#quorumapidown
 
       - alert: QuorumEtcdNoLeader
         expr: max by (cluster) (quorum_etcd_has_leader) == 0
@@ -107,6 +121,7 @@ groups:
         annotations:
           summary: etcd has no leader.
           description: The cluster {{ $labels.cluster }} accepts no writes, because etcd has no leader.
+          runbook_url: https://github.com/quorum/kubeadm/blob/main/docs/operations/alerts.md#quorumetcdnoleader
 
       - alert: QuorumEtcdMemberDown
         expr: cluster_member:quorum_etcd_member_healthy:max == 0 and on (cluster) quorum_etcd_has_leader == 1
@@ -115,6 +130,7 @@ groups:
         annotations:
           summary: An etcd member is down.
           description: The etcd member {{ $labels.member }} does not answer, or is cut off from the leader.
+          runbook_url: https://github.com/quorum/kubeadm/blob/main/docs/operations/alerts.md#quorumetcdmemberdown
 
       # A procedure stops one member at a time on purpose, and fails if it finds another one down.
       - alert: QuorumEtcdQuorumAtRisk
@@ -127,6 +143,7 @@ groups:
         annotations:
           summary: etcd is one failure away from losing its quorum.
           description: If the cluster {{ $labels.cluster }} loses another etcd member, it accepts no writes.
+          runbook_url: https://github.com/quorum/kubeadm/blob/main/docs/operations/alerts.md#quorumetcdquorumatrisk
 
       - alert: QuorumEtcdSlowDisk
         expr: histogram_quantile(0.99, rate(etcd_disk_wal_fsync_duration_seconds_bucket{job=~".*etcd.*"}[2m])) > 0.1
@@ -135,6 +152,7 @@ groups:
         annotations:
           summary: An etcd member's disk is slow.
           description: On {{ $labels.instance }}, one in a hundred writes to etcd's log takes {{ $value | humanizeDuration }} or longer.
+          runbook_url: https://github.com/quorum/kubeadm/blob/main/docs/operations/alerts.md#quorumetcdslowdisk
 
       - alert: QuorumEtcdNearQuota
         expr: etcd_mvcc_db_total_size_in_bytes{job=~".*etcd.*"} / etcd_server_quota_backend_bytes > 0.8
@@ -143,6 +161,7 @@ groups:
         annotations:
           summary: etcd's database is near its quota.
           description: The database on {{ $labels.instance }} has {{ $value | humanizePercentage }} of the size at which etcd refuses writes.
+          runbook_url: https://github.com/quorum/kubeadm/blob/main/docs/operations/alerts.md#quorumetcdnearquota
 
       - alert: QuorumEtcdNearQuota
         expr: etcd_mvcc_db_total_size_in_bytes{job=~".*etcd.*"} / etcd_server_quota_backend_bytes > 0.95
@@ -151,6 +170,7 @@ groups:
         annotations:
           summary: etcd's database is near its quota.
           description: The database on {{ $labels.instance }} has {{ $value | humanizePercentage }} of the size at which etcd refuses writes.
+          runbook_url: https://github.com/quorum/kubeadm/blob/main/docs/operations/alerts.md#quorumetcdnearquota
 
       - alert: QuorumEtcdAlarm
         expr: max by (cluster, alarm) (quorum_etcd_alarm) == 1
@@ -159,6 +179,7 @@ groups:
         annotations:
           summary: etcd has raised an alarm.
           description: The cluster {{ $labels.cluster }} accepts no writes, because etcd has raised {{ $labels.alarm }}.
+          runbook_url: https://github.com/quorum/kubeadm/blob/main/docs/operations/alerts.md#quorumetcdalarm
 
       # As in `verify`: a certificate with a short life is due only in the last part of it.
       - alert: QuorumCertificateExpiring
@@ -170,6 +191,7 @@ groups:
         annotations:
           summary: A certificate expires soon.
           description: The certificate {{ $labels.certificate }} on {{ $labels.node }} expires in {{ $value | humanizeDuration }}.
+          runbook_url: https://github.com/quorum/kubeadm/blob/main/docs/operations/alerts.md#quorumcertificateexpiring
 
       - alert: QuorumCertificateExpiring
         expr: |
@@ -180,6 +202,7 @@ groups:
         annotations:
           summary: A certificate expires soon.
           description: The certificate {{ $labels.certificate }} on {{ $labels.node }} expires in {{ $value | humanizeDuration }}.
+          runbook_url: https://github.com/quorum/kubeadm/blob/main/docs/operations/alerts.md#quorumcertificateexpiring
 
       - alert: QuorumSnapshotFailed
         expr: quorum_snapshot_failed == 1
@@ -188,6 +211,7 @@ groups:
         annotations:
           summary: A scheduled snapshot or its upload has failed.
           description: The last {{ $labels.kind }} snapshot has failed on {{ $labels.node }}.
+          runbook_url: https://github.com/quorum/kubeadm/blob/main/docs/operations/alerts.md#quorumsnapshotfailed
 
       - alert: QuorumSnapshotTooOld
         expr: time() - max by (cluster, kind) (quorum_snapshot_due_timestamp_seconds) > 3600
@@ -196,6 +220,7 @@ groups:
         annotations:
           summary: The newest snapshot is older than the schedule allows.
           description: The next {{ $labels.kind }} snapshot of the cluster {{ $labels.cluster }} was due {{ $value | humanizeDuration }} ago.
+          runbook_url: https://github.com/quorum/kubeadm/blob/main/docs/operations/alerts.md#quorumsnapshottooold
 
       - alert: QuorumProcedureFailed
         expr: max by (cluster, procedure) (quorum_procedure_failed == 1 or time() - quorum_procedure_last_step_timestamp_seconds >= 3600)
@@ -204,6 +229,7 @@ groups:
         annotations:
           summary: A procedure has failed or was interrupted.
           description: The procedure {{ $labels.procedure }} has not finished, and may have left a node out of service.
+          runbook_url: https://github.com/quorum/kubeadm/blob/main/docs/operations/alerts.md#quorumprocedurefailed
 
       - alert: QuorumMetricsMissing
         expr: quorum_collector_success == 0 or up{job="quorum", role="worker"} == 0 or absent(up{job="quorum"})
@@ -212,3 +238,4 @@ groups:
         annotations:
           summary: Metrics that other alerts depend on are missing.
           description: Metrics are missing for {{ or $labels.node "all hosts" }}{{ with $labels.collector }} (collector {{ . }}){{ end }}.
+          runbook_url: https://github.com/quorum/kubeadm/blob/main/docs/operations/alerts.md#quorummetricsmissing

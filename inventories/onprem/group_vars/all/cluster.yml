@@ -120,6 +120,10 @@ cluster_swap: "off"
 # Where quorum.kubeadm.snapshot writes its archives on the controller, and when control planes take snapshots by themselves.
 # cluster_snapshot_directory: /srv/snapshots
 # cluster_snapshot_schedule: hourly
+# To upload them, encrypted, to S3 or mounted storage, see docs/operations/remote-backups.md.
+
+# From where Prometheus may scrape the hosts; see docs/operations/monitoring.md.
+# cluster_metrics_networks: [pods, nodes]
 
 # Per host: write these into hosts.yml or host_vars.
 

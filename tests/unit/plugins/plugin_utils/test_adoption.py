@@ -16,6 +16,7 @@ from ansible.template import Templar, trust_as_template
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import firewall, hosts_file, node_settings, registries
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state import settings_files as paths
+from ansible_collections.quorum.kubeadm.plugins.module_utils._uploads.destination import CREDENTIALS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift import drift
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import containerd_config
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import RefusedPlan, make_plan
@@ -500,6 +501,16 @@ def test_kernel_settings_calico_and_snapshots(facts):
     names = ("kernel_modules", "sysctls", "pod_network", "calico_version", "calico_encapsulation", "snapshot_schedule", "snapshot_keep")
     shared = drafted(facts).shared
     assert [shared.get(name) for name in names] == [modules[:3], {"vm.swappiness": "5"}, None, "3.33.0", "ipip", "hourly", 3]
+    uploads = {"destination": "s3://backups", "keep": 5, "recipients": ["age1"], "s3": {"secret_access_key": "secret", "env_auth": False}}
+    put(facts, "cp2", paths.UPLOAD_SETTINGS, json.dumps(uploads))
+    shared = drafted(facts).shared
+    assert (shared["snapshot_destination"], shared["snapshot_s3"]) == ("s3://backups", {"secret_access_key": "secret"})
+    assert all(map(inventory_files.SECRET_NAME.fullmatch, CREDENTIALS))
+
+
+def test_the_networks_of_metrics_follow_the_nodes_again(facts):
+    put(facts, "w1", paths.METRICS_NETWORKS, configured("metrics", "networks.j2", metrics_networks=["192.0.2.40", *ADDRESSES.values()]))
+    assert drafted(facts).shared["metrics_networks"] == ["192.0.2.40", "nodes"]
 
 
 @pytest.mark.parametrize("kind", ["nftables", "firewalld"])

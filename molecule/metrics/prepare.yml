@@ -1,0 +1,3 @@
+---
+- name: Prepare a cluster
+  ansible.builtin.import_playbook: ../control_plane_join/prepare.yml
