@@ -198,6 +198,41 @@ releases:
       name: helm_releases
       namespace: ''
     release_date: '2026-12-28'
+  0.12.0:
+    changes:
+      major_changes:
+      - The playbook ``monitoring`` writes a scrape configuration, alert rules and
+        a Grafana dashboard. With ``drill_prometheus``, the drill tests the alerts.
+      - '``cluster_metrics_networks`` exposes the metrics of etcd, the controller
+        manager, the scheduler, kube-proxy and the collection to named networks.'
+      - '``cluster_snapshot_destination`` uploads encrypted archives to S3 or a directory
+        on a schedule. ``restore`` takes their URL, or ``newest``.'
+      minor_changes:
+      - A killed scheduled snapshot blocks the other control planes for one minute
+        instead of 15.
+      - An upgrade from a bundle copies kubelet and kubectl to a node before it is
+        drained.
+      release_summary: Metrics, alerts and a dashboard; encrypted backups in S3.
+    fragments:
+    - monitoring.yml
+    modules:
+    - description: Ask Prometheus which alerts a fault has raised
+      name: drill_alerts
+      namespace: ''
+    objects:
+      role:
+      - description: Expose a host's metrics to Prometheus
+        name: metrics
+        namespace: null
+      - description: Upload encrypted archives of the cluster on a schedule
+        name: snapshot_uploads
+        namespace: null
+    plugins:
+      lookup:
+      - description: List the files of one of the collection's services
+        name: host_program
+        namespace: null
+    release_date: '2026-12-28'
   0.2.0:
     changes:
       breaking_changes:

@@ -85,7 +85,7 @@ class Bucket:
     def reason(self, log: str) -> str:
         """Return rclone's last message, without credentials: servers quote the access key, and signed URLs contain it."""
         message = re.split(r"(?m)^\d{4}/\d\d/\d\d [\d:]{8} ", log)[-1].rpartition("last error was: ")[2]
-        message = re.sub(r"\?[^\s\"]+|, request id: .*", "", " ".join(message.split()))
+        message = re.sub(r"error in ListJSON: |\?[^\s\"]+|, request id: .*", "", " ".join(message.split()))
         for secret in sorted(filter(None, self._secrets), key=len, reverse=True):
             message = message.replace(secret, "********")
         return message.replace("directory not found", "the bucket does not exist")[:400]

@@ -38,7 +38,7 @@ table { border-collapse: collapse; width: 100%; margin: 28px 0 8px; font-variant
 th { text-align: right; font-weight: 600; color: var(--soft); padding: 6px 7px; border-bottom: 1px solid var(--line); vertical-align: bottom; }
 th { white-space: nowrap; }
 td { text-align: right; padding: 7px 7px; border-bottom: 1px solid var(--grid); white-space: nowrap; }
-th:nth-child(-n+2), td:nth-child(-n+2) { text-align: left; } td a { color: inherit; }
+th:nth-child(-n+2), td:nth-child(-n+2), .alerts tr > :nth-child(4) { text-align: left; } td a { color: inherit; }
 td.bar { width: 120px; } td.bar svg { display: block; }
 svg { max-width: 100%; height: auto; } svg text { fill: var(--soft); font: 11px system-ui, sans-serif; }
 svg .strong { fill: var(--ink); font-weight: 600; } svg .grid { stroke: var(--grid); } svg .axis { stroke: var(--line); }
@@ -211,7 +211,7 @@ TERMS = (
 def _alerts(rounds: Sequence[Mapping[str, Any]]) -> str:
     rows = "".join(f"<tr>{''.join(f'<td>{escape(cell)}</td>' for cell in row)}</tr>" for row in drill_alerts.cells(rounds))
     heads = "".join(f"<th>{head}</th>" for head in drill_alerts.HEADS)
-    table = f'<div class="scroll"><table><thead><tr>{heads}</tr></thead><tbody>{rows}</tbody></table></div>'
+    table = f'<div class="scroll alerts"><table><thead><tr>{heads}</tr></thead><tbody>{rows}</tbody></table></div>'
     return f'<h2>Alerts</h2>{table}<p class="soft">{drill_alerts.LEGEND}</p>' if rows else ""
 
 

@@ -48,7 +48,8 @@ def test_networks_that_would_not_work(value, words):
 def test_a_component_that_listens_on_all_addresses_is_pointed_out_and_a_forwarded_port_is_not():
     found = living()
     found["cp1"]["listening"] = listener("kube-controller-manager", "::")
-    found["cp2"]["listening"] = listener("kube-controller-manager", "127.0.0.1") + listener("quorum-metrics", ADDRESSES["cp2"])
+    for host in ("cp2", "cp3"):
+        found[host]["listening"] = listener("kube-controller-manager", "127.0.0.1") + listener("quorum-metrics", ADDRESSES[host])
     (line,) = told(request(inputs=EXPOSED, found=found, cluster=CLUSTER))
     assert line.startswith("kube-controller-manager on cp1 serves")
 
