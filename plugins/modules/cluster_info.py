@@ -192,7 +192,10 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl impor
 # Seconds for a page of pods, at least.
 PODS_TIMEOUT = 120
 # Kept for importers.
-ROOT, NODES, etcd_members, calico_pools = cluster_reading.ROOT, cluster_reading.NODES, cluster_reading.etcd_members, cluster_reading.calico_pools
+ROOT = cluster_reading.ROOT
+NODES = cluster_reading.NODES
+etcd_members = cluster_reading.etcd_members
+calico_pools = cluster_reading.calico_pools
 
 
 def drain_facts(kubectl: Kubectl) -> DrainFacts:

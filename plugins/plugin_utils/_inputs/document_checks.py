@@ -245,7 +245,7 @@ def _metrics_networks(value: list[str]) -> Iterator[Fault]:
     for source in value:
         if source not in FIREWALL_PEERS and not _is_network(source):
             around = _network_around(source)
-            write = f"write {around}" if around else f"write the IP address of Prometheus, a CIDR, or one of {', '.join(FIREWALL_PEERS)}"
+            write = f"write {around}" if around else f"write the IP address of Prometheus without a port, a CIDR, or one of {', '.join(FIREWALL_PEERS)}"
             yield f"{source!r} is not a network", write
         elif source.endswith("/0"):
             yield f"{source} matches all sources, and most of these metrics need no authentication", "write the network in which Prometheus runs"
