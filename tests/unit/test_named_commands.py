@@ -20,6 +20,8 @@ ON_EVERY_SYSTEM = """
 ON_THE_CONTROLLER = "ansible ansible-doc ansible-galaxy ansible-playbook ansible-vault docker git make pip python ssh ssh-keygen"
 # Commands that only these files may name.
 ELSEWHERE = {
+    "age": ("run on the controller", "remote-backups.md", "restoration.py"),
+    "age-keygen": ("run on the controller", "remote-backups.md", "upload_checks.py", "download.py"),
     "ausearch": ("part of every system with SELinux", "verify/endpoint.py"),
     "curl": ("run on a client", "operations/proxies.md"),
     "etcdctl": ("of an external etcd", "etcd_defragment/plan.py", "etcd_defragment/procedure.py", "snapshot/procedure.py"),

@@ -1,3 +1,8 @@
 ---
-- name: Install or remove the exporter
-  ansible.builtin.include_tasks: "{{ (metrics_networks | length > 0) | ternary('present', 'absent') }}.yml"
+- name: Install the exporter
+  ansible.builtin.include_tasks: present.yml
+  when: metrics_networks | length > 0
+
+- name: Remove the exporter
+  ansible.builtin.include_tasks: absent.yml
+  when: metrics_networks | length == 0

@@ -84,10 +84,11 @@ def sources(path):
 @pytest.mark.parametrize(
     ("variable", "known"),
     [
-        (r"(?:found\.node|\w_node|node_facts)", worker_view.FACTS),
+        # Only control planes upload.
+        (r"(?:found\.node|\w_node|node_facts)", [*worker_view.FACTS, "uploads"]),
         # The last two are read only on control planes and etcd hosts.
         (r"(?<![\w.])node", [*worker_view.NODE, *worker_view.IDENTITY, "encryption", "cluster_configuration"]),
-        (r"\bplan", [*worker_view.COMMON, *worker_view.BY_HOST, *worker_view.HOST_LISTS, "nodes", "proxies"]),
+        (r"\bplan", [*worker_view.COMMON, *worker_view.BY_HOST, *worker_view.HOST_LISTS, "nodes", "proxies", "metrics.addresses"]),
     ],
     ids=["facts", "node", "plan"],
 )

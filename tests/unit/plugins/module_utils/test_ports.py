@@ -30,7 +30,7 @@ def rows() -> dict[int, tuple[str, str]]:
 
 
 def test_the_manual_has_every_port_that_a_firewall_must_open() -> None:
-    assert set(rows()) == {port.number for port in ports.PORTS if port.reached_from}
+    assert set(rows()) == {port.number for port in ports.PORTS if port.reached_from} | {ports.METRICS, *ports.COMPONENT_METRICS.values()}
 
 
 @pytest.mark.parametrize("port", [port for port in ports.PORTS if port.reached_from], ids=lambda port: str(port.number))

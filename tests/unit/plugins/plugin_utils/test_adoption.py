@@ -502,7 +502,7 @@ def test_kernel_settings_calico_and_snapshots(facts):
     shared = drafted(facts).shared
     assert [shared.get(name) for name in names] == [modules[:3], {"vm.swappiness": "5"}, None, "3.33.0", "ipip", "hourly", 3]
     uploads = {"destination": "s3://backups", "keep": 5, "recipients": ["age1"], "s3": {"secret_access_key": "secret", "env_auth": False}}
-    put(facts, "cp2", paths.UPLOAD_SETTINGS, json.dumps(uploads))
+    put(facts, "cp1", paths.UPLOAD_SETTINGS, json.dumps(uploads))
     shared = drafted(facts).shared
     assert (shared["snapshot_destination"], shared["snapshot_s3"]) == ("s3://backups", {"secret_access_key": "secret"})
     assert all(map(inventory_files.SECRET_NAME.fullmatch, CREDENTIALS))
