@@ -1,16 +1,10 @@
 # Copyright: Quorum contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
+# ruff: noqa: E402
 """The files of a program that runs on a host without Ansible."""
 
 from __future__ import annotations
-
-import ast
-from collections.abc import Iterator
-from pathlib import Path, PurePosixPath
-from typing import Any
-
-from ansible.plugins.lookup import LookupBase
 
 DOCUMENTATION = r"""
 name: host_program
@@ -41,6 +35,13 @@ _raw:
   type: list
   elements: dict
 """
+
+import ast
+from collections.abc import Iterator
+from pathlib import Path, PurePosixPath
+from typing import Any
+
+from ansible.plugins.lookup import LookupBase
 
 PACKAGE = "ansible_collections.quorum.kubeadm.plugins.module_utils."
 SOURCES = Path(__file__).resolve().parents[1] / "module_utils"

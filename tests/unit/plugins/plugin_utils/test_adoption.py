@@ -28,6 +28,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.kubeadm_fi
 
 from ...machines import FIXTURES
 from ...roles.test_timings import configured
+from .test_uploads import RECIPIENT, S3
 
 CAPTURED = json.loads((FIXTURES / "adopt/single.json").read_text(encoding="utf-8"))
 ADDRESSES = {"cp1": "198.18.64.11", "w1": "198.18.64.21", "worker-two": "198.18.64.22"}
@@ -501,10 +502,10 @@ def test_kernel_settings_calico_and_snapshots(facts):
     names = ("kernel_modules", "sysctls", "pod_network", "calico_version", "calico_encapsulation", "snapshot_schedule", "snapshot_keep")
     shared = drafted(facts).shared
     assert [shared.get(name) for name in names] == [modules[:3], {"vm.swappiness": "5"}, None, "3.33.0", "ipip", "hourly", 3]
-    uploads = {"destination": "s3://backups", "keep": 5, "recipients": ["age1"], "s3": {"secret_access_key": "secret", "env_auth": False}}
+    uploads = {"destination": "s3://backups", "keep": 5, "recipients": [RECIPIENT], "s3": {**S3, "env_auth": False}}
     put(facts, "cp1", paths.UPLOAD_SETTINGS, json.dumps(uploads))
     shared = drafted(facts).shared
-    assert (shared["snapshot_destination"], shared["snapshot_s3"]) == ("s3://backups", {"secret_access_key": "secret"})
+    assert (shared["snapshot_destination"], shared["snapshot_s3"]) == ("s3://backups", S3)
     assert all(map(inventory_files.SECRET_NAME.fullmatch, CREDENTIALS))
 
 
