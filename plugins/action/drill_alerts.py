@@ -32,9 +32,9 @@ class ActionModule(ControllerAction):
     }
 
     def work(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
-        if arguments["repeat"] != watched_round(current_fault(arguments["fault"])):
-            return {"changed": False, "hold": 0}
         fault, scene, control_planes = current_fault(arguments["fault"]), arguments["scene"], arguments["control_planes"]
+        if arguments["repeat"] != watched_round(fault):
+            return {"changed": False, "hold": 0}
         members = len(control_planes) if arguments["stacked_etcd"] else 0
         expected = expectation(fault, bool(scene["mend_command"]), scene["target"] in control_planes, members, not arguments["foreign_proxies"])
         try:

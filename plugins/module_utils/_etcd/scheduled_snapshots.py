@@ -12,6 +12,7 @@ from typing import TypedDict
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.unit_files import unit_properties
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import epoch_seconds
 
 TIMER, SERVICE = "quorum-etcd-snapshots.timer", "quorum-etcd-snapshots.service"
 DIRECTORY = "var/lib/quorum.kubeadm/snapshots"
@@ -43,7 +44,7 @@ def read_scheduled(runner: Runner, root: Path) -> ScheduledSnapshots:
 def next_due(timer: Path, last: str | None, runner: Runner) -> str | None:
     """Return when a timer's schedule asks for the snapshot after the last one, or for the first one; None if never."""
     schedule = re.findall(r"(?m)^OnCalendar=(.+)$", timer.read_text(encoding="utf-8"))
-    since = datetime.fromisoformat(last.replace("Z", "+00:00")).timestamp() if last else timer.stat().st_mtime
+    since = epoch_seconds(last) if last else timer.stat().st_mtime
     shown = runner(["systemd-analyze", "calendar", f"--base-time=@{since:.0f}", *schedule[:1]]).stdout
     due = re.search(r"(?:Next elapse|\(in UTC\)): \w+ (\S+) (\S+) UTC", shown)
     return f"{due[1]}T{due[2]}Z" if due else None

@@ -37,7 +37,7 @@ def plan_metrics(situation: Situation, peers: Mapping[str, Sequence[str]]) -> Pl
 
 def warn_of_metrics(situation: Situation) -> Iterator[str]:
     given = situation.inputs.metrics_networks
-    if "pods" in given and not set(given) - {"pods"}:
+    if set(given) == {"pods"}:
         yield "cluster_metrics_networks has only pods. A pod usually reaches other nodes from its own node's address: add nodes."
     excluded = [name for name, host in situation.hosts.items() if not host.in_run]
     if "nodes" in given and excluded and situation.course.joining:
