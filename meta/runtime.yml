@@ -1,8 +1,79 @@
 ---
 requires_ansible: ">=2.19.0"
 
-# The import paths of earlier releases, for modules on targets.
 plugin_routing:
+  # All that have no action of their own.
+  modules:
+    address_handover: &on_host {action_plugin: quorum.kubeadm.host_module}
+    api_server_certificate: *on_host
+    api_server_flags: *on_host
+    apply_manifests: *on_host
+    apt_packages: *on_host
+    apt_source: *on_host
+    balancer_probe: *on_host
+    calico_info: *on_host
+    closed_ports: *on_host
+    config_files: *on_host
+    containerd_registries: *on_host
+    dead_machine: *on_host
+    dns_spread: *on_host
+    drill_access: *on_host
+    drill_fault: *on_host
+    drill_health: *on_host
+    drill_load: *on_host
+    drill_probe: *on_host
+    drill_timings: *on_host
+    encryption_in_force: *on_host
+    endpoint_config_maps: *on_host
+    endpoint_kubeconfigs: *on_host
+    etcd_defragment: *on_host
+    etcd_leader: *on_host
+    etcd_member: *on_host
+    etcd_snapshot: *on_host
+    etcd_upgrade: *on_host
+    file_part: *on_host
+    host_firewall: *on_host
+    hosts_entries: *on_host
+    interrupted_packages: *on_host
+    join_credentials: *on_host
+    kubeadm_certificates: *on_host
+    kubeadm_config_maps: *on_host
+    kubeadm_etcd: *on_host
+    kubeadm_images: *on_host
+    kubeadm_init: *on_host
+    kubeadm_join: *on_host
+    kubeadm_reconfigure: *on_host
+    kubeadm_upgrade: *on_host
+    kubeadm_upload: *on_host
+    kubelet_bootstrap: *on_host
+    lost_node: *on_host
+    maintenance_gate: *on_host
+    node_drain: *on_host
+    node_info: *on_host
+    node_marks: *on_host
+    node_registration: *on_host
+    node_reset: *on_host
+    node_serving: *on_host
+    node_settings: *on_host
+    object_rewrite: *on_host
+    old_endpoint: *on_host
+    old_proxy: *on_host
+    package_manager: *on_host
+    package_proxy: *on_host
+    pod_probe: *on_host
+    procedure_lease: *on_host
+    proxy_info: *on_host
+    proxy_server: *on_host
+    replaced_control_plane: *on_host
+    repository_probe: *on_host
+    run_processes: *on_host
+    shared_keys: *on_host
+    static_pods: *on_host
+    tls_probe: *on_host
+    vrrp_probe: *on_host
+    wait_for_addons: *on_host
+    wait_for_cluster: *on_host
+  # The import paths of earlier releases, for modules on targets.
   module_utils:
     api_server:
       redirect: ansible_collections.quorum.kubeadm.plugins.module_utils._compat.release_0_1.api_server

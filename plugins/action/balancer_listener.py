@@ -8,7 +8,8 @@ from __future__ import annotations
 import datetime
 from typing import Any
 
-from ansible.plugins.action import ActionBase
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.host_action import HostAction
+
 
 MODULE = "quorum.kubeadm.balancer_listener"
 
@@ -40,7 +41,7 @@ def throwaway_certificate(name: str) -> str:
     return (private + certificate.public_bytes(serialization.Encoding.PEM)).decode()
 
 
-class ActionModule(ActionBase):  # type: ignore[misc]  # the base class is untyped
+class ActionModule(HostAction):
     """Add the certificate and run the module."""
 
     _supports_check_mode = True

@@ -9,12 +9,12 @@ import time
 from typing import Any
 
 from ansible.errors import AnsibleError
-from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import PATIENCE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import forks
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.ansible_values import resolved
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.host_action import HostAction
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.connections import diagnosed, said
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import CHOSEN_BY
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_questions import NAMES, questions
@@ -26,7 +26,7 @@ MODULE = "quorum.kubeadm.node_info"
 forks.prepare()
 
 
-class ActionModule(ActionBase):  # type: ignore[misc]  # the base class is untyped
+class ActionModule(HostAction):
     """Changes nothing, so check mode is no different."""
 
     _supports_check_mode = True

@@ -10,13 +10,13 @@ from pathlib import Path
 from typing import Any
 
 from ansible.errors import AnsibleActionFail
-from ansible.plugins.action import ActionBase
 
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.host_action import HostAction
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.secret_modules import unlogged
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.kubeconfig import is_as_wanted, with_server, write
 
 
-class ActionModule(ActionBase):  # type: ignore[misc]  # the base class is untyped
+class ActionModule(HostAction):
     """Neither fetch nor slurp with copy: fetch leaves the file for a moment with the mode of any file, and two tasks cost twice."""
 
     _supports_check_mode = True

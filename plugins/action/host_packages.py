@@ -10,6 +10,8 @@ from typing import Any
 from ansible.plugins.action import ActionBase
 from ansible.plugins.action.dnf import ActionModule as Dnf
 
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.host_action import HostAction
+
 OPTIONS = {
     "packages": {"type": "list", "elements": "str", "required": True},
     "package_format": {"type": "str", "default": ""},
@@ -21,8 +23,8 @@ OPTIONS = {
 LOCK_TIMEOUT = 600
 
 
-class ActionModule(Dnf):  # type: ignore[misc]  # the base class is untyped
-    """The base class chooses between DNF 4 and DNF 5. Check mode is that of the modules."""
+class ActionModule(HostAction, Dnf):  # type: ignore[misc]  # the base class is untyped
+    """Dnf chooses between DNF 4 and DNF 5. Check mode is that of the modules."""
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         ActionBase.run(self, tmp, task_vars)

@@ -77,6 +77,9 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts i
 
 ROOT = Path("/")
 PAUSE = 1.0
+# Seconds within which a leader renews its Lease, and between two readings meanwhile.
+RENEWAL = 2.5
+RENEWAL_PAUSE = 0.15
 
 
 def renewals(kubectl: Kubectl, root: Path = ROOT) -> dict[str, str]:
@@ -85,6 +88,15 @@ def renewals(kubectl: Kubectl, root: Path = ROOT) -> dict[str, str]:
     elected = [name for name, path in manifests.items() if path.exists() and flag(path.read_text(encoding="utf-8"), "leader-elect") != "false"]
     found = kubectl.objects("--namespace=kube-system", "get", "lease", *elected, "--ignore-not-found") if elected else []
     return {lease["metadata"]["name"]: lease["spec"].get("renewTime", "") for lease in found}
+
+
+def unrenewed(before: Mapping[str, str], kubectl: Kubectl, root: Path = ROOT) -> list[str]:
+    """Wait for the next renewal of each Lease, and return the problems if there is none."""
+    for _attempt in attempts(kubectl.deadline.anew(min(RENEWAL, kubectl.deadline.left)), RENEWAL_PAUSE):
+        problems = leaderless(before, renewals(kubectl, root))
+        if not problems:
+            break
+    return problems
 
 
 def look(
@@ -135,8 +147,10 @@ def main() -> None:
         try:
             if kubectl:
                 before = renewals(kubectl) if before is None else before
+                # The wait comes first, so that a member that fails during it is seen.
+                without_leader = unrenewed(before, kubectl)
                 verdict = look(node, kubectl, ask, port, absent=module.params["absent"])
-                verdict.problems.extend(leaderless(before, renewals(kubectl)))
+                verdict.problems.extend(without_leader)
             elif ask:
                 verdict = look_at_etcd(node, ask, absent=module.params["absent"])
         except (EtcdError, KubectlError) as error:

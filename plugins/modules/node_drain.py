@@ -94,7 +94,7 @@ from typing import Any, Callable, Sequence
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts, backoff
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import MAINTENANCE, parse_node
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.daemon_pods import unready_daemon_pods, with_ready_daemon_sets
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl
@@ -221,7 +221,7 @@ class Drain:
             with ThreadPoolExecutor(max_workers=SIDE_BY_SIDE) as side_by_side:
                 refused = dict(zip(waiting, side_by_side.map(self.evict, waiting)))
             evicted.update(dict.fromkeys(pod for pod, why in refused.items() if not why))
-            self._sleep(PAUSE)
+            self._sleep(backoff(self._kubectl.deadline, PAUSE))
         late = self._kubectl.attempt("get", "poddisruptionbudgets", "--all-namespaces", "--output=json", seconds=LAST_QUESTION, late=True)
         budgets = json.loads(late.stdout)["items"] if late.rc == 0 else []
         kept = "; ".join(why_kept(left, budgets, refused))
@@ -247,7 +247,8 @@ class Drain:
             marks = {MAINTENANCE: self.run, DAEMON_SETS: with_ready_daemon_sets(annotations.get(DAEMON_SETS, ""), present) or None}
             if drain:
                 self.cordon(node, marks)
-                self.note(pods, annotations)
+                if pods:
+                    self.note(pods, annotations)
                 return {"changed": True, "evicted": self.drain(), "cordoned_by_others": others}
             self.patch(marks)
         would = bool(pods) or annotations.get(MAINTENANCE) != self.run
@@ -260,7 +261,7 @@ class Drain:
     def missing_at_last(self, annotations: dict[str, str]) -> list[str]:
         """Wait until all that was evicted runs again; say what does not."""
         wanted = noted(annotations.get(EVICTED))
-        for _attempt in attempts(self._kubectl.deadline, PAUSE, self._sleep):
+        for _attempt in attempts(self._kubectl.deadline, PAUSE, self._sleep, eager=True):
             missing = self.missing(wanted)
             if not missing:
                 break
@@ -269,7 +270,7 @@ class Drain:
     def unready_daemons(self, annotations: dict[str, str], booted: float, deadline: Deadline) -> list[Pod]:
         """Wait until the DaemonSet pods that were ready are ready again; return those that are not."""
         wanted = annotations.get(DAEMON_SETS, "")
-        for _attempt in attempts(deadline, PAUSE, self._sleep):
+        for _attempt in attempts(deadline, PAUSE, self._sleep, eager=True):
             unready = unready_daemon_pods(wanted, self.all_pods(), booted) if wanted else []
             if not unready:
                 break

@@ -22,9 +22,11 @@ options:
     type: str
     required: true
   state:
-    description: V(drained) gets no connections. V(ready) does, and is waited for until HAProxy finds it well.
+    description:
+      - V(drained) gets no connections. V(ready) does, and is waited for until HAProxy finds it well.
+      - V(draining) gets no new connections, and keeps those that it has. The module does not wait.
     type: str
-    choices: [drained, ready]
+    choices: [draining, drained, ready]
     required: true
   patience:
     description: Seconds to wait, for connections to end or for the server to be well.
@@ -57,13 +59,19 @@ closed:
   returned: success
   type: int
   sample: 4
+remaining:
+  description: How many connections the server still has with O(state=draining); otherwise 0.
+  returned: success
+  type: int
+  sample: 4
+  version_added: 0.13.0
 """
 
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.haproxy_socket import PATH, ask
-from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.proxied_server import drain, look, put_back
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.proxied_server import divert, drain, look, put_back
 
 
 def main() -> None:
@@ -71,28 +79,30 @@ def main() -> None:
     module = AnsibleModule(
         argument_spec={
             "name": {"type": "str", "required": True},
-            "state": {"type": "str", "choices": ["drained", "ready"], "required": True},
+            "state": {"type": "str", "choices": ["draining", "drained", "ready"], "required": True},
             "patience": {"type": "float", "default": 30},
             "socket": {"type": "path", "default": PATH},
         },
         supports_check_mode=True,
     )
     given = module.params
-    drains = given["state"] == "drained"
+    drains = given["state"] != "ready"
 
     def haproxy(command: str) -> str:
         return ask(command, given["socket"])
 
-    closed = 0
+    closed = remaining = 0
     try:
         changed = any(server.drained is not drains for server in look(haproxy, given["name"]))
-        if not module.check_mode and drains:
+        if not module.check_mode and given["state"] == "draining":
+            remaining = divert(haproxy, given["name"])
+        elif not module.check_mode and drains:
             closed = drain(haproxy, given["name"], given["patience"])
         elif not module.check_mode:
             put_back(haproxy, given["name"], given["patience"])
     except Refused as error:
         module.fail_json(msg=str(error))
-    module.exit_json(changed=changed, closed=closed)
+    module.exit_json(changed=changed, closed=closed, remaining=remaining)
 
 
 if __name__ == "__main__":

@@ -43,7 +43,7 @@ FOUND = {
     "containerd": {"version": "2.3.7", "package": "containerd.io", "registries": [], "proxied": False, "imports": False, "foreign_crictl_config": False},
     "condition": {"missing_programs": []},
 }
-ANSWER = {"node": FOUND, "missing": False, "missing_units": [], "idle_units": [], "known": True, "fetches": False, "where": "/var/snapshot"}
+ANSWER = {"node": FOUND, "missing": False, "missing_units": [], "idle_units": [], "known": True, "fetches": False, "where": "/var/snapshot", "remaining": 1}
 INPUTS = {
     **dict.fromkeys(["containerd_repository_url", "containerd_repository_key_url", "repository_url", "repository_key_url", "image_repository"], ""),
     "measure": False,
@@ -68,7 +68,8 @@ NODE = {
     "sandbox_image": "pause",
     "inputs": {"containerd_config": {}},
 }
-ENTER = ["procedure_lease", "maintenance_gate", "node_drain:drained", "address_handover:away", "proxy_server:drained", "etcd_leader", "maintenance_gate"]
+DIVERT = ["address_handover:away", "proxy_server:draining", "etcd_leader", "proxy_server:drained"]
+ENTER = ["procedure_lease", "maintenance_gate", "node_drain:drained", *DIVERT, "maintenance_gate"]
 LEAVE = ["node_serving", "proxy_server:ready", "address_handover:present", "node_drain:left"]
 # hostvars, from which a play takes the size of its batches, is undefined until one play has run.
 FIRST = {"hosts": "primary", "gather_facts": False}
@@ -149,7 +150,7 @@ def assert_reported(done: Run, lost: list[int]) -> None:
 
 def test_a_node_that_was_not_taken_out_of_service_completely_is_returned_at_once(tmp_path: Path) -> None:
     """Above all the virtual IP stays where it is after a drain that was not seen to end."""
-    lost = [1, 2, 3, 7]
+    lost = [1, 2, 3, 5, 7, 8]
     done = run(tmp_path, [visits("etcd_defragment"), END], inventory([0, *lost], enters=True, returns=True))
     assert done.calls["0"] == [*ENTER, "etcd_defragment", *LEAVE], done.output
     assert {number: done.calls[str(number)] for number in lost} == {number: ENTER[:number] + LEAVE for number in lost}
@@ -215,7 +216,7 @@ def test_the_maintenance_role_stops_by_itself_and_can_be_tried_again(tmp_path: P
     given = {"node": "n3", "serving": "s3", "control_plane": True, "address": "192.0.2.10"}
     play = {"hosts": "workers", "gather_facts": False, "ignore_unreachable": True, "tasks": [{"block": [enter], "rescue": [enter]}]}
     done = run(tmp_path, [{**play, "vars": {f"node_maintenance_{name}": value for name, value in given.items()}}], inventory([3]))
-    assert done.code == 0 and done.calls["3"] == [*ENTER[1:4], *ENTER[1:4], *ENTER[5:]], done.output
+    assert done.code == 0 and done.calls["3"] == [*ENTER[1:4], *ENTER[1:4], "etcd_leader", "maintenance_gate"], done.output
 
 
 GUARD = re.compile(r"not query\('quorum\.kubeadm\.lost_connections'(?:, '(.*)')?\)")

@@ -63,15 +63,21 @@ class Progress:
             self._deadline.renew()
 
 
-def attempts(deadline: Deadline, pause: float, sleep: Callable[[float], None] | None = None, *, margin: float = 0.0) -> Iterator[int]:
+def backoff(deadline: Deadline, pause: float) -> float:
+    """Return a quarter of the pause for as long as ten whole ones would take, since most waits end early; after that, all of it."""
+    return pause / 4 if deadline.seconds - deadline.left < 10 * pause else pause
+
+
+def attempts(deadline: Deadline, pause: float, sleep: Callable[[float], None] | None = None, *, margin: float = 0.0, eager: bool = False) -> Iterator[int]:
     """Yield the number of each attempt: the first at once, even past the deadline, and each further one after a pause.
 
     The last attempt is the one that ends with at most `margin` seconds left. With the pause as the margin, no further attempt starts after the deadline.
+    `eager` shortens the first pauses: see `backoff`.
     """
     number = 1
     yield number
     while deadline.left > margin:
-        (sleep or time.sleep)(pause)
+        (sleep or time.sleep)(backoff(deadline, pause) if eager else pause)
         number += 1
         yield number
 

@@ -62,10 +62,16 @@ def tell(ask: Ask, command: str) -> None:
         raise Refused(f"`{command}`: {answer}")
 
 
-def drain(ask: Ask, name: str, patience: float, sleep: Callable[[float], None] = time.sleep, clock: Callable[[], float] = time.monotonic) -> int:
-    """Give the server no new connections, wait that long for those that it has to end, and shut the others; return how many were shut."""
+def divert(ask: Ask, name: str) -> int:
+    """Give the server no new connections; return how many it still has."""
     for server in look(ask, name):
         tell(ask, f"set server {server.backend}/{name} state drain")
+    return sum(server.sessions for server in look(ask, name))
+
+
+def drain(ask: Ask, name: str, patience: float, sleep: Callable[[float], None] = time.sleep, clock: Callable[[], float] = time.monotonic) -> int:
+    """Give the server no new connections, wait that long for those that it has to end, and shut the others; return how many were shut."""
+    divert(ask, name)
     wait_until(lambda: not any(server.sessions for server in look(ask, name)), Deadline(patience, clock), PAUSE, sleep)
     left = [server for server in look(ask, name) if server.sessions]
     for server in left:

@@ -79,7 +79,7 @@ def wait(kubectl: Kubectl, scope: Scope, sleep: Callable[[float], None] = time.s
     overtime = kubectl.deadline.anew(timeout + STABLE + LONGEST_CRASH)
     first_seen: dict[tuple[str, str], float] = {}
     failing: list[KubernetesObject] = []
-    for _attempt in attempts(overtime, PAUSE, sleep):
+    for _attempt in attempts(overtime, PAUSE, sleep, eager=True):
         documents = kubectl.within(max(timeout, LATE)).objects(*LISTING)
         pods = [pod for pod in scheduled_pods(documents) if pod["spec"]["nodeName"] in scope.nodes]
         failing = [pod for pod in pods if not is_ready(pod) and (_addon(pod) == PROXY or scope.pod_network or crashed([pod]))]

@@ -45,5 +45,5 @@ def spread(kubectl: Kubectl, sleep: Callable[[float], None] = time.sleep) -> tup
         return "", nodes
     name = found[-1]["metadata"]["name"]
     kubectl.within()("delete", "pod", name, "--namespace=kube-system", "--ignore-not-found", "--wait=false")
-    wait_until(lambda: sum(map(is_ready, pods(kubectl))) >= len(found), kubectl.deadline.anew(), PAUSE, sleep)
+    wait_until(lambda: sum(map(is_ready, pods(kubectl))) >= len(found), kubectl.deadline.anew(), PAUSE / 4, sleep)
     return name, nodes_of(pods(kubectl))

@@ -11,13 +11,13 @@ from collections.abc import Iterable, Mapping
 from typing import Any, ClassVar
 
 from ansible.errors import AnsibleActionFail
-from ansible.plugins.action import ActionBase
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_files import BundleError, Wanted, sha256_of
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.host_action import HostAction
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources.bundle_offers import Offer
 
 
-class BundleAction(ActionBase):  # type: ignore[misc]  # the base class is untyped
+class BundleAction(HostAction):
     """Runs the module of its name, once to ask, and again when something was transferred."""
 
     MODULE: ClassVar[str]

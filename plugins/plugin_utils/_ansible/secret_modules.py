@@ -10,9 +10,9 @@ from contextlib import contextmanager
 from typing import Any
 
 from ansible.errors import AnsibleActionFail
-from ansible.plugins.action import ActionBase
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_config import without_secrets
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.host_action import HostAction
 
 
 @contextmanager
@@ -26,7 +26,7 @@ def unlogged(connection: Any) -> Iterator[None]:
         context.no_log = shown
 
 
-class SecretAction(ActionBase):  # type: ignore[misc]  # the base class is untyped
+class SecretAction(HostAction):
     """An action whose modules nobody sees at work, and whose own errors are shown."""
 
     TRANSFERS_FILES = False

@@ -6,6 +6,7 @@
     __node_maintenance_enter_handed_over: {}
     __node_maintenance_enter_proxied: {}
     __node_maintenance_enter_leader: {}
+    __node_maintenance_enter_closed: {}
     __node_maintenance_enter_still: {}
 
 # The condition matters in a play that ignores unreachable hosts: see the lookup lost_connections.
@@ -44,12 +45,17 @@
     - name: Enter | Drain the API server in HAProxy
       quorum.kubeadm.proxy_server:
         name: "{{ __node_maintenance_backend }}"
-        state: drained
-        patience: "{{ node_maintenance_patience }}"
+        state: draining
       delegate_to: "{{ item }}"
       become: true
       loop: "{{ node_maintenance_proxies }}"
       register: __node_maintenance_enter_proxied
+      when: node_maintenance_control_plane
+
+    # One for all proxies: there may be a HAProxy on every node.
+    - name: Enter | Set the deadline for the remaining connections
+      ansible.builtin.set_fact:
+        __node_maintenance_deadline: "{{ now().timestamp() + node_maintenance_patience | float }}"
       when: node_maintenance_control_plane
 
     - name: Enter | Move the etcd leadership to another member
@@ -60,6 +66,17 @@
       become: true
       when: node_maintenance_control_plane
       register: __node_maintenance_enter_leader
+
+    - name: Enter | Close the remaining connections to the API server
+      quorum.kubeadm.proxy_server:
+        name: "{{ __node_maintenance_backend }}"
+        state: drained
+        patience: "{{ [0, __node_maintenance_deadline - now().timestamp()] | max }}"
+      delegate_to: "{{ item }}"
+      become: true
+      loop: >-
+        {{ __node_maintenance_enter_proxied.results | default([]) | selectattr('remaining', 'defined') | selectattr('remaining') | map(attribute='item') }}
+      register: __node_maintenance_enter_closed
 
     # Pods may have taken minutes to leave. Should another control plane have gone meanwhile, etcd would lose its quorum with this one.
     - name: Enter | Check again that the cluster tolerates the loss of the node

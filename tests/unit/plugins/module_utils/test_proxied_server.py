@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.proxied_server import ProxyError, Server, drain, put_back, servers
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.proxied_server import ProxyError, Server, divert, drain, put_back, servers
 
 FIXTURES = Path(__file__).parents[2] / "fixtures" / "proxy"
 # cp2 drained, as HAProxy 2.6 of the lab says it.
@@ -73,6 +73,12 @@ def test_no_new_connections_and_none_that_are_left() -> None:
     assert drain(haproxy, "cp2", 3, haproxy.sleep, haproxy.clock) == 4
     assert haproxy.said == [*(f"set server {backend}/cp2 state drain" for backend in BACKENDS), "shutdown sessions server api_servers/cp2"]
     assert 3 <= haproxy.now < 3.2
+
+
+def test_diverting_keeps_the_connections_and_counts_them() -> None:
+    haproxy = HAProxy(sessions=4)
+    assert divert(haproxy, "cp2") == 4
+    assert haproxy.said == [f"set server {backend}/cp2 state drain" for backend in BACKENDS]
 
 
 def test_connections_may_end_by_themselves() -> None:

@@ -54,3 +54,9 @@ def test_the_time_left_is_never_negative():
     assert deadline.left == 1.5
     clock.sleep(9)
     assert (deadline.left, deadline.seconds) == (0, 2)
+
+
+def test_eager_attempts_begin_with_short_pauses_and_end_with_whole_ones():
+    pauses = []
+    list(attempts(Deadline(60, lambda: sum(pauses)), 1.0, pauses.append, eager=True))
+    assert pauses == [0.25] * 40 + [1.0] * 50

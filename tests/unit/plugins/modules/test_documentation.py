@@ -26,7 +26,8 @@ from ..action.conftest import run_action
 
 ROOT = Path(__file__).parents[4]
 PLUGINS = "ansible_collections.quorum.kubeadm.plugins"
-MODULES = sorted(path.stem for path in (ROOT / "plugins" / "modules").glob("[!_]*.py"))
+# host_module is no task: it has the options and results of the module that it runs.
+MODULES = sorted({path.stem for path in (ROOT / "plugins" / "modules").glob("[!_]*.py")} - {"host_module"})
 
 
 @cache

@@ -7,11 +7,14 @@ from __future__ import annotations
 
 from pathlib import Path
 from typing import Any
+from unittest.mock import Mock
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.maintenance_gate import leaderless
-from ansible_collections.quorum.kubeadm.plugins.modules.maintenance_gate import renewals
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.maintenance_gate import Verdict, leaderless
+from ansible_collections.quorum.kubeadm.plugins.modules import maintenance_gate
+from ansible_collections.quorum.kubeadm.plugins.modules.maintenance_gate import renewals, unrenewed
 
 from ...machines import objects
 
@@ -45,3 +48,35 @@ def test_one_that_is_not_elected_renews_nothing(root: Path) -> None:
     """The user's own flag; a Lease of earlier days is nobody's."""
     (root / "etc/kubernetes/manifests/kube-scheduler.yaml").write_text("    - kube-scheduler\n    - --leader-elect=false\n")
     assert set(renewals(Asked(), root)) == {"kube-controller-manager"}  # type: ignore[arg-type]
+
+
+@pytest.mark.parametrize(("renewed_after", "waited", "problems"), [(0.5, 0.6, 0), (2.0, 2.1, 0), (15, 2.55, 2)])
+def test_the_wait_ends_with_the_next_renewal_and_not_before(root, monkeypatch, renewed_after, waited, problems):
+    pauses = []
+    monkeypatch.setattr("time.sleep", pauses.append)
+
+    class Renewing(Asked):
+        deadline = Deadline(60, lambda: sum(pauses))
+
+        def objects(self, *arguments):
+            return [{**lease, "spec": {"renewTime": "later"}} if sum(pauses) >= renewed_after else lease for lease in super().objects(*arguments)]
+
+    assert len(unrenewed(renewals(Asked(), root), Renewing(), root)) == problems
+    assert sum(pauses) == pytest.approx(waited)
+
+
+def test_a_member_that_fails_during_the_wait_is_seen(monkeypatch):
+    module, problems = Mock(params={"node": "cp1", "absent": [], "timeout": 0}), []
+
+    def waited(*_arguments):
+        problems.append("cp3 is down")
+        return []
+
+    for name in ("local_kubectl", "read_control_plane", "local_endpoints", "asker", "renewals"):
+        monkeypatch.setattr(maintenance_gate, name, Mock())
+    monkeypatch.setattr(maintenance_gate, "is_dedicated", Mock(return_value=False))
+    monkeypatch.setattr(maintenance_gate, "AnsibleModule", Mock(return_value=module))
+    monkeypatch.setattr(maintenance_gate, "unrenewed", waited)
+    monkeypatch.setattr(maintenance_gate, "look", lambda *_arguments, **_named: Verdict(list(problems), ""))
+    maintenance_gate.main()
+    assert not module.exit_json.called and module.fail_json.call_args.kwargs["msg"].endswith("cp3 is down")

@@ -126,7 +126,7 @@ def test_what_comes_back_in_spite_of_the_cordon_stays() -> None:
     world.on_sleep = [comes_back] * 20
     world.drain().enter(True, False)
     # The third may have been on its way already.
-    assert len(world.evicted) == 3 and world.evicted[-1] == "web-1" and world.now == 2
+    assert len(world.evicted) == 3 and world.evicted[-1] == "web-0.25" and world.now == 0.5
 
 
 def test_a_budget_that_blocks_is_named_and_nothing_is_forced() -> None:
@@ -191,7 +191,7 @@ def test_what_was_evicted_is_waited_for_while_the_node_takes_pods_again() -> Non
     world.on_sleep = [one_runs, one_runs]
     world.now = 0
     world.drain().leave(False)
-    assert cordoned == [False, False] and world.now == 2 and world.ours == {}
+    assert cordoned == [False, False] and world.now == 0.5 and world.ours == {}
 
 
 def test_a_node_that_leaves_is_gone_when_its_pods_run_elsewhere() -> None:
@@ -205,7 +205,7 @@ def test_a_node_that_leaves_is_gone_when_its_pods_run_elsewhere() -> None:
 
     world.on_sleep = [one_runs, one_runs]
     world.now = 0
-    assert not world.drain().moved(False)["changed"] and world.now == 2
+    assert not world.drain().moved(False)["changed"] and world.now == 0.5
     assert world.node["spec"]["unschedulable"] and world.ours == before
     world.web("status")["readyReplicas"] = 1
     with pytest.raises(DrainError, match="after 30 s not all pods evicted from w3 are running elsewhere: Deployment shop/web has 1 ready pods, and had 2"):
@@ -231,7 +231,7 @@ def test_an_older_run_evicts_nothing_more_once_another_one_works_on_the_node() -
     world.on_sleep = [lambda: None, another]
     with pytest.raises(DrainError, match="another run has taken it over"):
         world.drain().enter(True, False)
-    assert world.now == 2
+    assert world.now == 0.5
 
 
 class ToldToEnd(list[dict[str, Any]]):
@@ -250,7 +250,7 @@ def test_a_node_that_is_not_ready_confirms_nothing(status: str, waits: bool) -> 
         with pytest.raises(DrainError, match="was told to end and has not ended"):
             world.drain().enter(True, False)
     else:
-        assert len(world.drain().enter(True, False)["evicted"]) == 2 and world.now == 1
+        assert len(world.drain().enter(True, False)["evicted"]) == 2 and world.now == 0.25
 
 
 def test_a_node_may_be_entered_without_being_drained() -> None:
@@ -310,7 +310,7 @@ def test_a_rebooted_node_stays_cordoned_until_its_daemon_pods_have_started_again
     # Their status still says Ready, from before the reboot.
     world.on_sleep = [lambda pod=pod: starts(pod) for pod in world.pods]
     world.drain().leave(False, BOOTED_AGAIN)
-    assert cordoned == [True, True] and world.now == 2 and world.ours == {} and world.node["spec"] == {}
+    assert cordoned == [True, True] and world.now == 0.5 and world.ours == {} and world.node["spec"] == {}
 
 
 def test_a_daemon_pod_may_need_the_node_uncordoned():

@@ -1,0 +1,28 @@
+#!/usr/bin/python
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Documentation of the action plugin host_module, which runs other modules."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: host_module
+short_description: Run the collection's modules with a bytecode cache
+version_added: 0.13.0
+author: Quorum contributors (@quorum)
+description:
+  - The action plugin of all modules that have none of their own. It cannot be used as a task.
+  - With pipelining, a module that runs as root keeps its compiled code in C(/run/quorum.kubeadm.bytecode), also in check mode.
+extends_documentation_fragment:
+  - quorum.kubeadm.attributes.reads
+  - quorum.kubeadm.internal
+"""
+
+EXAMPLES = r"""
+- name: Run a module, for which Ansible selects this action
+  quorum.kubeadm.node_info:
+"""
+
+RETURN = r"""
+"""
