@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-import tomllib
 from collections.abc import Sequence
 from pathlib import Path
 
@@ -48,4 +47,5 @@ def test_the_root_in_use_is_spelled_as_the_file_spells_it(tmp_path: Path) -> Non
     ],
 )
 def test_credentials_do_not_leave_the_host(line: str) -> None:
+    tomllib = pytest.importorskip("tomllib", reason="Python 3.9 has no TOML parser")
     assert "hunter2" not in redacted(line) and tomllib.loads(redacted(line)).keys() == tomllib.loads(line).keys()
