@@ -233,6 +233,24 @@ releases:
         name: host_program
         namespace: null
     release_date: '2026-12-28'
+  0.13.0:
+    changes:
+      minor_changes:
+      - Modules keep their compiled code in ``/run/quorum.kubeadm.bytecode`` on each
+        host, also in check mode. ``docs/design/bytecode-cache.md`` says how to turn
+        that off.
+      - node_maintenance - ``node_maintenance_patience`` applies to all proxies at
+        once, instead of to one after the other.
+      - proxy_server - the new state ``draining`` stops new connections without waiting,
+        and returns the number of open ones as ``remaining``.
+      release_summary: Faster tasks and shorter maintenance of each node.
+    fragments:
+    - speed.yml
+    modules:
+    - description: Run the collection's modules with a bytecode cache
+      name: host_module
+      namespace: ''
+    release_date: '2026-12-28'
   0.2.0:
     changes:
       breaking_changes:
