@@ -1,0 +1,54 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A cluster in use: it has a healthy webhook, a policy, a budget and a local volume. files/in_use has faults to add to it."""
+
+from __future__ import annotations
+
+import base64
+import contextlib
+
+import pytest
+
+from . import client
+from .commands import FILES, ROOT, CommandFailed
+from .inventory import PREVIOUS
+from .machines import CONTROL_PLANES, W1, W2
+
+OBJECTS = ROOT / "molecule/in_use/files"
+LEDGER = "/var/lib/ledger/rows"
+NODES = (*CONTROL_PLANES, W1, W2)
+KEY = {"name": "first", "secret": base64.b64encode(b"not a secret: only the lab's key").decode()}
+INPUTS = {**PREVIOUS, "cluster_encryption_keys": [KEY]}
+NEEDS = pytest.mark.needs(INPUTS, nodes=NODES, reusable=True)
+
+
+def furnish():
+    """Create the objects, unless an earlier test has."""
+    if "guard" not in client.names("namespaces"):
+        W2.write(LEDGER, "the only copy\n")
+        client.serving().shell((OBJECTS / "apply.sh").read_text(), W2.name, stdin=(OBJECTS / "objects.yaml").read_text(), seconds=400)
+
+
+def assert_intact():
+    """The pods run, the volume has its data, and the webhook and the policy deny what they should."""
+    client.wait_for_pods()
+    assert client.pods_ready()["default/ledger-0"]
+    assert W2.read(LEDGER) == "the only copy\n"
+    with pytest.raises(CommandFailed, match="pods.guard.example.org.* denied the request"):
+        client.kubectl("run", "denied", "--image=none", "--labels=webhook-e2e-test=webhook-disallow", "--dry-run=server")
+    with pytest.raises(CommandFailed, match="a namespace needs the label team"):
+        client.kubectl("create", "namespace", "denied", "--dry-run=server")
+
+
+def case(name):
+    return (FILES / "in_use" / name).read_text()
+
+
+@contextlib.contextmanager
+def applied(manifests):
+    client.kubectl("apply", "--filename=-", stdin=manifests)
+    try:
+        yield
+    finally:
+        client.kubectl("delete", "--filename=-", "--ignore-not-found", "--request-timeout=0", "--timeout=120s", stdin=manifests)
