@@ -8,6 +8,7 @@ The report is plain HTTP on ADDRESS:PORT. The reason phrase of the status line s
 /          200 if the API server is ready and neither it nor etcd is later than TIMEOUT_MS
 /usable    200 if it answers, however slowly, also while it shuts down
 /living    the same, whatever the state of etcd
+/working   200 unless the API server is late and its process neither runs nor waits for a processor
 
 Other answers: 500, the server reports a fault that overload does not explain; 504, it is late; 410 (for /), its etcd has stopped; 503, anything else.
 
@@ -18,6 +19,8 @@ request is read in the round after it. While all is well, a request for / waits 
 from __future__ import annotations
 
 import contextlib
+import errno
+import glob
 import itertools
 import os
 import pwd
@@ -37,8 +40,14 @@ SILENT = 2.5
 ABANDONED = 10.0
 # Seconds for which a closed port of etcd counts. By then the API server reports it itself, and etcd may have its metrics on another address.
 ETCD_CLOSED = 5.0
-# Seconds without any answer after which etcd has stopped. The API server's own check of etcd fails then, and so does the member's place in elections.
+# Seconds without any answer after which an idle etcd has stopped. The API server's own check of etcd fails then, and so does the member's place in elections.
 ETCD_SILENT = 2.0
+# No time limit tells a starved server from a frozen one, but the kernel does. Seconds without an answer after which the process is observed,
+OBSERVED = 0.4
+# and for which it must then neither run nor wait for a processor to be idle.
+IDLE = 1.0
+# Seconds without an answer after which a busy process counts as idle: kubeadm's liveness probes give up after eight timeouts of 15 s.
+STUCK = 120.0
 # etcd is asked in every so many rounds. An election, which writes wait for anyway, takes longer.
 ETCD_ROUNDS = 3
 # informer-sync is a third of what /readyz costs, and fails only while the API server starts. etcd-readiness asks the same as etcd.
@@ -49,6 +58,9 @@ BACKLOG = 4096
 # Further requests get the last result: select() takes no file descriptor above 1023.
 HELD = 900
 ETCD_CHECKS = frozenset({"etcd", "etcd-readiness"})
+# These checks of /readyz also ask another program within a time limit, but it cannot be asked from here. They count when they have failed for so many seconds.
+TIMED_CHECKS = ("kms-provider", "etcd-override")
+TIMED_CHECKS_FAIL = 30.0
 
 
 class Report(NamedTuple):
@@ -77,6 +89,11 @@ class Answer(NamedTuple):
         """The checks of /readyz that failed."""
         return frozenset(re.findall(r"^\[-\]([\w/.-]+) failed", self.body.decode("ascii", "replace"), re.MULTILINE) if self.status != 200 else ())
 
+    @property
+    def refused(self) -> bool:
+        """Whether nothing listens. Other errors, such as a timeout, also come from load."""
+        return self.error == os.strerror(errno.ECONNREFUSED)
+
 
 class State(NamedTuple):
     """What is known of a server."""
@@ -84,6 +101,8 @@ class State(NamedTuple):
     answer: Answer
     waiting: float
     """Seconds for which a request has been unanswered."""
+    idle: bool = False
+    """Its process does nothing meanwhile."""
 
 
 def _report(api: State, patience: float, ignored: frozenset[str]) -> Report:
@@ -110,17 +129,17 @@ def ready(api: State, etcd: State, timeout: float) -> Report:
 
 def etcd_has_stopped(api: State, etcd: State, ping: State, timeout: float) -> bool:
     """Return whether etcd is frozen or gone. `ping` is sent once etcd is late."""
-    silent = etcd.waiting > ETCD_SILENT and ping.waiting > ETCD_SILENT - 0.5
-    gone = ETCD_SILENT < etcd.answer.age < ETCD_CLOSED and _report(api, timeout, frozenset()) != OK
+    silent = ping.idle and etcd.waiting > ETCD_SILENT and ping.waiting > ETCD_SILENT - 0.5
+    gone = etcd.answer.refused and ETCD_SILENT < etcd.answer.age < ETCD_CLOSED and _report(api, timeout, frozenset()) != OK
     return silent or gone
 
 
-def usable(api: State, etcd_has_leader: bool) -> Report:
+def usable(api: State, etcd_has_leader: bool, excused: frozenset[str] = frozenset()) -> Report:
     """Return whether clients may stay on the API server. Its own check of etcd also times out when it or the disk is only slow, so etcd is asked."""
     # Without etcd, /readyz takes up to four seconds.
     if not etcd_has_leader and (api.waiting > SILENT or api.answer.failed & ETCD_CHECKS):
         return Report(500, "etcd has stopped or has no leader")
-    return _report(api, SILENT, ETCD_CHECKS | {"shutdown"})
+    return _report(api, SILENT, ETCD_CHECKS | excused | {"shutdown"})
 
 
 def living(api: State) -> Report:
@@ -128,9 +147,74 @@ def living(api: State) -> Report:
     return _report(api, ABANDONED, ETCD_CHECKS | {"shutdown"})
 
 
-def has_leader(metrics: State, ping: State) -> bool:
-    """Return whether etcd answers and knew a leader when it last said; true while it is not asked."""
-    return ping.waiting <= SILENT and (metrics.answer == Answer() or b"\netcd_server_has_leader 1\n" in metrics.answer.body)
+def has_leader(metrics: State, ping: State, leaderless: float) -> bool:
+    """Return false if etcd is gone, is frozen, or has reported no leader for longer (`leaderless`) than its next answer is overdue."""
+    return not (metrics.answer.refused or (ping.idle and ping.waiting > SILENT) or leaderless > metrics.waiting)
+
+
+class Leaderless:
+    """For how many seconds etcd has reported no leader. A starved member misses heartbeats again and again, but commits entries in between."""
+
+    def __init__(self) -> None:
+        self.seconds = self._since = 0.0
+        self._answer = Answer()
+        self._committed: list[bytes] | None = None
+
+    def note(self, metrics: Answer, now: float) -> None:
+        """Take the last answer into account, unless it is known already."""
+        if metrics is self._answer:
+            return
+        lost = b"\netcd_server_has_leader 0\n" in metrics.body
+        committed = re.findall(rb"\netcd_server_proposals_committed_total (.*)", metrics.body) if lost else None
+        if not lost or committed != self._committed:
+            self._since = now
+        self._answer, self._committed, self.seconds = metrics, committed, now - self._since
+
+
+def stat(directory: str) -> list[bytes]:
+    """Return the name of a process or thread, and the fields after it in proc_pid_stat(5); only an empty name if it has ended."""
+    try:
+        with open(f"{directory}/stat", "rb", buffering=0) as file:
+            name, _bracket, fields = file.read().partition(b"(")[2].rpartition(b")")
+    except OSError:
+        return [b""]
+    return [name, *fields.split()]
+
+
+def on_host_network(directory: str) -> bool:
+    """Return whether a process is in this network namespace. Only its owner may read ns/net, but each namespace has its own inodes in net/."""
+    try:
+        return os.path.samefile(f"{directory}/net/dev", "/proc/self/net/dev")
+    except OSError:
+        return False
+
+
+class Process:
+    """Whether the process of a late server is idle. One that is not found is idle; of several with its name, one idle process is enough."""
+
+    def __init__(self, name: str) -> None:
+        self.idle = False
+        self._name = name.encode()
+        self._used: dict[str, list[bytes]] | None = None
+        self._observed = self._idle_for = 0.0
+
+    def observe(self, waiting: float, now: float) -> None:
+        """Look at the process if a request has been waiting for long."""
+        if waiting <= OBSERVED:
+            self._used, self._idle_for = None, 0.0
+        else:
+            if self._used is None:
+                self._used = {one: [] for one in glob.glob("/proc/[0-9]*") if stat(one)[0] == self._name and on_host_network(one)}
+            # utime and stime
+            used = {one: stat(one)[12:14] for one in self._used}
+            works = used and all(used[one] != self._used[one] or self._is_runnable(one) for one in used)
+            # Time in which this program did not run either proves nothing.
+            self._used, self._idle_for = used, 0.0 if works else self._idle_for + min(now - self._observed, IDLE / 4)
+        self._observed, self.idle = now, self._idle_for >= IDLE or waiting > STUCK
+
+    @staticmethod
+    def _is_runnable(directory: str) -> bool:
+        return any(stat(thread)[1:2] == [b"R"] for thread in glob.glob(f"{directory}/task/*"))
 
 
 def is_complete(received: bytes) -> bool:
@@ -247,10 +331,13 @@ class Health:
         self._held: list[socket.socket] = []
         self._knows_etcd = False
         self._last = OK
+        self._api_process, self._etcd_process, self._leaderless = Process("kube-apiserver"), Process("etcd"), Leaderless()
+        self._failing_since: dict[str, float] = {}
 
     def round(self, with_etcd: bool) -> None:
         """Read the answers to the last round's requests, answer the proxies that have asked since, and send new requests."""
         self._wait()
+        self._observe()
         etcd = self._etcd.state()
         self._knows_etcd = self._knows_etcd or etcd.answer.status != 0
         self._last = self._report(b"/")
@@ -276,6 +363,14 @@ class Health:
         end = time.monotonic() + seconds
         while (left := end - time.monotonic()) > 0 and select.select([self._listener], [], [], left)[0]:
             self._accept()
+
+    def _observe(self) -> None:
+        """Collect the evidence that tells a slow server from one that has failed."""
+        now, api = time.monotonic(), self._api.state()
+        self._api_process.observe(api.waiting, now)
+        self._etcd_process.observe(self._ping.state().waiting, now)
+        self._leaderless.note(self._metrics.state().answer, now)
+        self._failing_since = {name: self._failing_since.get(name, now) for name in api.answer.failed}
 
     def _wait(self) -> None:
         """Wait until the API server and etcd have answered or are late. Answers that come later are read in a later round."""
@@ -312,13 +407,18 @@ class Health:
                 reply(client, self._last)
 
     def _report(self, path: bytes) -> Report:
-        api = self._api.state()
+        api, ping = self._api.state(), self._ping.state()._replace(idle=self._etcd_process.idle)
         if path == b"/":
             etcd = self._etcd.state()
-            stopped = self._knows_etcd and etcd_has_stopped(api, etcd, self._ping.state(), self._timeout)
+            stopped = self._knows_etcd and etcd_has_stopped(api, etcd, ping, self._timeout)
             return WITHOUT_ETCD if stopped else ready(api, etcd, self._timeout)
         if path == b"/usable":
-            return usable(api, has_leader(self._metrics.state(), self._ping.state()))
+            now = time.monotonic()
+            recent = (name for name in api.answer.failed if now - self._failing_since.get(name, now) < TIMED_CHECKS_FAIL)
+            excused = frozenset(name for name in recent if name.startswith(TIMED_CHECKS))
+            return usable(api, has_leader(self._metrics.state(), ping, self._leaderless.seconds), excused)
+        if path == b"/working":
+            return Report(503, "the API server is late and idle") if self._api_process.idle else OK
         return living(api) if path == b"/living" else Report(404, "Not Found")
 
 

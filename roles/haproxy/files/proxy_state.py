@@ -1,7 +1,7 @@
 # Managed by Ansible, role quorum.kubeadm.haproxy: changes made here are overwritten.
 """Watch this host's HAProxy: shut the connections of API servers that are dead, and tell keepalived what the proxy is worth.
 
-usage: proxy-state SOCKET MONITOR_PORT [FILE SETTLING_SECONDS [ADDRESS]]
+usage: [HEALTH_PORT=PORT] proxy-state SOCKET MONITOR_PORT [FILE SETTLING_SECONDS [ADDRESS]]
 
 SOCKET is HAProxy's. It finds out itself which servers are not usable (usable_api_servers in haproxy.cfg), but cannot tell a slow server from one that
 has stopped, and does not see whether there is another server for its clients. FILE is the one that keepalived watches:
@@ -15,6 +15,8 @@ has stopped, and does not see whether there is another server for its clients. F
 
 Others may write there too (proxy-leaves does when HAProxy stops); what they wrote stands until HAProxy has shown for SETTLING_SECONDS
 that it serves.
+
+HEALTH_PORT is that of the health reporters, which know whether a silent API server only lacks processor time.
 """
 
 from __future__ import annotations
@@ -32,7 +34,7 @@ import subprocess
 import sys
 import threading
 import time
-from typing import Iterator, NamedTuple
+from typing import Callable, Iterator, NamedTuple
 
 ACTIVE, SERVES, EMPTY, DEAD = 1, 0, -1, -254
 WORDS = {ACTIVE: "serves and has the address", SERVES: "serves", EMPTY: "has no healthy API server yet", DEAD: "is dead"}
@@ -173,6 +175,25 @@ def silence(address: str) -> float:
     return silence_in(shown.stdout)
 
 
+@contextlib.contextmanager
+def asking_reporter(host: str) -> Iterator[Callable[[], bool]]:
+    """Ask a host's health reporter whether its API server works, and yield what tells whether it has said so since. It may be as starved as the server."""
+    port, connection = int(os.environ.get("HEALTH_PORT", "0")), None
+
+    def works() -> bool:
+        with contextlib.suppress(OSError):
+            return connection is not None and connection.recv(64).split()[1:2] == [b"200"]
+        return False
+
+    with contextlib.ExitStack() as stack:
+        if port:
+            with contextlib.suppress(OSError):
+                connection = stack.enter_context(socket.create_connection((host, port), timeout=GONE))
+                connection.setblocking(False)
+                connection.send(b"GET /working HTTP/1.0\r\n\r\n")
+        yield works
+
+
 def probe(address: str) -> float:
     """Begin a TLS handshake with a server, and return for how many seconds it has shown no sign of life; 0 if it has."""
     host, _colon, port = address.rpartition(":")
@@ -181,10 +202,14 @@ def probe(address: str) -> float:
     context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
     began, patience = time.monotonic(), GONE
     try:
-        with socket.create_connection((host.strip("[]"), int(port)), timeout=GONE) as connection:
+        with socket.create_connection((host.strip("[]"), int(port)), timeout=GONE) as connection, asking_reporter(host.strip("[]")) as works:
             patience = SILENT
-            connection.settimeout(SILENT)
-            context.wrap_socket(connection).close()
+            connection.settimeout(max(GONE, began + SILENT - time.monotonic()))
+            try:
+                context.wrap_socket(connection).close()
+            except socket.timeout:
+                if not works():
+                    raise
         return 0.0
     except ssl.SSLError:
         return 0.0

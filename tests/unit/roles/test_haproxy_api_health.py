@@ -6,8 +6,12 @@
 from __future__ import annotations
 
 import http.server
+import os
 import select
+import signal
 import socket
+import subprocess
+import sys
 import threading
 from collections.abc import Callable, Iterator
 from pathlib import Path
@@ -21,9 +25,9 @@ reporter = program_of("api_health")
 FIXTURES = Path(__file__).parents[1] / "fixtures" / "proxy"
 
 
-def state(status: int = 200, *failed: str, waiting: float = 0, age: float = 0) -> Any:
+def state(status: int = 200, *failed: str, waiting: float = 0, age: float = 0, idle: bool = False, error: str = "Connection refused") -> Any:
     body = "".join(f"[-]{name} failed: reason withheld\n" for name in failed).encode()
-    return reporter.State(reporter.Answer(status, body, "" if status else "Connection refused", age), waiting)
+    return reporter.State(reporter.Answer(status, body, "" if status else error, age), waiting, idle)
 
 
 @pytest.mark.parametrize(
@@ -58,8 +62,10 @@ def test_a_server_is_not_ready_before_it_notices_its_etcd(etcd: Any, expected: i
 @pytest.mark.parametrize(
     ("api", "etcd", "ping", "expected"),
     [
-        pytest.param(state(waiting=1), state(waiting=2.1), state(waiting=1.9), True, id="frozen"),
-        pytest.param(state(waiting=1), state(waiting=1.9), state(waiting=1.7), False, id="not for long"),
+        pytest.param(state(waiting=1), state(waiting=2.1), state(waiting=1.9, idle=True), True, id="frozen"),
+        pytest.param(state(waiting=9), state(waiting=9), state(waiting=9), False, id="starved"),
+        pytest.param(state(waiting=1), state(0, age=3, error="timed out"), state(), False, id="the reporter was too slow to connect"),
+        pytest.param(state(waiting=1), state(waiting=1.9), state(waiting=1.7, idle=True), False, id="not for long"),
         pytest.param(state(waiting=9), state(waiting=9), state(waiting=0.1), False, id="it waits for its disk"),
         pytest.param(state(waiting=1), state(0, age=2.1), state(0), True, id="killed"),
         pytest.param(state(waiting=1), state(0, age=1.9), state(0), False, id="it restarts"),
@@ -171,11 +177,101 @@ def test_a_new_connection_begins_with_the_whole_check(server: Server) -> None:
     assert server.paths == ["/readyz", "/readyz?less"] * 2
 
 
+NAME = f"a) b {os.getpid()}"
+
+
+@pytest.fixture(name="busy")
+def a_busy_process() -> Iterator[int]:
+    """The id of a process called NAME. As in a Go program, it is not the first thread that works."""
+    program = f"""
+import os, pathlib, threading
+def work():
+    print(flush=True)
+    while os.getppid() == {os.getpid()}: pass
+pathlib.Path("/proc/self/comm").write_text("{NAME}")
+threading.Thread(target=work).start()
+"""
+    with subprocess.Popen([sys.executable, "-c", program], stdout=subprocess.PIPE) as process:
+        assert process.stdout and process.stdout.readline()
+        yield process.pid
+        process.kill()
+
+
+def freeze(process: int) -> None:
+    os.kill(process, signal.SIGSTOP)
+    os.waitpid(process, os.WUNTRACED)
+
+
+def is_idle(*waits: float) -> bool:
+    """No real time passes, so a busy process gets as little done as a starved one."""
+    process = reporter.Process(NAME)
+    for waiting in waits:
+        process.observe(waiting, 1000 + waiting)
+    return bool(process.idle)
+
+
+ROUNDS = [tenths / 10 for tenths in range(17)]
+
+
+def test_a_process_is_idle_once_it_is_frozen(busy: int) -> None:
+    assert not is_idle(*ROUNDS)
+    freeze(busy)
+    assert is_idle(*ROUNDS)
+    assert not is_idle(*ROUNDS, 0), "it has answered"
+    assert not is_idle(0, 0.5, 9), "the whole machine was paused"
+
+
+@pytest.mark.usefixtures("busy")
+def test_a_busy_process_must_answer_in_the_end() -> None:
+    assert (is_idle(119), is_idle(121)) == (False, True)
+
+
+@pytest.mark.usefixtures("busy")
+def test_a_pod_with_the_same_program_hides_no_failure(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(reporter, "on_host_network", lambda _directory: False)
+    assert is_idle(*ROUNDS)
+
+
+def status_of(health: Any, listener: socket.socket, path: str) -> int:
+    """What a reporter that has found a fault answers between two rounds."""
+    with socket.create_connection(listener.getsockname(), 5) as client:
+        client.sendall(f"GET {path} HTTP/1.0\r\n\r\n".encode())
+        select.select([listener], [], [], 30)
+        health.pause(0.05)
+        return int(client.recv(1024).split()[1])
+
+
 @pytest.mark.parametrize(
-    ("answers_pings", "expected"), [(False, b"HTTP/1.0 410 etcd has stopped"), (True, b"HTTP/1.0 503 etcd is late")], ids=["frozen", "it waits for its disk"]
+    ("check", "expected"),
+    [("kms-providers", [200, 200, 500]), ("kms-provider-0", [200, 200, 500]), ("etcd-override-readiness-0", [200, 200, 500]), ("log", [500] * 3)],
 )
-def test_an_etcd_that_is_late_for_long(server: Server, monkeypatch: pytest.MonkeyPatch, answers_pings: bool, expected: bytes) -> None:
-    monkeypatch.setattr(reporter, "ETCD_SILENT", 1.0)
+def test_a_check_that_may_have_timed_out_counts_when_it_goes_on_failing(check: str, expected: list[int], monkeypatch: pytest.MonkeyPatch) -> None:
+    checks = [reporter.Check(("127.0.0.1", 0), "/") for _check in range(4)]
+    monkeypatch.setattr(reporter.Check, "ask", lambda _self: None)
+    monkeypatch.setattr(checks[0], "state", lambda: state(500, check))
+    clock, found = reporter.time.monotonic, []
+    with reporter.listen("127.0.0.1", 0) as listener:
+        health = reporter.Health(listener, *checks, 0.05)
+        for later in (0, 15, 31):
+            monkeypatch.setattr(reporter.time, "monotonic", lambda later=later: clock() + later)
+            health.round(with_etcd=False)
+            found.append(status_of(health, listener, "/usable"))
+    assert found == expected
+
+
+@pytest.mark.parametrize(
+    ("frozen", "answers_pings", "expected"),
+    [(True, False, [410, 500, 503]), (True, True, [503, 504, 503]), (False, False, [503, 504, 200])],
+    ids=["frozen", "it waits for its disk", "starved"],
+)
+def test_an_etcd_that_is_late_for_long(
+    server: Server, busy: int, monkeypatch: pytest.MonkeyPatch, frozen: bool, answers_pings: bool, expected: list[int]
+) -> None:
+    for name, seconds in (("ETCD_SILENT", 1.0), ("SILENT", 0.7), ("OBSERVED", 0.1), ("IDLE", 0.1)):
+        monkeypatch.setattr(reporter, name, seconds)
+    monkeypatch.setattr(reporter, "Process", lambda _name, process=reporter.Process: process(NAME))
+    if frozen:
+        freeze(busy)
     checks = [reporter.Check(("127.0.0.1", server.server_port), path) for path in ("/readyz", "/livez", "/metrics", reporter.PING)]
     with reporter.listen("127.0.0.1", 0) as listener:
         health = reporter.Health(listener, *checks, 0.05)
@@ -183,16 +279,13 @@ def test_an_etcd_that_is_late_for_long(server: Server, monkeypatch: pytest.Monke
             health.round(with_etcd=True)
         server.answers_pings = answers_pings
         server.answers.clear()
-        while checks[1].state().waiting < 1.2 or checks[2].state().waiting < 0.8:
+        late_rounds = 0
+        while checks[1].state().waiting < 1.2 or late_rounds < 8:
+            late_rounds += checks[2].state().waiting > 0.8
             health.round(with_etcd=True)
             health.pause(0.02)
         health.round(with_etcd=True)
-        # It is told between two rounds.
-        with socket.create_connection(listener.getsockname(), 5) as client:
-            client.sendall(READY)
-            select.select([listener], [], [], 30)
-            health.pause(0.2)
-            assert client.recv(1024).split(b"\r\n")[0] == expected
+        assert [status_of(health, listener, path) for path in ("/", "/usable", "/working")] == expected
     for check in checks:
         check.forget()
 
@@ -210,19 +303,33 @@ def test_other_requests_learn_nothing(ask: Ask, sent: bytes, expected: bytes) ->
     assert ask(sent) == expected
 
 
+def metrics(leader: int, committed: int = 7) -> Any:
+    text = f"# TYPE etcd_server_has_leader gauge\netcd_server_has_leader {leader}\netcd_server_proposals_committed_total {committed}\n"
+    return reporter.Answer(200, text.encode(), "")
+
+
 @pytest.mark.parametrize(
-    ("answer", "waiting", "expected"),
+    ("answers", "waiting", "ping", "expected"),
     [
-        ((), 0.1, True),
-        ((200, b"# TYPE etcd_server_has_leader gauge\netcd_server_has_leader 1\n", ""), 0, True),
-        ((200, b"# TYPE etcd_server_has_leader gauge\netcd_server_has_leader 0\n", ""), 0, False),
-        ((0, b"", "Connection refused"), 0, False),
-        ((), 3, False),
+        pytest.param([reporter.Answer()], 9, state(waiting=0.1), True, id="not known yet"),
+        pytest.param([metrics(1), metrics(1)], 0, state(), True, id="it has"),
+        pytest.param([metrics(0), metrics(0)], 0.1, state(), False, id="cut off from the others"),
+        pytest.param([metrics(0) for _second in range(9)], 4, state(waiting=4), False, id="cut off and starved"),
+        pytest.param([metrics(0), metrics(0), metrics(1)], 0, state(), True, id="connected again"),
+        pytest.param([metrics(0)] * 9, 0, state(), True, id="it has said so only once"),
+        pytest.param([metrics(0), metrics(0)], 2, state(), True, id="it had none for a moment, and is slow to say more"),
+        pytest.param([metrics(0, 7), metrics(0, 9)], 0, state(), True, id="it had one in between"),
+        pytest.param([state(0).answer], 0, state(), False, id="killed"),
+        pytest.param([state(0, error="timed out").answer], 0, state(), True, id="the reporter was too slow to connect"),
+        pytest.param([reporter.Answer()], 3, state(waiting=3, idle=True), False, id="frozen"),
+        pytest.param([reporter.Answer()], 9, state(waiting=9), True, id="starved"),
     ],
-    ids=["not known yet", "it has", "cut off from the others", "killed", "frozen"],
 )
-def test_has_leader(answer: tuple[Any, ...], waiting: float, expected: bool) -> None:
-    assert reporter.has_leader(reporter.State(reporter.Answer(*answer), 9), state(waiting=waiting)) is expected
+def test_has_leader(answers: list[Any], waiting: float, ping: Any, expected: bool) -> None:
+    leaderless = reporter.Leaderless()
+    for second, answer in enumerate(answers, 1000):
+        leaderless.note(answer, second)
+    assert reporter.has_leader(reporter.State(answers[-1], waiting), ping, leaderless.seconds) is expected
 
 
 @pytest.mark.parametrize(("address", "loopback"), [("192.0.2.11", "127.0.0.1"), ("2001:db8::11", "::1")])

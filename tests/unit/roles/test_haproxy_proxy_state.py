@@ -321,6 +321,26 @@ def test_a_server_whose_kernel_alone_accepts_has_stopped(listener: socket.socket
     assert watcher.has_stopped(f"127.0.0.1:{listener.getsockname()[1]}")
 
 
+@pytest.mark.usefixtures("impatient")
+@pytest.mark.parametrize(
+    ("report", "stopped"),
+    [(b"HTTP/1.0 200 OK\r\n", False), (b"HTTP/1.0 503 idle\r\n", True), (b"HTTP/1.0 404 Not Found\r\n", True), (b"", True)],
+    ids=["starved", "frozen", "a reporter of an earlier release", "the reporter is frozen too"],
+)
+def test_the_reporter_is_asked_about_a_silent_server(listener: socket.socket, monkeypatch: pytest.MonkeyPatch, report: bytes, stopped: bool) -> None:
+    with socket.create_server(("127.0.0.1", 0)) as reporter:
+
+        def reply() -> None:
+            with reporter.accept()[0] as connection:
+                if connection.recv(100).startswith(b"GET /working "):
+                    connection.sendall(report)
+                connection.recv(1)
+
+        threading.Thread(target=reply, daemon=True).start()
+        monkeypatch.setenv("HEALTH_PORT", str(reporter.getsockname()[1]))
+        assert watcher.has_stopped(f"127.0.0.1:{listener.getsockname()[1]}") is stopped
+
+
 def test_any_answer_to_a_handshake_is_a_sign_of_life(listener: socket.socket) -> None:
     def reply() -> None:
         connection, _peer = listener.accept()
