@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from typing import Any, Callable, Literal, Mapping, NamedTuple, Optional, Sequence, Tuple, Union
 
-Target = Literal["active_router", "api_server", "api_servers", "etcd_leader", "etcd_majority"]
+Target = Literal["active_router", "api_server", "api_servers", "control_plane", "etcd_leader", "etcd_majority"]
 Notice = Literal["failed", "moves", "cut"]
 Step = Mapping[str, Any]
 
@@ -292,6 +292,15 @@ FAULTS = {
             undisturbed=("moves",),
             hold=60,
             load=Load(lists=2, direct_lists=1),
+        ),
+        Fault(
+            "control_plane_starved",
+            "one control plane starved of processor time",
+            "control_plane",
+            Recipe([{"starve": 0.05, "processes": list(OF_THE_CLUSTER)}], [{"lift": True}]),
+            undisturbed=("moves",),
+            hold=60,
+            load=Load(lists=0, direct_lists=2),
         ),
     )
 }

@@ -15,6 +15,7 @@ A step is one of
     {"append": path, "text": "..."}          write at the end of a file; {"restore": path} makes it again what it was
     {"spin": 2}                              keep every processor busy with so many processes each, at normal priority; 0 ends them
     {"limit": "processors", "to": 0.1, "processes": [...]}   limit their control groups to so many processors, or "writes" a second; {"lift": true} ends that
+    {"starve": 0.1, "processes": [...]}      limit each top-level control group with one of them to so many processors; {"lift": true} ends that too
     any of them with "unless_running": name  leave it out when there is such a process
 
 It writes one JSON list a line: ["started", t], ["begin", t], ["broken", t], ["end", t], ["mended", t], and ["problem", t, what].
@@ -89,6 +90,27 @@ def processor_limit(memberships: str, share: float) -> tuple[str, str, str]:
     return path, f"{share * CPU_PERIOD:.0f}", read(path)
 
 
+def top_level_group(memberships: str) -> str | None:
+    """The directory of the highest control group of a process that can be limited; the root cannot."""
+    directory, unified = control_group(memberships, "cpu")
+    parts, depth = os.path.relpath(directory, CGROUPS).split("/"), 1 if unified else 2
+    return os.path.join(CGROUPS, *parts[:depth]) if directory != CGROUPS and len(parts) >= depth else None
+
+
+def tree_limits(top: str, share: float) -> list[tuple[str, str, str]]:
+    """As `processor_limit`, for a control group with all below it. cgroup v1 refuses a limit under that of a descendant, so those come first."""
+    if not os.path.exists(f"{top}/cpu.cfs_quota_us"):
+        return [(f"{top}/cpu.max", f"{share * CPU_PERIOD:.0f} {CPU_PERIOD}", read(f"{top}/cpu.max"))]
+    limits = []
+    for directory, _groups, _files in os.walk(top, topdown=False):
+        with contextlib.suppress(FileNotFoundError):
+            path, quota = f"{directory}/cpu.cfs_quota_us", int(share * int(read(f"{directory}/cpu.cfs_period_us")))
+            before = read(path)
+            if directory == top or int(before) > quota:
+                limits.append((path, str(quota), before))
+    return limits
+
+
 def write_limit(memberships: str, disk: str, writes: int) -> tuple[str, str, str]:
     """The same for writes a second."""
     directory, unified = control_group(memberships, "blkio")
@@ -131,11 +153,11 @@ class Guard:
             self.wait_gone(found, float(step.get("gone", 0)))
         elif "limit" in step:
             self.limit(running(step["processes"])[0], step["limit"], step["to"])
+        elif "starve" in step:
+            self.starve(running(step["processes"]), step["starve"])
         elif "lift" in step:
-            for path, text in self.lifts.items():
-                # The control group of a container that has ended is gone.
-                if os.path.exists(path):
-                    self.take({"write": path, "text": text})
+            # Parents first. The control group of a container that has ended is gone.
+            self.take_all([{"write": path, "text": text} for path, text in reversed(self.lifts.items()) if os.path.exists(path)], insist=True)
         elif "spin" in step:
             self.spin(int(step["spin"]))
         elif "append" in step:
@@ -170,6 +192,19 @@ class Guard:
         path, text, lift = processor_limit(memberships, value) if resource == "processors" else write_limit(memberships, disk_of(process), int(value))
         self.lifts[path] = lift
         self.take({"write": path, "text": text})
+
+    def starve(self, ids: Sequence[int], share: float) -> None:
+        """Limit the top-level control groups of processes. All pods are in one, so the API server and etcd compete as on a slow machine."""
+        groups = set()
+        for one in ids:
+            with contextlib.suppress(FileNotFoundError, ProcessLookupError):
+                groups.add(top_level_group(read(f"/proc/{one}/cgroup")))
+        limits = [limit for group in sorted(filter(None, groups)) for limit in tree_limits(group, share)]
+        if not limits:
+            raise OSError("the cluster's processes are in no control group that can be limited")
+        for path, text, lift in limits:
+            self.lifts[path] = lift
+            self.take({"write": path, "text": text})
 
     def spin(self, times: int) -> None:
         """Begin so many busy processes for each processor, which end by themselves too, or end those that there are."""

@@ -68,6 +68,7 @@ def expectation(fault: str, by_command: bool, on_control_plane: bool, stacked_me
         "active_router_frozen": (machine if by_command else daemons, daemons),
         "api_server_hung": (api_server, nothing),
         "api_servers_overloaded": (nothing, {API_DOWN, *api_server}),
+        "control_plane_starved": (nothing, {HOST, PROXY, SLOW_DISK, *api_server, *member}),
         "etcd_leader_killed": (nothing, api_server | member),
         "etcd_leader_frozen": (api_server | member, nothing),
         "etcd_without_quorum": ({NO_LEADER, API_DOWN, *api_server}, member),

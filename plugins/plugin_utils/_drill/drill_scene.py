@@ -85,6 +85,10 @@ def targets_of(fault: Fault, repeat: int, active_router: str, etcd_leader: str, 
     if fault.target == "api_server":
         return [control_planes[(repeat - 1) % len(control_planes)]]
     leading = [host for host in control_planes if nodes[host]["name"] == etcd_leader]
+    if fault.target == "control_plane":
+        # A starved proxy is right to give the address away. A follower comes first: beside a slow leader no other server is better, so nothing would be cut.
+        others = sorted((host for host in control_planes if host != active_router), key=lambda host: host in leading) or control_planes
+        return [others[(repeat - 1) % len(others)]]
     if fault.target == "etcd_leader" or not leading:
         return leading
     # As many as leave no quorum, those first that only follow.

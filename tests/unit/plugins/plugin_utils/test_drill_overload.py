@@ -10,7 +10,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill import drill_guard
-from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_faults import FAULTS
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_faults import FAULTS, Means, own_means
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_overload import connections
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_scene import targets_of
 
@@ -66,3 +66,55 @@ def test_a_limit_of_processors_is_lifted_to_what_it_was(memberships: str, file: 
 )
 def test_a_limit_of_writes(memberships: str, expected: tuple[str, str, str]) -> None:
     assert drill_guard.write_limit(memberships, "254:0", 10) == expected
+
+
+def test_a_follower_is_starved_first_and_the_active_router_only_if_it_is_alone() -> None:
+    fault, nodes = FAULTS["control_plane_starved"], {name: {"name": name, "control_plane": True} for name in ("cp1", "cp2", "cp3")}
+    assert [targets_of(fault, repeat, "cp1", "cp2", nodes) for repeat in (1, 2, 3)] == [["cp3"], ["cp2"], ["cp3"]]
+    assert targets_of(fault, 1, "cp1", "", {"cp1": nodes["cp1"]}) == ["cp1"]
+
+
+@pytest.mark.parametrize(
+    ("memberships", "groups"),
+    [
+        pytest.param(
+            [V1, V1, "2:cpu,cpuacct:/\n"],
+            [
+                ("cpu,cpuacct/kubepods/free/cpu.cfs_quota_us", "-1", None),
+                ("cpu,cpuacct/kubepods/small/cpu.cfs_quota_us", "1000", None),
+                ("cpu,cpuacct/kubepods/large/c/cpu.cfs_quota_us", "50000", "5000"),
+                ("cpu,cpuacct/kubepods/large/cpu.cfs_quota_us", "50000", "5000"),
+                ("cpu,cpuacct/kubepods/cpu.cfs_quota_us", "-1", "5000"),
+            ],
+            id="v1",
+        ),
+        pytest.param(
+            [V2, V2, "0::/system.slice/kubelet.service\n", "0::/\n"],
+            [("kubepods.slice/cpu.max", "max 100000", "5000 100000"), ("system.slice/cpu.max", "20000 10000", "5000 100000")],
+            id="v2",
+        ),
+    ],
+)
+def test_a_starved_machine_gets_its_limits_back_in_reverse_order(
+    memberships: list[str], groups: list[tuple[str, str, str | None]], tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    for file, before, _during in groups:
+        (tmp_path / file).parent.mkdir(parents=True, exist_ok=True)
+        (tmp_path / file).write_text(before)
+        (tmp_path / file).with_name("cpu.cfs_period_us").write_text("100000")
+    proc, read = {f"/proc/{number}/cgroup": text for number, text in enumerate(memberships)}, drill_guard.read
+    monkeypatch.setattr(drill_guard, "CGROUPS", str(tmp_path))
+    monkeypatch.setattr(drill_guard, "processes", lambda _names: list(range(len(memberships))))
+    monkeypatch.setattr(drill_guard, "read", lambda path: proc.get(path) or read(path))
+    written = []
+
+    class Guard(drill_guard.Guard):
+        def take(self, step: Any) -> None:
+            super().take(step)
+            if "write" in step:
+                written.append((str(Path(step["write"]).relative_to(tmp_path)), read(step["write"])))
+
+    recipe = own_means("control_plane_starved", Means())
+    assert Guard({}).take_all([*recipe.breaks, *recipe.mends], insist=False)
+    limited = [group for group in groups if group[2]]
+    assert written == [(file, during) for file, _before, during in limited] + [(file, before) for file, before, _during in reversed(limited)]

@@ -127,7 +127,7 @@ def test_every_fault_has_means(fault: str, packet_filter: str) -> None:
     recipe = own_means(fault, Means("ens3", packet_filter))
     assert recipe.breaks
     steps = [*recipe.breaks, *recipe.mends]
-    assert all({"argv", "signal", "write", "append", "restore", "spin", "limit", "lift"} & set(step) for step in steps)
+    assert all({"argv", "signal", "write", "append", "restore", "spin", "limit", "starve", "lift"} & set(step) for step in steps)
     # What stays broken until it is mended has something that mends it; machines that boot again need nothing.
     assert recipe.mends or fault in ("active_router_powered_off", "active_router_rebooted", "etcd_leader_killed")
     assert [step["append"] for step in recipe.breaks if "append" in step] == [step["restore"] for step in recipe.mends if "restore" in step]
@@ -226,7 +226,8 @@ def test_etcd_is_asked() -> None:
 
 def test_rounds() -> None:
     assert rounds_of(["haproxy_hung", "cable_pulled"], 2) == [(1, "haproxy_hung"), (1, "cable_pulled"), (2, "haproxy_hung"), (2, "cable_pulled")]
-    assert [fault for _repeat, fault in rounds_of([], 1)] + ["api_server_slow", "api_servers_overloaded", "etcd_disk_slow"] == list(FAULTS)
+    overload = ["api_server_slow", "api_servers_overloaded", "etcd_disk_slow", "control_plane_starved"]
+    assert [fault for _repeat, fault in rounds_of([], 1)] + overload == list(FAULTS)
     with pytest.raises(UnknownFault, match="drill_faults: there is no fault holder_frozen; there are haproxy_killed, "):
         rounds_of(["holder_frozen"], 1)
 
