@@ -30,6 +30,7 @@
       quorum.kubeadm.cluster_info:
         # The plan says what it means when it does not.
         must_answer: false
+        local_volumes: "{{ found.volumes | default(false) }}"
         # The API server was ready a moment ago: if it does not answer now, it is restarting.
         timeout: 240
         drain_facts: "{{ found.drains }}"

@@ -71,4 +71,6 @@ class ActionModule(HostAction):
         if node:
             # The host read its clock at some moment between these two.
             node["clock_ahead"] = [node["clock"] - time.time(), node["clock"] - began]
+        if procedure in PROCEDURES and "volumes" in PROCEDURES[procedure].aspects:
+            result["volumes"] = True
         return {**result, **told, "drains": procedure in PROCEDURES and PROCEDURES[procedure].drains}

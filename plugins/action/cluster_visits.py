@@ -10,10 +10,12 @@ from typing import Any
 from ansible.utils.display import Display
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.network.endpoint_hosts import IS_ENDPOINT
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.registry import PROCEDURES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.visits import all_hosts, lines, visits
 
 OUTAGE = "the API is unavailable whenever its etcd or API server is. A restart of etcd can take a minute or more."
+NO_ENDPOINT = "nodes and clients lose the API while it does not serve. quorum.kubeadm.change_endpoint gives the cluster an endpoint that fails over."
 
 
 class ActionModule(ControllerAction):
@@ -34,8 +36,11 @@ class ActionModule(ControllerAction):
         procedure = PROCEDURES[arguments["procedure"]]
         said = lines(made, procedure.name, drained, plan["notes"], in_turn=procedure.walks)
         # A change of the endpoint has its downtime in its own plan.
-        if len(plan["order"]["control_planes"]) == 1 and procedure.walks and not procedure.changes_endpoint:
-            said += [f"Downtime: {host} is the only control plane, so {OUTAGE}" for host in made["control_planes"]]
+        if procedure.walks and not procedure.changes_endpoint:
+            only = made["control_planes"] if len(plan["order"]["control_planes"]) == 1 else []
+            said += [f"Downtime: {host} is the only control plane, so {OUTAGE}" for host in only]
+            endpoints = [host for host in all_hosts(made) if host not in only and IS_ENDPOINT in plan["notes"].get(host, "")]
+            said += [f"Downtime: {host} {IS_ENDPOINT}, so {NO_ENDPOINT}" for host in endpoints]
         if 0 < len(plan.get("etcd_hosts", ())) < 3 and made.get("etcd") and procedure.walks and not plan["leaving"]:
             said.append("Downtime: etcd has fewer than three members, so the API is unavailable whenever one of them is.")
         for line in said:

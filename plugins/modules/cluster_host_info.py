@@ -39,6 +39,11 @@ node:
     What M(quorum.kubeadm.node_info) returns, with C(clock_ahead), by how many seconds the host's clock is ahead of the controller's, at least and at most.
   returned: when the host answered
   type: dict
+volumes:
+  description: Whether the plan needs the cluster's local volumes.
+  returned: for a procedure that can lose them
+  type: bool
+  version_added: 0.14.0
 drains:
   description: Whether the procedure of this run drains nodes, and so needs facts about pods and PodDisruptionBudgets.
   returned: always

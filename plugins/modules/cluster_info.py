@@ -29,6 +29,11 @@ options:
     type: bool
     default: false
     version_added: 0.2.0
+  local_volumes:
+    description: Whether to return the PersistentVolumes whose data are on the disks of nodes.
+    type: bool
+    default: false
+    version_added: 0.14.0
   timeout:
     description: Seconds for each request. Lists are read in pages of 500 objects, so the size of the cluster does not matter.
     default: 15
@@ -173,6 +178,13 @@ cluster:
       type: list
       elements: dict
       sample: [{id: abcdef, description: "quorum.kubeadm: join, revoked afterwards", expires: "2026-11-23T16:00:00Z", ours: true}]
+    local_volumes:
+      description: The claimed or retained PersistentVolumes whose data are on the disks of C(nodes).
+      returned: with O(local_volumes)
+      type: list
+      elements: dict
+      version_added: 0.14.0
+      sample: [{name: ledger, claim: default/data-ledger-0, released: false, path: /var/lib/ledger, nodes: [w3]}]
     certificates_uploaded:
       description: Whether the control planes' certificates are stored in the cluster.
       type: bool
@@ -186,6 +198,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster import clu
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_reading import BUDGETS, all_nodes, cluster
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import unreachable
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.drain_facts import DrainFacts, read_drain_facts
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.local_volumes import read_local_volumes
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError
 
@@ -210,6 +223,7 @@ def main() -> None:
         argument_spec={
             "must_answer": {"type": "bool", "default": True},
             "drain_facts": {"type": "bool", "default": False},
+            "local_volumes": {"type": "bool", "default": False},
             "timeout": {"type": "float", "default": 15},
         },
         supports_check_mode=True,
@@ -219,6 +233,8 @@ def main() -> None:
         answer["cluster"] = cluster(local_kubectl(Deadline(module.params["timeout"])))
         if module.params["drain_facts"]:
             answer["cluster"]["drain_facts"] = drain_facts(local_kubectl(Deadline(max(PODS_TIMEOUT, module.params["timeout"]))))
+        if module.params["local_volumes"]:
+            answer["cluster"]["local_volumes"] = read_local_volumes(local_kubectl(Deadline(module.params["timeout"])), answer["cluster"]["nodes"])
     except (KubectlError, NoControlPlane, OSError) as error:
         if module.params["must_answer"]:
             module.fail_json(msg=f"the cluster cannot be read: {error}")

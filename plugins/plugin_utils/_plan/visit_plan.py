@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.leaving import is_in_service
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.network.endpoint_hosts import IS_ENDPOINT, endpoint_hosts
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import SKIP_DRAIN
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.plan_types import PlannedLease, PlannedVisit
@@ -54,6 +55,7 @@ def _notes(situation: Situation) -> dict[str, str]:
     said = [
         (situation.etcd_leader, "etcd leader"),
         (situation.active_router, "holds the virtual IP"),
+        *((host, IS_ENDPOINT) for hosts in endpoint_hosts(situation) if len(hosts) == 1 for host in hosts),
         *((host, "an earlier run has not put it back into service") for host in situation.left_in_maintenance),
         *situation.request.procedure.notes(situation).items(),
     ]

@@ -13,6 +13,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems impo
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.etcd import dedicated
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host, may_serve
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.leaving import known_members
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.network.endpoint_hosts import endpoint_hosts
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.remove_node import removal
 
@@ -88,6 +89,19 @@ def check_endpoint_without(situation: Situation) -> Iterator[Problem]:
     left_out = [proxy for proxy, answers in situation.proxies_left_out.items() if answers]
     if left_out and removal.changes_endpoint(situation):
         yield Problem(listed(left_out), "has to be updated when a node leaves, but this run excludes it", "add it to --limit, or run without")
+
+
+def check_endpoint_host(situation: Situation) -> Iterator[Problem]:
+    for hosts in endpoint_hosts(situation):
+        if hosts <= {host.host for host in situation.leaving}:
+            # change_endpoint needs the old endpoint, and every node.
+            is_dead = not any(host.found for host in situation.leaving if host.host in hosts)
+            first = "first start the machine again, or let that name or address lead to another control plane; then" if is_dead else "first"
+            yield Problem(
+                listed(sorted(hosts)),
+                f"the endpoint {situation.endpoint_host_port} leads only there, so the other nodes and all clients would lose the API",
+                f"{first} describe another endpoint, and run `ansible-playbook quorum.kubeadm.change_endpoint`",
+            )
 
 
 def needs_stacked_etcd(situation: Situation, _visited: Sequence[Host]) -> str:

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.volume_checks import ABANDON_VOLUMES, check_abandoned, warn_of_abandoned
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.endpoint_checks import check_endpoint, check_statistics_password
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import DRAIN_WORDS, TAKEOVER, WALKS, Procedure
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.remove_node import checks, removal, summary
@@ -14,11 +15,11 @@ BY_HAND = "run `kubectl drain`, `kubeadm reset` on the node, and `kubectl delete
 REMOVE_NODE = Procedure(
     name="remove_node",
     playbook="quorum.kubeadm.remove_node",
-    aspects=WALKS,
+    aspects=WALKS | {"volumes"},
     walks=True,
     drains=True,
-    words=(TAKEOVER, *DRAIN_WORDS, "remove", "remove_packages"),
-    switches=("remove_packages",),
+    words=(TAKEOVER, *DRAIN_WORDS, "remove", "remove_packages", ABANDON_VOLUMES),
+    switches=("remove_packages", ABANDON_VOLUMES),
     removes_by="remove",
     # What the others learn when a node is removed (host names, backends, firewall rules) is what `site` writes.
     caught_up_by="quorum.kubeadm.site",
@@ -31,6 +32,7 @@ REMOVE_NODE = Procedure(
         checks.check_endpoint_without,
     ),
     checks_after=((check_endpoint, check_statistics_password),),
+    obstacles=(checks.check_endpoint_host, check_abandoned),
     needs_stacked_etcd=checks.needs_stacked_etcd,
     without_stacked_etcd=BY_HAND,
     needs_containerd=lambda situation, _visited: situation.leaving,
@@ -38,6 +40,7 @@ REMOVE_NODE = Procedure(
     todo=lambda situation: [host.host for host in situation.leaving],
     planned=removal.part_of_plan,
     notes=summary.notes,
+    warnings=warn_of_abandoned,
     summary=summary.summary,
     closing=summary.closing,
 )

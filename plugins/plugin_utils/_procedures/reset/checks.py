@@ -9,8 +9,17 @@ from collections.abc import Iterator
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed, remove_command, shortened
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.volume_checks import only_on
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import grouped
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+
+
+def _volumes(situation: Situation) -> list[str]:
+    return [f"the local volumes of {where}: {volumes}" for where, volumes in only_on(situation, (host for host in situation.nodes if host.in_run)).items()]
+
+
+def warnings(situation: Situation) -> list[str]:
+    return [f"No claim will lead to {volumes}." for volumes in _volumes(situation)]
 
 
 def check_reset(situation: Situation) -> Iterator[Problem]:
@@ -21,7 +30,7 @@ def check_reset(situation: Situation) -> Iterator[Problem]:
         yield Problem(
             "-e reset",
             f"is {said!r}, and the cluster is {name!r}" if said else "does not say which cluster",
-            f"write -e reset={name} if all of it is to be taken off {everybody}, with everything that it keeps",
+            ", and ".join([f"write -e reset={name} if all of it is to be taken off {everybody}, with everything that it keeps", *_volumes(situation)]),
         )
     if living and living["reachable"] and living["name"] not in (None, name):
         yield Problem("cluster_name", f"is {name}, but the cluster on these hosts is {living['name']}", "take the inventory of the cluster that you mean")

@@ -13,11 +13,12 @@ RESET = Procedure(
     name="reset",
     playbook="quorum.kubeadm.reset",
     # It helps where a cluster was built by half, and where no API server serves.
-    aspects=frozenset({"description", "reached", "alone"}),
+    aspects=frozenset({"description", "reached", "alone", "volumes"}),
     words=("reset", "remove_packages"),
     switches=("remove_packages",),
     checks=(check_words, checks.check_reset),
     needs_containerd=lambda situation, _visited: [host for host in situation.nodes if host.in_run],
     resets=lambda situation: [host for host in situation.nodes if host.in_run],
+    warnings=checks.warnings,
     closing=summary.closing,
 )

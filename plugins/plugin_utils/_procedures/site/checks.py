@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed, remove_command
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.volume_checks import warn_of_abandoned
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.leaving import dead_members
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
@@ -23,7 +24,7 @@ def needs_stacked_etcd(situation: Situation, _visited: Sequence[Host]) -> str:
 
 def warnings(situation: Situation) -> list[str]:
     """What `site` finds in the cluster, and leaves to another procedure."""
-    warnings = []
+    warnings = list(warn_of_abandoned(situation))
     if situation.upgrade_under_way:
         warnings.append(
             f"An upgrade to {situation.configured_version} is under way, and not every node has it: `ansible-playbook quorum.kubeadm.upgrade` ends it. "

@@ -5,16 +5,21 @@
 
 from __future__ import annotations
 
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.volume_checks import ABANDON_VOLUMES, check_abandoned
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import DISCARD_SETTINGS, Procedure
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.site import checks, losses, plan, summary
 
 SITE = Procedure(
     name="site",
     playbook="quorum.kubeadm.site",
-    aspects=frozenset({"description", "reached", "machines", "one cluster", "registered", "building", "serving", "unchanged", "alone", "encrypting"}),
+    aspects=frozenset(
+        {"description", "reached", "machines", "one cluster", "registered", "building", "serving", "unchanged", "alone", "encrypting", "volumes"}
+    ),
     gives_steps=True,
-    words=(DISCARD_SETTINGS,),
+    words=(DISCARD_SETTINGS, ABANDON_VOLUMES),
+    switches=(ABANDON_VOLUMES,),
     owns_prefix=False,
+    obstacles=(check_abandoned,),
     needs_stacked_etcd=checks.needs_stacked_etcd,
     without_stacked_etcd="join the node with `kubeadm join`; workers alone can be added with --limit",
     needs_containerd=lambda situation, _visited: [host for host in situation.nodes if host.in_run],
