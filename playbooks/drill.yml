@@ -24,6 +24,8 @@
         drill_ca_certificate: "{{ hostvars[plan.primary].found.node.ca_certificate }}"
         drill_cluster_name: "{{ plan.inputs.name }}"
         drill_budget: "{{ plan.inputs.failover_budget }}"
+        drill_namespace: "{{ plan.inputs.probe_namespace }}"
+        drill_labels: "{{ plan.inputs.probe_labels }}"
         drill_nodes: "{{ plan.nodes }}"
         drill_proxies: "{{ plan.proxies }}"
         drill_foreign_proxies: "{{ plan.endpoint.balanced }}"

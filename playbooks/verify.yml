@@ -82,23 +82,40 @@
       quorum.kubeadm.pod_probe:
         dns_domain: "{{ living.cluster.dns_domain or plan.inputs.dns_domain }}"
         service_subnets: "{{ living.cluster.service_subnets }}"
+        namespace: "{{ plan.inputs.probe_namespace }}"
+        labels: "{{ plan.inputs.probe_labels }}"
         image: "{{ verify_image | default('registry.k8s.io/e2e-test-images/agnhost:2.66.1') }}"
       when: living.cluster.reachable | default(false)
       delegate_to: "{{ plan.primary }}"
       run_once: true
       register: pods
+      # An error of this task or the next two is a line of the verdict. It would end the run for all hosts, without any.
+      ignore_errors: true
+      ignore_unreachable: true
 
-    - name: Inspect the Helm releases
+    - name: Read the state of APIs and webhooks
+      quorum.kubeadm.api_extension_info:
+      when: living.cluster.reachable | default(false)
+      delegate_to: "{{ plan.primary }}"
+      run_once: true
+      register: extensions
+      ignore_errors: true
+      ignore_unreachable: true
+
+    - name: Inspect the Helm releases # noqa: ignore-errors
       ansible.builtin.import_tasks: tasks/charts/releases.yml
       vars:
         charts_stage: inspect
       when: living.cluster.reachable | default(false)
       run_once: true
+      ignore_errors: true
+      ignore_unreachable: true
 
     - name: Evaluate the checks
       quorum.kubeadm.cluster_verdict:
         cluster: "{{ living.cluster | default(omit) }}"
         pods: "{{ pods }}"
+        extensions: "{{ extensions }}"
         charts: "{{ __charts }}"
         balancer: "{{ balancer_test_result | default({}) }}"
       run_once: true

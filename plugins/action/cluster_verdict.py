@@ -14,9 +14,12 @@ from ansible.utils.display import Display
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import drift_action
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction, registered
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import Check, Evidence
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.pods import POD_NETWORK
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.verification import lines, verify
 
 COLOURS = {True: "COLOR_OK", False: "COLOR_ERROR", None: "COLOR_SKIP"}
+# By the option that has the result of their task.
+SUBJECTS = {"pods": POD_NETWORK, "extensions": "APIs and webhooks", "charts": "the Helm releases"}
 
 
 def show(checks: Sequence[Check]) -> list[str]:
@@ -34,6 +37,7 @@ class ActionModule(ControllerAction):
         **drift_action.OPTIONS,
         "pods": {"type": "dict", "default": {}},
         "charts": {"type": "dict", "default": {}},
+        "extensions": {"type": "dict", "default": {}},
         "balancer": {"type": "dict", "default": {}},
         "proxy_variable": {"type": "str", "default": "proxy"},
         "endpoint_variable": {"type": "str", "default": "endpoint"},
@@ -60,6 +64,12 @@ class ActionModule(ControllerAction):
                 kubelets=told(arguments["kubelet_variable"], "verified"),
                 pods=arguments["pods"] if "pods" in arguments["pods"] else None,
                 charts=arguments["charts"] if "releases" in arguments["charts"] else None,
+                extensions=arguments["extensions"] if "webhooks" in arguments["extensions"] else None,
+                errors={
+                    subject: str(arguments[option].get("msg") or "no reason given")
+                    for option, subject in SUBJECTS.items()
+                    if arguments[option].get("failed") or arguments[option].get("unreachable")
+                },
                 now=datetime.now(timezone.utc),
                 balancer=arguments["balancer"] if "reached" in arguments["balancer"] else None,
                 drift=drift_action.compared(arguments, task_vars),
@@ -69,13 +79,14 @@ class ActionModule(ControllerAction):
         )
         show(checks)
         wrong = [check for check in checks if check.passed is False]
+        skipped = sum(check.passed is None for check in checks)
         return {
             "changed": False,
             "failed": bool(wrong),
             "msg": (
                 f"{len(wrong)} of {len(checks)} checks failed, the lines above say why: {'; '.join(check.name for check in wrong)}"
                 if wrong
-                else f"{len(checks)} checks, none failed"
+                else f"{len(checks)} checks, none failed" + (f", {skipped} could not run" if skipped else "")
             ),
             "checks": [check._asdict() for check in checks],
         }

@@ -58,6 +58,11 @@ options:
     description: The namespace for the client's ConfigMaps.
     type: str
     default: quorum-drill
+  labels:
+    description: Further labels for the client's ConfigMaps.
+    type: dict
+    default: {}
+    version_added: 0.14.0
 """
 
 

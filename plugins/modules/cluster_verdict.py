@@ -31,6 +31,11 @@ options:
     type: dict
     default: {}
     version_added: 0.11.0
+  extensions:
+    description: What M(quorum.kubeadm.api_extension_info) returned.
+    type: dict
+    default: {}
+    version_added: 0.14.0
   balancer:
     description: What M(quorum.kubeadm.balancer_verdict) returned, if the endpoint is a load balancer.
     type: dict

@@ -33,6 +33,25 @@ options:
     description: The namespace, which belongs to the drill alone.
     type: str
     default: quorum-drill
+  fallback:
+    description: >-
+      Whether the account is created in C(kube-node-lease) if O(namespace) is not admitted, or if an unavailable APIService would block its deletion.
+      The clients must then use RV(namespace).
+    type: bool
+    default: false
+    version_added: 0.14.0
+  existing_namespace:
+    description: >-
+      A namespace to use instead, which is neither created nor deleted; O(namespace) is then the name of the account. V(kube-system) and V(kube-public) are
+      ignored, because the account could change the cluster's configuration there.
+    type: str
+    default: ""
+    version_added: 0.14.0
+  labels:
+    description: Further labels for every object that is created. A dry run tests that a ConfigMap with them is admitted.
+    type: dict
+    default: {}
+    version_added: 0.14.0
   seconds:
     description: How long the token is good. The API server may make it longer or shorter; it takes no less than 600.
     type: int
@@ -55,13 +74,19 @@ token:
   description: The token. Register it under C(no_log).
   returned: O(state=present)
   type: str
+namespace:
+  description: The namespace in which the token may use ConfigMaps.
+  returned: O(state=present)
+  type: str
+  version_added: 0.14.0
 """
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl
-from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_access import ACCOUNT, grant, revoke
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_access import grant, revoke
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import KubectlError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.probe_namespace import ADVICE, NotAdmitted, request
 
 
 def main() -> None:
@@ -70,24 +95,30 @@ def main() -> None:
         argument_spec={
             "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
             "namespace": {"type": "str", "default": "quorum-drill"},
+            "fallback": {"type": "bool", "default": False},
+            "existing_namespace": {"type": "str", "default": ""},
+            "labels": {"type": "dict", "default": {}},
             "seconds": {"type": "int", "default": 3600},
             "timeout": {"type": "float", "default": 60},
         },
         supports_check_mode=False,
     )
-    namespace = module.params["namespace"]
+    namespace, existing = module.params["namespace"], module.params["existing_namespace"]
     try:
         kubectl = local_kubectl(Deadline(module.params["timeout"]))
         if module.params["state"] == "absent":
-            existed, problem = revoke(kubectl, namespace)
+            existed, problem = revoke(kubectl, namespace, existing)
             if problem:
                 module.warn(problem)
             module.exit_json(changed=existed)
-        grant(kubectl, namespace)
-        token = kubectl("--namespace", namespace, "create", "token", ACCOUNT, f"--duration={max(600, module.params['seconds'])}s").strip()
+        place = grant(kubectl, namespace, existing, module.params["fallback"], module.params["labels"])
+        duration = f"--duration={max(600, module.params['seconds'])}s"
+        token = request(kubectl.within(), "--namespace", place.namespace, "create", "token", place.name, duration).strip()
+    except NotAdmitted as error:
+        module.fail_json(msg=f"{error}. {ADVICE}" if module.params["state"] == "present" else f"The probes' objects could not be deleted: {error}")
     except (KubectlError, NoControlPlane) as error:
         module.fail_json(msg=str(error))
-    module.exit_json(changed=True, token=token)
+    module.exit_json(changed=True, token=token, namespace=place.namespace)
 
 
 if __name__ == "__main__":

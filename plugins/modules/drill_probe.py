@@ -127,7 +127,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._drill import drill
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_background import CLIENT_ARGUMENTS, CLIENT_REQUIRED_IF, Background
 
 JOB = (
-    *("address", "port", "server_name", "ca_certificate", "token", "namespace", "object", "hosts", "readyz"),
+    *("address", "port", "server_name", "ca_certificate", "token", "namespace", "labels", "object", "hosts", "readyz"),
     *("rate", "write_rate", "service_port", "timeout", "watch_keepalive", "seconds"),
 )
 # Its object made, the endpoint calm, and what may be in flight.

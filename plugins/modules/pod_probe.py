@@ -14,10 +14,11 @@ author: Quorum contributors (@quorum)
 description:
   - Creates a namespace C(quorum-verify-...) with one small pod on each node, assigned by node name regardless of taints. The pods connect to each other,
     resolve a Service through the cluster's DNS and connect to it. The namespace is then deleted.
+  - Uses the namespace C(default) instead if the new one or its pods are not admitted, or if an unavailable APIService would block its deletion.
   - With up to six nodes, every pod tests every other pod. In a larger cluster, each tests the next five, and above 50 nodes fewer, down to one.
   - After 100 failures, the remaining connections are not tested until some of these succeed.
   - Failed connections are retried for O(settle) seconds. Problems are reported in the result and do not fail the task, even if no pod can be created.
-  - Deletes the namespaces of interrupted tests when they are older than 15 minutes.
+  - Deletes the objects of interrupted tests when they are older than 15 minutes.
   - Runs on a control plane and uses the local API server, so the test does not depend on the endpoint.
   - Leaves nothing behind, so the result is never C(changed).
 extends_documentation_fragment:
@@ -31,7 +32,7 @@ attributes:
     details: Nothing is left that would differ.
   idempotent:
     support: full
-    details: The namespace that is made is removed again.
+    details: What is created is deleted again.
 options:
   nodes:
     description: The nodes, by their names in the cluster. Empty means all.
@@ -42,6 +43,16 @@ options:
     description: The image of the pods, Kubernetes' C(agnhost). The nodes have it or can pull it.
     type: str
     default: registry.k8s.io/e2e-test-images/agnhost:2.66.1
+  namespace:
+    description: An existing namespace for the pods. No other is tried, and only the probe's own objects are deleted.
+    type: str
+    default: ""
+    version_added: 0.14.0
+  labels:
+    description: Further labels for every object that is created.
+    type: dict
+    default: {}
+    version_added: 0.14.0
   dns_domain:
     description: The cluster's DNS domain.
     type: str
@@ -144,12 +155,34 @@ dns_nodes:
   type: list
   elements: str
   version_added: 0.6.0
+network_policies:
+  description: If a connection has failed, the NetworkPolicies that select the pods, each with its C(name) and C(types).
+  returned: success
+  type: list
+  elements: dict
+  version_added: 0.14.0
+not_admitted:
+  description: Whether nothing was tested because no namespace has admitted the pods.
+  returned: success
+  type: bool
+  version_added: 0.14.0
+rejections:
+  description: The reason for each namespace that has not admitted them.
+  returned: success
+  type: list
+  elements: str
+  version_added: 0.14.0
+left_behind:
+  description: What could not be deleted, and why. The other results are complete all the same.
+  returned: success
+  type: str
+  version_added: 0.14.0
 error:
   description: Why the pods could not be made, or not be removed; empty when all went well.
   returned: success
   type: str
 namespace:
-  description: The namespace that was made and removed.
+  description: The namespace of the pods.
   returned: success
   type: str
   sample: quorum-verify-4f1c9a
@@ -160,13 +193,13 @@ import signal
 from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube import dns_spread
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, read_control_plane
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import RESTART, Kubectl, KubectlError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ADMIN_KUBECONFIG
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.pod_probe import PREFIX, probe
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.pod_probe import FALLBACK, PREFIX, Settings, no_results, run
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.probe_namespace import places
 
 
 def stop(*_arguments: Any) -> None:
@@ -180,6 +213,8 @@ def main() -> None:
         argument_spec={
             "nodes": {"type": "list", "elements": "str", "default": []},
             "image": {"type": "str", "default": "registry.k8s.io/e2e-test-images/agnhost:2.66.1"},
+            "namespace": {"type": "str", "default": ""},
+            "labels": {"type": "dict", "default": {}},
             "dns_domain": {"type": "str", "default": "cluster.local"},
             "service_subnets": {"type": "list", "elements": "str", "default": []},
             "start": {"type": "float", "default": 60},
@@ -190,18 +225,19 @@ def main() -> None:
     parameters = module.params
     for number in (signal.SIGTERM, signal.SIGHUP):
         signal.signal(number, stop)
-    namespace = f"{PREFIX}{secrets.token_hex(3)}"
-    result: dict[str, Any] = {"pods": [], "connections": [], "dns": [], "services": [], "dns_nodes": [], "error": ""}
+    owner = f"{PREFIX}{secrets.token_hex(3)}"
+    result: dict[str, Any] = {**no_results(), "dns_nodes": [], "namespace": parameters["namespace"] or owner}
     try:
         # The node's own API server: what comes through the endpoint is another check.
         kubectl = Kubectl(f"/{ADMIN_KUBECONFIG}", Deadline(RESTART), server=read_control_plane().api_server.url)
         nodes = parameters["nodes"] or [node["metadata"]["name"] for node in kubectl.objects("get", "nodes")]
         result["dns_nodes"] = dns_spread.nodes_of(dns_spread.pods(kubectl))
         families = ["IPv6" if ":" in subnet else "IPv4" for subnet in parameters["service_subnets"][1:]]
-        result.update(probe(kubectl, namespace, nodes, parameters["image"], parameters["dns_domain"], parameters["start"], parameters["settle"], families))
-    except (KubectlError, Refused, NoControlPlane) as error:
+        settings = Settings(nodes, parameters["image"], parameters["dns_domain"], parameters["start"], parameters["settle"], families)
+        result.update(run(kubectl, places(kubectl, owner, parameters["namespace"], FALLBACK, parameters["labels"]), settings))
+    except (KubectlError, NoControlPlane) as error:
         result["error"] = str(error)
-    module.exit_json(changed=False, namespace=namespace, **result)
+    module.exit_json(changed=False, **result)
 
 
 if __name__ == "__main__":

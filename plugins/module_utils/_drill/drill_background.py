@@ -40,6 +40,7 @@ CLIENT_ARGUMENTS: dict[str, dict[str, Any]] = {
     "ca_certificate": {"type": "str"},
     "token": {"type": "str", "no_log": True},
     "namespace": {"type": "str", "default": "quorum-drill"},
+    "labels": {"type": "dict", "default": {}},
 }
 CLIENT_REQUIRED_IF = [("state", "present", ("address", "port", "server_name", "ca_certificate", "token"))]
 

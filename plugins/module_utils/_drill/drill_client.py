@@ -405,7 +405,7 @@ class Client:
     async def make_object(self) -> None:
         """Make an object, into which is written from now on."""
         name = f"{self.job['object']}-{self._number}"
-        metadata = {"name": name, "labels": {LABEL: self.job["object"]}}
+        metadata = {"name": name, "labels": {**self.job.get("labels", {}), LABEL: self.job["object"]}}
         made = await self.insist("POST", self._objects, {"apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata})
         self._write_object, self._full_at = f"{self._objects}/{name}", self._number + KEYS
         if not self._read_object:

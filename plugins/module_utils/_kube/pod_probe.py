@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import ipaddress
 import re
 import time
@@ -15,10 +16,24 @@ from typing import Any, Callable, Dict, Iterable, List, NamedTuple, Sequence, Tu
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, Progress, attempts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_wait import pod_troubles
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import RESTART, Kubectl, KubectlError, KubernetesObject, as_list, may_pass
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import RESTART, Kubectl, KubectlError, KubernetesObject, may_pass
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.label_selectors import selects
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.probe_namespace import (
+    ADMISSION,
+    KLOG,
+    OWNER,
+    NotAdmitted,
+    Place,
+    create,
+    delete_namespace,
+    rejection,
+    request,
+)
 
 LABEL = "quorum.kubeadm/probe"
 PREFIX = "quorum-verify-"
+# Not kube-system: what exempts it from the cluster's policies was not meant for these pods.
+FALLBACK = "default"
 PORT = 8080
 # The full mesh of six nodes.
 NEIGHBOURS = 5
@@ -36,7 +51,9 @@ WATCH = 10.0
 TRIES = 3
 # kubectl says this of a command that ran and failed; without it, the command did not get to the pod.
 RAN = "command terminated with exit code"
-KLOG = re.compile(r"^[IWEF]\d{4} ")
+# How the error of a connection begins if the command did not get to the pod, and if that is because it was not admitted.
+NOT_TRIED = "could not be tried: "
+DENIED = f"{NOT_TRIED}exec is not admitted: "
 # The pod's own address and port would keep pods with the same trouble apart.
 SOURCE = re.compile(r"\S+:\d+->(\S+:\d+)")
 # A probe that was killed leaves its namespace; nobody's probe runs this long.
@@ -61,30 +78,45 @@ class Target(NamedTuple):
     address: str
 
 
+class Settings(NamedTuple):
+    """What to test, and for how long."""
+
+    nodes: Sequence[str]
+    image: str
+    dns_domain: str
+    start: float
+    settle: float
+    families: Sequence[str] = ()
+
+
 LeftBehind = Refused  # its name in earlier releases
 
 
 def objects(namespace: str, nodes: Sequence[str], image: str) -> List[KubernetesObject]:
     """The namespace with one pod on each node, whatever its taints, and able to run where Pod Security is strict."""
-    labels = {LABEL: "true", "app.kubernetes.io/managed-by": "quorum.kubeadm"}
+    place = _labelled(Place(namespace, namespace, True))
+    return [*place.namespace_objects(), *_account_and_pods(place, nodes, image)]
+
+
+def _labelled(place: Place) -> Place:
+    return place._replace(labels={**place.labels, LABEL: "true"})
+
+
+def _account_and_pods(place: Place, nodes: Sequence[str], image: str) -> List[KubernetesObject]:
     # An account of its own: the namespace's default one appears only after a while.
-    account = {"apiVersion": "v1", "kind": "ServiceAccount", "metadata": {"name": "probe", "namespace": namespace}}
-    return [
-        {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": namespace, "labels": labels}},
-        account,
-        *(_pod(namespace, f"probe-{number}", node, image, labels) for number, node in enumerate(nodes)),
-    ]
+    account = {"apiVersion": "v1", "kind": "ServiceAccount", "metadata": place.metadata(place.name)}
+    return [account, *(_pod(place, number, node, image) for number, node in enumerate(nodes))]
 
 
-def _pod(namespace: str, name: str, node: str, image: str, labels: Dict[str, str]) -> KubernetesObject:
+def _pod(place: Place, number: int, node: str, image: str) -> KubernetesObject:
     return {
         "apiVersion": "v1",
         "kind": "Pod",
-        "metadata": {"name": name, "namespace": namespace, "labels": labels},
+        "metadata": place.metadata(f"{place.name}-{number}"),
         "spec": {
             "nodeName": node,
             "tolerations": [{"operator": "Exists"}],
-            "serviceAccountName": "probe",
+            "serviceAccountName": place.name,
             "automountServiceAccountToken": False,
             "enableServiceLinks": False,
             "restartPolicy": "Never",
@@ -107,8 +139,13 @@ def _pod(namespace: str, name: str, node: str, image: str, labels: Dict[str, str
 
 def service(namespace: str, family: str) -> KubernetesObject:
     """A Service of the pods in one IP family, such as IPv6."""
-    spec = {"selector": {LABEL: "true"}, "ipFamilies": [family], "ports": [{"port": PORT}]}
-    return {"apiVersion": "v1", "kind": "Service", "metadata": {"name": family.lower(), "namespace": namespace}, "spec": spec}
+    return _service(Place(namespace, namespace, True), family)
+
+
+def _service(place: Place, family: str) -> KubernetesObject:
+    spec = {"selector": {OWNER: place.owner}, "ipFamilies": [family], "ports": [{"port": PORT}]}
+    name = family.lower() if place.temporary else f"{place.name}-{family.lower()}"
+    return {"apiVersion": "v1", "kind": "Service", "metadata": place.metadata(name), "spec": spec}
 
 
 def read_pods(documents: Iterable[KubernetesObject]) -> List[Pod]:
@@ -137,7 +174,7 @@ def pairs(pods: Sequence[Pod]) -> List[Target]:
 
 
 def stale(namespaces: Iterable[KubernetesObject], now: datetime) -> List[str]:
-    """Namespaces that killed probes left."""
+    """Namespaces, or ServiceAccounts in other namespaces, that killed probes left."""
     made = [(entry["metadata"]["name"], datetime.strptime(entry["metadata"]["creationTimestamp"], "%Y-%m-%dT%H:%M:%SZ")) for entry in namespaces]
     return [name for name, moment in made if name.startswith(PREFIX) and now - moment.replace(tzinfo=timezone.utc) > STALE]
 
@@ -145,45 +182,103 @@ def stale(namespaces: Iterable[KubernetesObject], now: datetime) -> List[str]:
 def probe(
     kubectl: Kubectl, namespace: str, nodes: Sequence[str], image: str, dns_domain: str, start: float, settle: float, families: Sequence[str] = ()
 ) -> Dict[str, Any]:
-    """Start the pods, try all connections side by side until they work or the time to settle is over, and take everything away."""
-    left = stale(kubectl.objects("get", "namespaces", f"--selector={LABEL}=true"), datetime.now(timezone.utc))
-    if left:
-        kubectl("delete", "namespace", "--ignore-not-found", "--wait=false", *left)
-    services = [service(namespace, family) for family in families]
-    try:
-        # Not `create`, which cannot be repeated after a lost answer.
-        kubectl("apply", "--server-side", "--filename=-", "--output=name", stdin=as_list([*objects(namespace, nodes, image), *services]))
-        pods = _started(kubectl, namespace, kubectl.deadline.anew(start))
-        # The last dot keeps the resolver from asking for the name in every search domain first.
-        dns_name = f"kubernetes.default.svc.{dns_domain}.:443"
-        names = {f"{family.lower()}.{namespace}.svc.{dns_domain}.:{PORT}": family for family in families}
-        targets = pairs(pods) + [Target(pod, "", name) for name in (dns_name, *names) for pod in pods if pod.addresses]
-        tried = try_all(targets, lambda target: _connect(kubectl, namespace, target), settle)
-    finally:
-        remove(kubectl, namespace)
-    return {
-        "pods": [{**pod._asdict(), "address": pod.addresses[0] if pod.addresses else ""} for pod in pods],
-        "connections": [
-            {"from_node": target.source.node, "to_node": target.node, "address": target.address, "ok": not error, "error": error}
-            for target, error in tried
-            if target.node
-        ],
-        "dns": [{"node": target.source.node, "ok": not error, "error": error} for target, error in tried if target.address == dns_name],
-        "services": [
-            {"node": target.source.node, "family": names[target.address], "ok": not error, "error": error} for target, error in tried if target.address in names
-        ],
-    }
+    """`run` in a temporary namespace, as earlier releases had it: only the results, and an exception for any problem."""
+    found = run(kubectl, [Place(namespace, namespace, True)], Settings(nodes, image, dns_domain, start, settle, families))
+    if found["left_behind"]:
+        raise Refused(found["left_behind"])
+    if found["error"]:
+        raise KubectlError(found["error"])
+    return {part: found[part] for part in ("pods", "connections", "dns", "services")}
 
 
-def _started(kubectl: Kubectl, namespace: str, deadline: Deadline) -> List[Pod]:
+def no_results() -> Dict[str, Any]:
+    """The result of a probe that has not begun."""
+    lists = ("pods", "connections", "dns", "services", "network_policies", "rejections")
+    return {**{name: [] for name in lists}, "not_admitted": False, "left_behind": "", "error": ""}
+
+
+def run(kubectl: Kubectl, places: Sequence[Place], settings: Settings) -> Dict[str, Any]:
+    """Test the network in the first place that admits the pods, and take everything away. What was found before a problem is returned with it."""
+    found, left = no_results(), []
+    _clear_stale(kubectl)
+    for place in map(_labelled, places):
+        found["namespace"] = place.namespace
+        try:
+            _create(kubectl.within(), place, settings)
+            _test(kubectl, place, settings, found)
+            break
+        except NotAdmitted as error:
+            found["rejections"].append(f"in the namespace {place.namespace}: {error}")
+        except KubectlError as error:
+            found["error"] = str(error)
+            break
+        finally:
+            try:
+                _clear(kubectl, place)
+            except Refused as error:
+                left.append(str(error))
+    else:
+        found.update(not_admitted=True, error="; ".join(found["rejections"]))
+    return {**found, "left_behind": ". ".join(left), "error": found["error"] or ". ".join(left)}
+
+
+def _create(kubectl: Kubectl, place: Place, settings: Settings) -> None:
+    account, *pods = _account_and_pods(place, settings.nodes, settings.image)
+    for other in [] if place.temporary else kubectl.objects("get", "services,replicationcontrollers,replicasets.apps", f"--namespace={place.namespace}"):
+        selector = other["spec"].get("selector") or {}
+        if selector and selects(selector if other["kind"] == "ReplicaSet" else {"matchLabels": selector}, account["metadata"]["labels"]):
+            raise NotAdmitted(f"the {other['kind']} {other['metadata']['name']} would take the pods for its own, because it selects their labels")
+    # One pod before the others: a dead webhook may take half a minute to reject each.
+    for part in (place.namespace_objects(), [account, *pods[:1]], [*pods[1:], *(_service(place, family) for family in settings.families)]):
+        create(kubectl, part)
+
+
+def _test(kubectl: Kubectl, place: Place, settings: Settings, found: Dict[str, Any]) -> None:
+    """Try all connections side by side until they work or the time to settle is over. Each result goes into `found` as soon as it is known."""
+
+    def connect(target: Target) -> str:
+        if not found["error"]:
+            try:
+                return _connect(kubectl, place.namespace, target)
+            except KubectlError as error:
+                found["error"] = str(error)
+        return f"{NOT_TRIED}the API server no longer answers"
+
+    pods = _started(kubectl, place, kubectl.deadline.anew(settings.start))
+    there = {pod.node for pod in pods}
+    pods += [Pod(node, f"{place.name}-{number}", [], "its pod was deleted") for number, node in enumerate(settings.nodes) if node not in there]
+    found["pods"] = [{**pod._asdict(), "address": pod.addresses[0] if pod.addresses else ""} for pod in pods]
+    # The last dot keeps the resolver from asking for the name in every search domain first.
+    domain = f"svc.{settings.dns_domain}."
+    dns_name = f"kubernetes.default.{domain}:443"
+    names = {f"{_service(place, family)['metadata']['name']}.{place.namespace}.{domain}:{PORT}": family for family in settings.families}
+    targets = pairs(pods) + [Target(pod, "", name) for name in (dns_name, *names) for pod in pods if pod.addresses]
+    tried = try_all(targets, connect, settings.settle)
+    for target, error in tried:
+        outcome = {"ok": not error, "error": error}
+        if target.node:
+            found["connections"].append({"from_node": target.source.node, "to_node": target.node, "address": target.address, **outcome})
+        elif target.address == dns_name:
+            found["dns"].append({"node": target.source.node, **outcome})
+        else:
+            found["services"].append({"node": target.source.node, "family": names[target.address], **outcome})
+    if any(error for _target, error in tried) and not found["error"]:
+        found["network_policies"] = [
+            {"name": one["metadata"]["name"], "types": one["spec"]["policyTypes"]}
+            for one in kubectl.within().objects("get", "networkpolicies.networking.k8s.io", f"--namespace={place.namespace}")
+            if selects(one["spec"].get("podSelector", {}), place.metadata("")["labels"])
+        ]
+
+
+def _started(kubectl: Kubectl, place: Place, deadline: Deadline) -> List[Pod]:
     """The pods, once all of them run, or none has come any further for the length of the deadline."""
     progress, outages = Progress(deadline), 0
     for _attempt in attempts(deadline, PAUSE):
         bound = max(1.0, min(WATCH, deadline.left))
-        watched = ["wait", "pod", "--all", "--for=condition=Ready", f"--namespace={namespace}", f"--timeout={bound:.0f}s"]
+        watched = ["wait", "pod", "--for=condition=Ready", *place.selection, f"--timeout={bound:.0f}s"]
         kubectl.attempt(*watched, seconds=bound + 5, late=True)
         reader = kubectl.within()
-        documents = reader.objects("get", "pods", f"--namespace={namespace}")
+        documents = reader.objects("get", "pods", *place.selection)
         # After an outage of the API server the kubelets have yet to report.
         outages += reader.outage > 0
         pods = read_pods(documents)
@@ -233,24 +328,53 @@ def remove(kubectl: Kubectl, namespace: str) -> None:
     """Delete the namespace and see it gone; this has time of its own."""
     try:
         # It takes the controller manager, which restarts after the API server has.
-        kubectl.within(RESTART + 5)("delete", "namespace", namespace, "--ignore-not-found", f"--timeout={RESTART}s")
+        delete_namespace(kubectl.within(RESTART), namespace)
     except KubectlError as error:
         why = str(error).partition("` failed: ")[2] or error
-        raise Refused(f"The namespace {namespace} could not be removed: {why}. Remove it with `kubectl delete namespace {namespace}`") from None
+        raise Refused(f"The namespace {namespace} could not be removed: {why}. Correct that, and run `kubectl delete namespace {namespace}`") from None
+
+
+def _clear(kubectl: Kubectl, place: Place) -> None:
+    """Delete what the probe has in a place."""
+    if place.temporary:
+        remove(kubectl, place.namespace)
+        return
+    try:
+        # The account last: a later probe finds the rest by it.
+        for kinds in ("pods,services", "serviceaccounts"):
+            request(kubectl.within(RESTART), "delete", kinds, *place.selection)
+    except KubectlError as error:
+        command = f"kubectl delete pods,services,serviceaccounts {' '.join(place.selection)}"
+        raise Refused(f"The objects in the namespace {place.namespace} could not be removed: {error}. Correct that, and run `{command}`") from None
+
+
+def _clear_stale(kubectl: Kubectl) -> None:
+    """Delete what killed probes left."""
+    for found in kubectl.objects("get", "namespaces,serviceaccounts", "--all-namespaces", f"--selector={LABEL}=true"):
+        for name in stale([found], datetime.now(timezone.utc)):
+            # What prevents this also prevents the removal of this probe's objects, which is reported.
+            with contextlib.suppress(KubectlError, Refused):
+                if "namespace" in found["metadata"]:
+                    _clear(kubectl, Place(found["metadata"]["namespace"], name, False))
+                else:
+                    request(kubectl, "delete", "namespace", "--ignore-not-found", "--wait=false", name)
 
 
 def _connect(kubectl: Kubectl, namespace: str, target: Target) -> str:
-    command = ["exec", f"--namespace={namespace}", target.source.name, "--", "/agnhost", "connect", f"--timeout={CONNECT}s", target.address]
+    # A webhook may have added other containers.
+    command = ["exec", f"--namespace={namespace}", "--container=probe", target.source.name, "--", "/agnhost", "connect", f"--timeout={CONNECT}s", target.address]
     for _attempt in range(TRIES):
         result = kubectl.attempt(*command, seconds=EXEC, late=True)
         if result.rc == 0:
             return ""
         if RAN in result.stderr:
             return said(result.stderr)
+        if ADMISSION.search(result.stderr):
+            return DENIED + rejection(result.stderr).replace(f'pods "{target.source.name}" is forbidden: ', "")
         if may_pass(result.stderr):
             # Returns when the API server answers: at once where the trouble is the kubelet's.
             kubectl.within()("get", "namespace", namespace, "--output=name")
-    return f"could not be tried: {said(result.stderr)}"
+    return NOT_TRIED + said(result.stderr)
 
 
 def said(stderr: str) -> str:

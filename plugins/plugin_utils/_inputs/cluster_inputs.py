@@ -57,6 +57,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.value_check
     _kubernetes_version,
     _kubernetes_versions,
     _names_or_addresses,
+    _namespace,
     _positive,
     _preflight_errors,
     _subnets,
@@ -280,6 +281,20 @@ class ClusterInputs(ProxyInputs, ChartInputs, NetworkInputs, SoftwareInputs, Ide
         check=_workers_at_once,
     )
     measure: bool = option(True, "Whether rolling procedures measure their effect on API clients, from two of the nodes.")
+    probe_namespace: str = option(
+        "",
+        "Existing namespace for the pods of `verify` and the objects of the measuring clients and the drill. Not set: it is "
+        "[chosen](../operations/playbooks.md#probes-and-admission-policies).",
+        check=_namespace,
+        example="platform-probes",
+    )
+    probe_labels: dict[str, str] = option(
+        {},
+        "Labels for all objects of those probes, including a temporary namespace, if an admission policy requires some.",
+        check=label_faults,
+        spelling=from_pairs,
+        example="{team: platform}",
+    )
     fetch_kubeconfig_to: str = option(
         "", "File on the controller for a copy of the administrator's kubeconfig, mode 0600.", check=_file_path, convert=_expanded, example="~/.kube/lab"
     )

@@ -57,6 +57,11 @@ def _dns_domain(value: str) -> Iterator[Fault]:
         yield f"{value} begins with svc, which Kubernetes already adds to every Service name", f"write {value.removeprefix('svc.')}"
 
 
+def _namespace(value: str) -> Iterator[Fault]:
+    if "." in value or not is_dns_name(value):
+        yield f"{value!r} is not the name of a namespace", "write at most 63 lower-case letters, digits and hyphens"
+
+
 def _port(value: int) -> Iterator[Fault]:
     if not 1 <= value <= 65535:
         yield f"{value} is not a port", "write a number from 1 to 65535"

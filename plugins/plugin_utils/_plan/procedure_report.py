@@ -230,13 +230,14 @@ def summary(found: Costs) -> str:
     if not found["clients"]:
         return "What it cost those who used the cluster was not measured."
     writes = "no acknowledged write is lost" if not found["lost_writes"] else f"{found['lost_writes']} acknowledged writes are LOST"
+    writes = f"{writes} of {found['writes']}" if found["writes"] else "no write was acknowledged"
     service = (
         f" Of {total['service_requests']} requests to the Service, {total['service_lost_twice']} failed twice, "
         f"{total['service_lost'] - total['service_lost_twice']} once."
     )
     return (
         f"{total['lost_twice']} requests failed twice, {total['lost'] - total['lost_twice']} once, of {total['requests']}; "
-        f"{writes} of {found['writes']}; writes paused for {total['writes_paused']:.2f} s at most, "
+        f"{writes}; writes paused for {total['writes_paused']:.2f} s at most, "
         f"a watch stalled for {total['watch_stalled']:.2f} s at most; seen from {' and '.join(found['clients'])}."
         + (service if total["service_requests"] else "")
     )

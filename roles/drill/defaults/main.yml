@@ -31,6 +31,8 @@ drill_probes: []
 drill_probe_count: 1
 drill_rate: 20
 drill_output: drill
+drill_namespace: ""
+drill_labels: {}
 
 # Run on the controller, each a list of words; empty for the machine's own means.
 drill_power_off_command: []

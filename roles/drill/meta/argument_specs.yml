@@ -186,6 +186,16 @@ argument_specs:
         type: list
         elements: str
         default: []
+      drill_namespace:
+        description: An existing namespace for the probes' account and ConfigMaps. Empty for a temporary one, or else C(kube-node-lease).
+        type: str
+        default: ""
+        version_added: 0.14.0
+      drill_labels:
+        description: Further labels for the probes' objects, such as those that an admission policy requires.
+        type: dict
+        default: {}
+        version_added: 0.14.0
       drill_prometheus:
         description: >-
           The URL of a Prometheus that scrapes the cluster. One round of each fault then lasts until its alerts are due, and fails if one stays silent.

@@ -43,6 +43,24 @@
 - name: Run the drill
   when: not ansible_check_mode
   block:
+    - name: Create credentials for the probes
+      quorum.kubeadm.drill_access:
+        fallback: true
+        existing_namespace: "{{ drill_namespace }}"
+        labels: "{{ drill_labels }}"
+        seconds: "{{ [86400, 600 + __drill_rounds | length * (drill_recovery + drill_hold + (900 if drill_prometheus else 60))] | min | int }}"
+      delegate_to: "{{ __drill_control_planes | first }}"
+      become: true
+      no_log: true
+      register: __drill_access
+      # no_log would hide the reason.
+      failed_when: false
+
+    - name: Fail if the probes have no credentials
+      ansible.builtin.fail:
+        msg: "No fault was injected, because the probes could not run: {{ __drill_access.msg }}"
+      when: __drill_access.token is not defined
+
     - name: Create the output directory
       ansible.builtin.file:
         path: "{{ drill_output }}/{{ now(fmt='%Y-%m-%dT%H%M%S') }}/rounds"
@@ -52,16 +70,15 @@
       become: false
       register: __drill_directory
 
-    - name: Create credentials for the probes
-      quorum.kubeadm.drill_access:
-        seconds: "{{ [86400, 600 + __drill_rounds | length * (drill_recovery + drill_hold + (900 if drill_prometheus else 60))] | min | int }}"
-      delegate_to: "{{ __drill_control_planes | first }}"
-      become: true
-      no_log: true
-      register: __drill_access
-
     - name: Inject one fault at a time
-      ansible.builtin.include_tasks: round.yml
+      ansible.builtin.include_tasks:
+        file: round.yml
+        apply:
+          module_defaults:
+            quorum.kubeadm.drill_probe: &objects
+              namespace: "{{ __drill_access.namespace }}"
+              labels: "{{ drill_labels }}"
+            quorum.kubeadm.drill_load: *objects
       loop: "{{ __drill_rounds }}"
       loop_control:
         loop_var: __drill_round
@@ -76,20 +93,23 @@
         drill_fault: "{{ __drill_rounds[0][1] }}"
         drill_repeat: 1
   always:
-    - name: Revoke the probes' credentials
-      quorum.kubeadm.drill_access:
-        state: absent
-        # The namespace also holds the 1,500 ConfigMaps of the overload faults, which Kubernetes deletes one by one.
-        timeout: 600
-      delegate_to: "{{ __drill_control_planes | first }}"
-      become: true
-
-    - name: Write the report
-      quorum.kubeadm.drill_report:
-        directory: "{{ __drill_directory.path | dirname }}"
-        configured: "{{ __drill_configured.results }}"
-        timings: "{{ drill_timings }}"
-        budget: "{{ drill_budget }}"
-        write_budget: "{{ drill_write_budget }}"
-        cluster: "{{ drill_endpoint_name }}:{{ drill_endpoint_port }}"
-      when: __drill_directory.path is defined
+    - name: Clean up, and report even if that fails
+      block:
+        - name: Revoke the probes' credentials
+          quorum.kubeadm.drill_access:
+            state: absent
+            existing_namespace: "{{ drill_namespace }}"
+            # The namespace also holds the 1,500 ConfigMaps of the overload faults, which Kubernetes deletes one by one.
+            timeout: 600
+          delegate_to: "{{ __drill_control_planes | first }}"
+          become: true
+      always:
+        - name: Write the report
+          quorum.kubeadm.drill_report:
+            directory: "{{ __drill_directory.path | dirname }}"
+            configured: "{{ __drill_configured.results }}"
+            timings: "{{ drill_timings }}"
+            budget: "{{ drill_budget }}"
+            write_budget: "{{ drill_write_budget }}"
+            cluster: "{{ drill_endpoint_name }}:{{ drill_endpoint_port }}"
+          when: __drill_directory.path is defined

@@ -11,6 +11,8 @@ measured_write_rate: 2
 measured_readyz: /readyz
 measured_service_port: 0
 measured_restart: false
+measured_namespace: ""
+measured_labels: {}
 # Seconds.
 measured_longest: 43200
 measured_tail: 2

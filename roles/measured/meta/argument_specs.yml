@@ -45,6 +45,16 @@ argument_specs:
         description: The node port of a Service from which each probe also requests C(/) on its own host, over HTTP, at the same rate. 0 for none.
         type: int
         default: 0
+      measured_namespace:
+        description: An existing namespace for the probes' account and ConfigMaps. Empty for a temporary one, or else C(kube-node-lease).
+        type: str
+        default: ""
+        version_added: 0.14.0
+      measured_labels:
+        description: Further labels for the probes' objects, such as those that an admission policy requires.
+        type: dict
+        default: {}
+        version_added: 0.14.0
       measured_longest:
         description: Seconds after which a probe exits by itself and its token expires. At most 43200.
         type: int
@@ -99,6 +109,16 @@ argument_specs:
         description: The node port of a Service from which each probe also requests C(/) on its own host, over HTTP, at the same rate. 0 for none.
         type: int
         default: 0
+      measured_namespace:
+        description: An existing namespace for the probes' account and ConfigMaps. Empty for a temporary one, or else C(kube-node-lease).
+        type: str
+        default: ""
+        version_added: 0.14.0
+      measured_labels:
+        description: Further labels for the probes' objects, such as those that an admission policy requires.
+        type: dict
+        default: {}
+        version_added: 0.14.0
       measured_longest:
         description: Seconds after which a probe exits by itself and its token expires. At most 43200.
         type: int
@@ -124,3 +144,8 @@ argument_specs:
         description: Seconds for which the probes keep measuring before they are stopped.
         type: float
         default: 2
+      measured_namespace:
+        description: An existing namespace for the probes' account and ConfigMaps. Empty for a temporary one, or else C(kube-node-lease).
+        type: str
+        default: ""
+        version_added: 0.14.0

@@ -6,11 +6,21 @@
     - name: Create credentials for the probe
       quorum.kubeadm.drill_access:
         namespace: "{{ __measured_namespace }}"
+        fallback: true
+        existing_namespace: "{{ measured_namespace }}"
+        labels: "{{ measured_labels }}"
         seconds: "{{ measured_longest }}"
       delegate_to: "{{ measured_serving }}"
       become: true
       no_log: true
       register: __measured_access
+      # no_log would hide the reason.
+      failed_when: false
+
+    - name: Warn that there are no credentials
+      ansible.builtin.debug:
+        msg: "Availability is not measured on {{ inventory_hostname }}, because the probes could not run: {{ __measured_access.msg }}"
+      when: __measured_access.token is not defined
 
     - name: Start the probe if it is not running
       quorum.kubeadm.drill_probe:
@@ -22,7 +32,8 @@
         server_name: "{{ measured_endpoint_name }}"
         ca_certificate: "{{ measured_ca_certificate }}"
         token: "{{ __measured_access.token }}"
-        namespace: "{{ __measured_namespace }}"
+        namespace: "{{ __measured_access.namespace }}"
+        labels: "{{ measured_labels }}"
         object: "{{ inventory_hostname | lower | regex_replace('[_:]+', '-') }}"
         rate: "{{ measured_rate }}"
         write_rate: "{{ measured_write_rate }}"
@@ -31,6 +42,7 @@
         seconds: "{{ measured_longest }}"
         directory: "{{ __measured_directory }}"
       become: true
+      when: __measured_access.token is defined
   rescue:
     - name: Warn that this host no longer measures
       ansible.builtin.debug:

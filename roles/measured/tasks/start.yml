@@ -5,11 +5,21 @@
     - name: Create credentials for the probes
       quorum.kubeadm.drill_access:
         namespace: "{{ __measured_namespace }}"
+        fallback: true
+        existing_namespace: "{{ measured_namespace }}"
+        labels: "{{ measured_labels }}"
         seconds: "{{ measured_longest }}"
       delegate_to: "{{ measured_serving }}"
       become: true
       no_log: true
       register: __measured_access
+      # no_log would hide the reason.
+      failed_when: false
+
+    - name: Warn that there are no credentials
+      ansible.builtin.debug:
+        msg: "Availability is not measured, because the probes could not run: {{ __measured_access.msg }}"
+      when: __measured_access.token is not defined
 
     - name: Start the probes
       quorum.kubeadm.drill_probe:
@@ -19,7 +29,8 @@
         server_name: "{{ measured_endpoint_name }}"
         ca_certificate: "{{ measured_ca_certificate }}"
         token: "{{ __measured_access.token }}"
-        namespace: "{{ __measured_namespace }}"
+        namespace: "{{ __measured_access.namespace }}"
+        labels: "{{ measured_labels }}"
         object: "{{ item.key | lower | regex_replace('[_:]+', '-') }}"
         rate: "{{ measured_rate }}"
         write_rate: "{{ measured_write_rate }}"
@@ -33,6 +44,7 @@
       loop: "{{ measured_clients | dict2items }}"
       loop_control:
         label: "{{ item.key }}"
+      when: __measured_access.token is defined
   rescue:
     # Never in the way of what it measures. Ansible names no task where a host does not answer.
     - name: Warn that the measurement is incomplete

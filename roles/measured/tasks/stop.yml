@@ -24,5 +24,6 @@
       quorum.kubeadm.drill_access:
         state: absent
         namespace: "{{ __measured_namespace }}"
+        existing_namespace: "{{ measured_namespace }}"
       delegate_to: "{{ measured_serving }}"
       become: true

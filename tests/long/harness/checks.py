@@ -27,6 +27,8 @@ def assert_healthy(cluster, nodes=NODES):
     assert_idle(nodes)
     verdict = cluster.run("verify")
     assert verdict.lines("^✗") == []
+    # A probe that could not run fails no line.
+    verdict.says("^✓ A pod runs on every node", "^[✓!] DNS and Services work in a pod")
     # Drift is only a warning, with another sign.
     verdict.says(f"^✓ {wording.NO_DRIFT}")
 

@@ -43,7 +43,11 @@ def _kubelets(evidence: Evidence) -> Iterator[Check]:
     open_ = [f"API servers accept any certificate until {_listed(missing)} {'has' if len(missing) == 1 else 'have'} one of the cluster"] if missing else []
     rows = [*refused, *late, *advice, *open_, *_time_left(served, evidence.now)]
     passed = not refused and not (idle and evidence.kubelets)
-    yield Check("Kubelets serve with certificates of the cluster", passed, "".join(f"{BELOW}{row}" for row in rows), warning=passed and bool(late or open_))
+    name, detail = "Kubelets serve with certificates of the cluster", "".join(f"{BELOW}{row}" for row in rows)
+    if evidence.kubelets:
+        yield Check(name, passed, detail, warning=passed and bool(late or open_))
+    else:
+        yield Check(name, None, f"not checked: no reachable kubelet has requested one{detail}")
 
 
 def _certificates(evidence: Evidence) -> Iterator[Check]:

@@ -69,7 +69,7 @@ def _vip(evidence: Evidence) -> Iterator[Check]:
         if holders != [host for host, addresses in own.items() if str(as_address(address)) in addresses]:
             problems.append(f"{address} is on {active[0]}, but {second} is on {_listed(holders) or 'no host'}: run `ansible-playbook quorum.kubeadm.site`")
     fine = f"{address} and {second} are" if second else f"{address} is"
-    yield _judge("The virtual IP is on exactly one proxy", problems, f"{fine} on {_listed(active)}")
+    yield _judge("The virtual IP is on exactly one proxy", problems, "; ".join([f"{fine} on {_listed(active)}", *_unasked(evidence)]))
 
 
 def _backends(evidence: Evidence) -> Iterator[Check]:

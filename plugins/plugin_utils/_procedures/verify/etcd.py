@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import NOT_CHECKED, Check, Evidence, _judge, _listed
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import NO_HOST, NOT_CHECKED, Check, Evidence, _judge, _listed
 
 # The share of its quota that a database may take.
 NEARLY_FULL = 0.8
@@ -38,6 +38,9 @@ def _etcd(evidence: Evidence) -> Iterator[Check]:
         yield Check(name, None, NOT_CHECKED)
         return
     (members, silent), wanted = _members(evidence), len(_member_hosts(evidence))
+    if not members and not topology["ours"]:
+        yield _judge(name, [], "", unchecked=f"etcd was not queried: {silent}" if silent else "it has listed no member")
+        return
     voters = [member for member in members if not member["learner"]]
     advice = "see /var/log/pods/kube-system_etcd-* there" if topology["ours"] else "tell its operator"
     problems = [f"etcd was not queried: {silent}"] if silent else []
@@ -87,7 +90,7 @@ def _snapshots(evidence: Evidence) -> Iterator[Check]:
     problems = [f"{host} has no timer that runs: run quorum.kubeadm.site" for host, told in found.items() if not told["scheduled"]]
     problems += [f"the last one failed on {host}: see `journalctl -u quorum-etcd-snapshots` there" for host, told in found.items() if told["failed"]]
     last = _listed(f"{told['last'] or 'none yet'} on {host}" for host, told in found.items())
-    yield _judge("etcd's snapshots are taken on schedule", problems, f"the last {last}")
+    yield _judge("etcd's snapshots are taken on schedule", problems, f"the last {last}", unchecked="" if found else NO_HOST)
 
 
 def _mebibytes(size: int) -> str:

@@ -18,6 +18,7 @@ BELOW = "\n    "
 
 SHOWN_NAMES = 20
 NOT_CHECKED = "not checked, because no control plane answers"
+NO_HOST = "none of the hosts concerned answers"
 
 ByHost = Mapping[str, Mapping[str, Any]]
 
@@ -59,6 +60,10 @@ class Evidence(NamedTuple):
     """What `closed_ports` returned, by host."""
     charts: Mapping[str, Any] | None = None
     """What `helm_releases` returned; None when it was not run."""
+    extensions: Mapping[str, Any] | None = None
+    """What `api_extension_info` returned; None when it was not run."""
+    errors: Mapping[str, str] = MappingProxyType({})
+    """Why tasks that gather evidence have failed, by their subject."""
 
     @property
     def nodes(self) -> Mapping[str, Mapping[str, Any]]:
@@ -80,8 +85,10 @@ class Evidence(NamedTuple):
             yield host, planned["name"], self.nodes.get(planned["name"]), self.found.get(host)
 
 
-def _judge(name: str, problems: Sequence[str], fine: str) -> Check:
-    """One problem stands on the line, several below it."""
+def _judge(name: str, problems: Sequence[str], fine: str, unchecked: str = "") -> Check:
+    """One problem stands on the line, several below it. `unchecked` says why there was nothing to look at: no problem is then no success."""
+    if unchecked and not problems:
+        return Check(name, None, f"not checked: {unchecked}")
     several = "".join(f"{BELOW}{problem}" for problem in problems)
     return Check(name, not problems, (several if len(problems) > 1 else "".join(problems)) or fine)
 

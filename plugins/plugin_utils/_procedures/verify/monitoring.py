@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from datetime import datetime, timedelta
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import EXPORTER, METRICS
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import Check, Evidence, _judge, _listed, _together
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import NO_HOST, Check, Evidence, _judge, _listed, _together
 
 # As in the alert QuorumSnapshotTooOld.
 OVERDUE = timedelta(hours=1)
@@ -28,8 +28,8 @@ def _uploads(evidence: Evidence) -> Iterator[Check]:
     state = f"the newest is {newest}" if newest else "none has been uploaded yet"
     failed = [host for host, one in found.items() if one["problem"]]
     advice = f"{state}; to upload now, run `systemctl start quorum-snapshot-uploads` on {_listed(failed) if failed else 'a control plane'}"
-    judged = _judge("Archives are uploaded on schedule", [*problems, advice] if problems else [], state if newest else advice)
-    yield judged._replace(warning=not (problems or newest))
+    judged = _judge("Archives are uploaded on schedule", [*problems, advice] if problems else [], state if newest else advice, unchecked="" if found else NO_HOST)
+    yield judged._replace(warning=bool(judged.passed) and not newest)
 
 
 def _metrics(evidence: Evidence) -> Iterator[Check]:
@@ -37,4 +37,4 @@ def _metrics(evidence: Evidence) -> Iterator[Check]:
     if networks:
         idle = [host for host, found in evidence.found.items() if all((one["port"], one["process"]) != (METRICS, EXPORTER) for one in found["listening"])]
         problems = _together((host, "the exporter does not run: run quorum.kubeadm.site, or see `journalctl -u quorum-metrics`") for host in idle)
-        yield _judge("Metrics are exposed", problems, f"to {_listed(networks)}")
+        yield _judge("Metrics are exposed", problems, f"to {_listed(networks)}", unchecked="" if evidence.found else NO_HOST)

@@ -11,6 +11,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.connections import explain
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import (
     BELOW,
+    NO_HOST,
     NOT_CHECKED,
     Check,
     Evidence,
@@ -55,8 +56,21 @@ def _nodes(evidence: Evidence) -> Check:
     return _judge("Every expected node exists and is Ready", problems, f"{len(expected)} of {len(expected)}{beside}")
 
 
+def _judge_role(name: str, evidence: Evidence, control_plane: bool, problems: list[str], fine: str) -> Check:
+    """The line speaks only for nodes of which both the Node and the host were seen."""
+    known = {node_name: bool(node and found) for _host, node_name, node, found in evidence.seen(control_plane)}
+    seen, unseen = (_listed(node for node in known if known[node] is wanted) for wanted in (True, False))
+    rest = f"; not checked: {unseen}" if unseen else ""
+    return _judge(name, problems, f"{seen}, {fine}{rest}", unchecked="" if seen else f"{unseen} did not answer or did not join")
+
+
+def _workers(evidence: Evidence) -> Iterator[Check]:
+    if evidence.planned(control_plane=False):
+        yield from _planned_workers(evidence)
+
+
 @_needs_cluster("Workers are workers")
-def _workers(evidence: Evidence) -> Check:
+def _planned_workers(evidence: Evidence) -> Check:
     problems = []
     for host, name, node, found in evidence.seen(control_plane=False):
         if node and node["control_plane"]:
@@ -69,8 +83,7 @@ def _workers(evidence: Evidence) -> Check:
                 problems.append(f"{_listed(running)} run on {host}: see /etc/kubernetes/manifests there")
             if node and found["state"] != "worker":
                 problems.append(f"{host} is {_said(found['state'])} according to its files")
-    names = _listed(node["name"] for node in evidence.planned(control_plane=False).values())
-    return _judge("Workers are workers", problems, f"{names or 'there are none'}, without label, taint or static pods")
+    return _judge_role("Workers are workers", evidence, False, problems, "without label, taint or static pods")
 
 
 @_needs_cluster("Control planes are control planes")
@@ -83,8 +96,7 @@ def _control_planes(evidence: Evidence) -> Check:
             problems.append(f"{host} is {_said(found['state'])} according to its files")
         elif node and found and not found["api_ready"]:
             problems.append(f"the API server on {host} is not ready ({found.get('api_problem') or 'no reason given'}): see `crictl ps` or /var/log/pods there")
-    names = _listed(node["name"] for node in evidence.planned(control_plane=True).values())
-    return _judge("Control planes are control planes", problems, f"{names}, each API server is ready")
+    return _judge_role("Control planes are control planes", evidence, True, problems, "each API server is ready")
 
 
 def _ports(evidence: Evidence) -> Iterator[Check]:
@@ -92,7 +104,8 @@ def _ports(evidence: Evidence) -> Iterator[Check]:
         closed = _together((f"from {host}", place) for host, result in evidence.ports.items() for place in result["closed"])
         advice = ["open them in the firewalls on and between these hosts, or let cluster_firewall do it"] if closed else []
         tried = sum(result["tried"] for result in evidence.ports.values())
-        yield _judge("The hosts reach the ports that they need of each other", closed + advice, f"{tried} connections; UDP is not tried")
+        unchecked = "" if tried else "no connection was tried"
+        yield _judge("The hosts reach the ports that they need of each other", closed + advice, f"{tried} connections; UDP is not tried", unchecked)
 
 
 @_needs_cluster("No bootstrap token of this collection remains")
@@ -120,7 +133,10 @@ def _encryption(evidence: Evidence) -> Iterator[Check]:
 def _drift(evidence: Evidence) -> Check:
     name = "The cluster is what the inventory describes"
     detail = "".join(f"{BELOW}{row}" for row in evidence.drift.rows)
-    return Check(name, True, detail or "no drift", warning=bool(detail))
+    unseen = [host for host in evidence.with_kubelet if host not in evidence.found]
+    if not detail and unseen == evidence.with_kubelet:
+        return _judge(name, [], "", unchecked=NO_HOST)
+    return Check(name, True, detail or "no drift" + (f"; not checked: {_listed(unseen)}" if unseen else ""), warning=bool(detail))
 
 
 def _said(state: str) -> str:

@@ -5,13 +5,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.certificates import _certificates, _kubelets
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.charts import _charts
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.endpoint import _backends, _balancer, _endpoint, _name, _proxies, _vip
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.etcd import _etcd, _room, _snapshots
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import BELOW, Check, Evidence
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import BELOW, Check, Evidence, _judge
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.extensions import _apis, _webhooks
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.monitoring import _metrics, _uploads
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.nodes import (
     _control_planes,
@@ -23,8 +24,13 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.
     _tokens,
     _workers,
 )
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.pods import _dual_stack, _pods
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.pods import _dual_stack, _left_behind, _pods
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.software import _daemons, _repository_keys, _updates
+
+
+def _errors(evidence: Evidence) -> Iterator[Check]:
+    if evidence.errors:
+        yield _judge("Everything could be inspected", [f"{subject}: {error}" for subject, error in evidence.errors.items()], "")
 
 
 def verify(evidence: Evidence) -> list[Check]:
@@ -33,7 +39,8 @@ def verify(evidence: Evidence) -> list[Check]:
         return [Check("There is a cluster", False, "no host belongs to a cluster: run `ansible-playbook quorum.kubeadm.site`")]
     judges = (
         *(_hosts, _nodes, _workers, _control_planes, _etcd, _room, _snapshots, _uploads, _proxies, _vip, _backends, _ports, _balancer, _name, _endpoint),
-        *(_pods, _dual_stack, _charts, _metrics, _tokens, _encryption, _drift, _daemons, _updates, _repository_keys, _kubelets, _certificates),
+        *(_errors, _apis, _webhooks, _pods, _dual_stack, _left_behind),
+        *(_charts, _metrics, _tokens, _encryption, _drift, _daemons, _updates, _repository_keys, _kubelets, _certificates),
     )
     return [check for judge in judges for check in judge(evidence)]
 

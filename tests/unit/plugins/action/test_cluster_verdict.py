@@ -79,15 +79,15 @@ def judge(registered: dict[str, Any], **arguments: Any) -> dict[str, Any]:
 
 def test_a_healthy_cluster_passes(printed: list[str]) -> None:
     result = judge(REGISTERED)
-    assert (result["failed"], result["changed"], result["msg"]) == (False, False, "18 checks, none failed")
-    assert len(printed) == len(result["checks"]) == 18
+    assert (result["failed"], result["changed"], result["msg"]) == (False, False, "16 checks, none failed")
+    assert len(printed) == len(result["checks"]) == 16
     assert all(line.startswith("✓ ") for line in printed)
 
 
 def test_what_is_wrong_fails_and_is_named(printed: list[str]) -> None:
     result = judge(REGISTERED, cluster={**CLUSTER, "etcd_problem": "connection refused"})
     assert result["failed"]
-    assert result["msg"] == "1 of 18 checks failed, the lines above say why: etcd has a voter on every control plane"
+    assert result["msg"] == "1 of 16 checks failed, the lines above say why: etcd has a voter on every control plane"
     assert [line for line in printed if line.startswith("✗")] == ["✗ etcd has a voter on every control plane: etcd was not queried: connection refused"]
 
 
@@ -115,3 +115,11 @@ def test_the_variables_can_have_other_names() -> None:
     renamed = {"a": REGISTERED["found"], "b": REGISTERED["proxy"], "c": REGISTERED["endpoint"]}
     result = judge(renamed, found_variable="a", proxy_variable="b", endpoint_variable="c")
     assert not result["failed"]
+
+
+@pytest.mark.parametrize("how", ["failed", "unreachable"])
+@pytest.mark.parametrize(("option", "subject"), cluster_verdict.SUBJECTS.items())
+def test_a_task_that_failed_is_a_line_among_the_others(printed, option, subject, how):
+    assert judge(REGISTERED, **{option: {how: True, "msg": "broken"}})["failed"]
+    assert [line for line in printed if line.startswith("✗")] == [f"✗ Everything could be inspected: {subject}: broken"]
+    assert "check mode" not in "".join(printed)

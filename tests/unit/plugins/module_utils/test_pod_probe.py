@@ -13,6 +13,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube import probe_namespace
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Deadline, Kubectl, KubectlError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.pod_probe import (
     LeftBehind,
@@ -123,6 +124,11 @@ def test_what_fails_is_tried_again_while_the_cluster_settles() -> None:
     assert 5 <= now[0] < 6
 
 
+@pytest.fixture(autouse=True)
+def no_pause(monkeypatch):
+    monkeypatch.setattr(probe_namespace, "PAUSE", 0)
+
+
 OK = Result(0, "", "")
 
 
@@ -140,8 +146,10 @@ class Answers:
     def run(self, argv: Sequence[str], _stdin: str | None, _seconds: float) -> Result:
         call = list(argv[3:])
         self.calls.append(call)
-        if call[:2] == ["get", "namespaces"]:
+        if call[:2] == ["get", "namespaces,serviceaccounts"]:
             return Result(0, json.dumps({"kind": "List", "items": list(self.left)}), "")
+        if call[:2] == ["get", "namespace"] and f"delete namespace {call[2]}" not in self.verbs():
+            return Result(0, json.dumps({"kind": "Namespace"}), "")
         if call[:2] == ["get", "pods"]:
             return Result(0, json.dumps({"kind": "List", "items": [running(0, "w1", "10.244.1.2"), running(1, "w2", "10.244.2.2")]}), "")
         return self.connect(call[-1]) if call[0] == "exec" else self.verb.get(call[0], OK)
@@ -167,7 +175,7 @@ def test_a_network_that_works() -> None:
         "dns": [{"node": "w1", "ok": True, "error": ""}, {"node": "w2", "ok": True, "error": ""}],
         "services": [],
     }
-    assert answers.verbs() == ["apply --server-side --filename=-", "delete namespace quorum-verify-1"]
+    assert answers.verbs() == [*["apply --server-side --force-conflicts"] * 3, "delete namespace quorum-verify-1"]
     asked = sorted(call[-1] for call in answers.calls if call[0] == "exec")
     assert asked == ["10.244.1.2:8080", "10.244.2.2:8080", "kubernetes.default.svc.cluster.local.:443", "kubernetes.default.svc.cluster.local.:443"]
 

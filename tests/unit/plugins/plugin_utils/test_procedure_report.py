@@ -163,3 +163,8 @@ def test_the_errors_of_failed_requests_are_counted():
     records = [["r", 1, 2, None], ["r", 2, 3, "readyz: 500 etcd\nfailed", None], ["r", 3, 4, CLOSED, None]]
     assert failure_reasons({"w1": records, "w2": records[2:]}) == [f"Failed requests: 2 × {CLOSED}; 1 × readyz: 500 etcd failed"]
     assert failure_reasons({"w1": records[:1]}) == []
+
+
+def test_no_write_is_not_reported_as_none_lost():
+    reads = [one for one in steady(95, 135) if one[0] not in "wv"]
+    assert "of 200; no write was acknowledged; " in lines(costs(WALK, {"w1": ended(reads, 135.5)}, ["w1"]))[-1]

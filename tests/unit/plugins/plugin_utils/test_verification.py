@@ -18,6 +18,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.
 CONTROL_PLANES = ("cp1", "cp2", "cp3")
 HOSTS = (*CONTROL_PLANES, "w1", "w2", "w3")
 TAINT = {"key": "node-role.kubernetes.io/control-plane", "value": None, "effect": "NoSchedule"}
+ABOVE = "could not run, for the reason above"
 NOW = datetime(2026, 11, 28, 12, tzinfo=timezone.utc)
 
 
@@ -296,7 +297,7 @@ def no_connection_to_w3(world: World) -> None:
         (
             lambda w: w.pods["pods"][4].update(address="", addresses=[], error="container probe waits: ErrImagePull"),
             NAMES[12],
-            "not on w2: container probe waits: ErrImagePull",
+            "\n    not on w2: container probe waits: ErrImagePull\n    To use a copy of the image in another registry, set verify_image",
         ),
         (
             lambda w: connection(w, "w1", "w2").update(ok=False, error="TIMEOUT"),
@@ -315,7 +316,7 @@ def no_connection_to_w3(world: World) -> None:
             NAMES[13],
             f"\n    {', '.join(f'{host} to w3 (10.244.5.2:8080)' for host in HOSTS[:-1])}: TIMEOUT\n    see the pod network's pods on these nodes",
         ),
-        (lambda w: w.pods.update(connections=[]), NAMES[13], "nothing could be tested"),
+        (lambda w: w.pods.update(connections=[]), NAMES[13], ABOVE),
         (
             lambda w: w.pods["pods"][3].update(address="192.168.7.9", addresses=["192.168.7.9"]),
             NAMES[14],
@@ -332,7 +333,7 @@ def no_connection_to_w3(world: World) -> None:
                 "\n    see `kubectl --namespace kube-system get pods -l k8s-app=kube-dns` and kube-proxy on these nodes"
             ),
         ),
-        (lambda w: w.pods.update(dns=[]), NAMES[15], "nothing could be tested"),
+        (lambda w: w.pods.update(dns=[]), NAMES[15], ABOVE),
         (
             lambda w: w.cluster["bootstrap_tokens"].append({"id": "012345", "description": "", "expires": None, "ours": True}),
             NAMES[16],
@@ -513,7 +514,7 @@ def test_pods_that_could_not_be_made_are_told_once() -> None:
     world = healthy()
     world.pods.update(pods=[], connections=[], dns=[], error="`kubectl create` failed: forbidden")
     wrong = {check.name: check.detail for check in world.verdict() if not check.passed}
-    assert wrong == {NAMES[12]: "`kubectl create` failed: forbidden", NAMES[13]: "nothing could be tested", NAMES[15]: "nothing could be tested"}
+    assert wrong == {NAMES[12]: "`kubectl create` failed: forbidden", **dict.fromkeys(NAMES[13:16], ABOVE)}
 
 
 def test_an_endpoint_of_somebody_else_has_no_proxies_to_judge() -> None:
@@ -615,3 +616,89 @@ def test_a_long_list_of_nodes_is_cut():
     world = healthy()
     world.cluster["nodes"] += [{**world.node("w3"), "name": f"s{number}"} for number in range(1, 101)]
     assert next(check for check in world.verdict() if check.name == NAMES[2]).detail.endswith("s19, s20 and 80 more")
+
+
+def marked(world, **more):
+    """The lines without a tick."""
+    return [line for line in lines(verify(Evidence(**world._asdict(), **more))) if not line.startswith("✓")]
+
+
+def test_pods_that_are_not_admitted_fail_nothing_and_pass_nothing():
+    world = healthy()
+    world.pods.update(pods=[], connections=[], dns=[], not_admitted=True, rejections=["in the namespace default: no"], error="no")
+    first, *others = marked(world)
+    assert first.startswith(f"– {NAMES[12]}: could not run, because the pods are not admitted\n    in the namespace default: no\n")
+    assert all(name in first for name in ("cluster_probe_namespace", "cluster_probe_labels", "verify_image"))
+    assert others == [f"– {name}: {ABOVE}" for name in NAMES[13:16]]
+
+
+def test_what_is_left_behind_has_its_own_line():
+    world = healthy()
+    world.pods.update(left_behind="it stays", error="it stays")
+    assert marked(world) == ["✗ The objects of the pod test are deleted: it stays"]
+
+
+@pytest.mark.parametrize(
+    ("error", "types", "marks", "words"),
+    [
+        ("could not be tried: exec is not admitted: no shells", [], "✓–✓–", "no shells"),
+        ("could not be tried: error dialing backend", [], "✗–✓–", "`kubectl exec` fails: error dialing backend"),
+        ("TIMEOUT", ["Ingress", "Egress"], "✓–✓–", "the NetworkPolicy closed in the namespace default"),
+        ("TIMEOUT", ["Ingress"], "✓–✓✗", "TIMEOUT"),
+        ("TIMEOUT", [], "✓✗✓✗", "TIMEOUT"),
+    ],
+)
+def test_the_network_is_blamed_only_for_its_own_faults(error, types, marks, words):
+    world = healthy()
+    world.pods.update(namespace="default", network_policies=[{"name": "closed", "types": types}] if types else [])
+    for one in (*world.pods["connections"], *world.pods["dns"]):
+        one.update(ok=False, error=error)
+    assert "".join(line[0] for line in lines(world.verdict())[12:16]) == marks
+    assert words in marked(world)[0]
+
+
+LOCAL_API = {"name": "v1.apps", "service": "", "problem": ""}
+WEBHOOK = {"kind": "ValidatingWebhookConfiguration", "configuration": "gone", "name": "a.example.org", "fails_closed": True, "service": "policy/policy"}
+
+
+def test_an_unavailable_api_is_named():
+    broken = {"name": "v1beta1.metrics.k8s.io", "service": "kube-system/metrics-server", "problem": "ServiceNotFound"}
+    (line,) = marked(healthy(), extensions={"api_services": [LOCAL_API, broken], "webhooks": []})
+    assert line.startswith("✗ Every API is available:\n    the APIService v1beta1.metrics.k8s.io is unavailable (ServiceNotFound)")
+
+
+@pytest.mark.parametrize(
+    ("differs", "rejections", "mark", "words"),
+    [
+        ({"state": "ready"}, [], "✓", "ready endpoints for a.example.org"),
+        ({"state": "no_service"}, [], "✗", "`kubectl delete validatingwebhookconfiguration gone`"),
+        ({"state": "no_endpoint", "fails_closed": False}, [], "!", "has no ready endpoint, so matching requests pass without it"),
+        ({"state": "external"}, [], "–", "not checked: a.example.org outside the cluster"),
+        ({"state": "ready"}, ['failed calling webhook "a.example.org": x509: expired'], "✗", "a.example.org: x509: expired"),
+    ],
+)
+def test_the_line_of_webhooks(differs, rejections, mark, words):
+    world = healthy()
+    world.pods["rejections"] = rejections
+    line = lines(verify(Evidence(**world._asdict(), extensions={"api_services": [LOCAL_API], "webhooks": [{**WEBHOOK, **differs}]})))[13]
+    assert line.startswith(f"{mark} No admission webhook is down: ") and words in line
+
+
+def test_no_check_passes_without_evidence():
+    world = with_kubelets()._replace(found={}, proxies={}, endpoint={}, kubelets={}, ports={"cp1": {"closed": [], "tried": 0}})
+    world.plan["inputs"].update(snapshot_schedule="daily", snapshot_destination="s3://archives", metrics_networks=["192.0.2.0/24"])
+    world.plan.update(etcd={"stacked": False, "ours": False}, etcd_hosts={})
+    world.cluster["external_etcd"] = {"members": [], "problem": "connection refused"}
+    world.pods.update(pods=[], connections=[], dns=[])
+    checks = verify(Evidence(**world._asdict(), charts={"releases": [], "problems": []}))
+    # The API server alone is the evidence for these.
+    assert [check.name for check in checks if check.passed or check.warning] == [NAMES[1], NAMES[2], NAMES[16]]
+
+
+def test_a_line_does_not_vouch_for_a_host_that_was_not_seen():
+    world = healthy()
+    del world.found["cp3"], world.proxies["cp3"]
+    details = {check.name: check.detail for check in world.verdict()}
+    assert details[NAMES[4]] == "cp1, cp2, each API server is ready; not checked: cp3"
+    assert details[NAMES[8]].endswith("; cp3 could not be queried")
+    assert details[NAMES[17]] == "no drift; not checked: cp3"
