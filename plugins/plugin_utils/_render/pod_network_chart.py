@@ -11,15 +11,20 @@ from collections.abc import Callable
 from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.pod_networks import POD_NETWORKS
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import as_address
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.chart_checks import is_remote, normalized
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import ClusterInputs
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.network.families import families
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.kubeadm_documents import node_addresses
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources.chart_source import bundled
 
 Values = dict[str, Any]
 # Pod Security exempts it, and the cluster's other DaemonSets are looked for there.
 NAMESPACE = "kube-system"
+# An address for documentation (RFC 5737), by which node_info finds the default route too. Nothing is sent to it.
+BEYOND_THE_GATEWAY = "192.0.2.1"
 
 
 def is_chart(inputs: ClusterInputs) -> bool:
@@ -69,10 +74,35 @@ def _cilium(situation: Situation) -> Values:
     }
 
 
+def flannel_default(situation: Situation, host: Host) -> str | None:
+    """The interface of a host's default route; that of IPv4 if pods have IPv4 addresses."""
+    default = as_address(host.found["default_address"] or "") if host.found else None
+    if host.found is None or default is None:
+        return None
+    if default.version == min(families(situation.inputs), default=4):
+        return host.found["default_interface"]
+    # The facts have the address of IPv6's default route only where IPv4 has none.
+    return next((route["interface"] for route in host.found["routes"] if route["network"] == "::/0"), None) if default.version == 4 else None
+
+
 def flannel_interfaces(situation: Situation) -> list[str]:
     """Of these, Flannel takes the first that a node has; without any, that of the default route. By the control planes, which every run sees."""
-    seen = [(host.interface, host.found["default_interface"]) for host in situation.control_planes if host.found and host.interface]
+    seen = [(host.interface, flannel_default(situation, host)) for host in situation.control_planes if host.found and host.interface]
     return sorted({own for own, _default in seen}) if any(own != default for own, default in seen) else []
+
+
+def _flannel_address_flags(situation: Situation) -> list[str]:
+    """Given only an interface, Flannel prefers a permanent address to a leased one, and so the virtual IP to one from DHCP.
+
+    It never takes a virtual IPv6 address, which keepalived marks as deprecated.
+    """
+    names = flannel_interfaces(situation)
+    if not names:
+        # The route's source address. Unlike Flannel's default, this needs no IPv6 default route in a dual-stack cluster.
+        return [f"--iface-can-reach={BEYOND_THE_GATEWAY}"] if 4 in families(situation.inputs) else []
+    holders = [host for host in situation.nodes if situation.is_proxy(host)] if 4 in situation.virtual_ips else []
+    addresses = sorted(address for host in holders for address in node_addresses(host, situation) if ":" not in address)
+    return [f"--iface={one}" for one in (*addresses, *names)]
 
 
 def _flannel(situation: Situation) -> Values:
@@ -86,7 +116,7 @@ def _flannel(situation: Situation) -> Values:
         "podCidr": subnets.get(4, ""),
         "podCidrv6": subnets.get(6, ""),
         "flannel": {
-            "args": ["--ip-masq", "--kube-subnet-mgr", *(f"--iface={name}" for name in flannel_interfaces(situation))],
+            "args": ["--ip-masq", "--kube-subnet-mgr", *_flannel_address_flags(situation)],
             "tolerations": tolerations,
             **(images if registry else {}),
         },

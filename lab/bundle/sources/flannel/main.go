@@ -35,6 +35,7 @@ func main() {
 	masquerade := flag.Bool("ip-masq", false, "masquerade what leaves the pod network")
 	flag.Bool("kube-subnet-mgr", true, "always on")
 	health := flag.Int("healthz-port", 8081, "port of /healthz and /readyz")
+	reachable := flag.String("iface-can-reach", "", "without --iface, use the interface and source of the route to this address")
 	var interfaces []string
 	flag.Func("iface", "an interface or its address; the first that exists counts", func(name string) error {
 		interfaces = append(interfaces, name)
@@ -52,7 +53,7 @@ func main() {
 	var outward *backend.ExternalInterface
 	var err error
 	for _, name := range interfaces {
-		if outward, err = ipmatch.LookupExtIface(name, "", "", families, ipmatch.PublicIPOpts{}); err == nil {
+		if outward, err = ipmatch.LookupExtIface(name, "", *reachable, families, ipmatch.PublicIPOpts{}); err == nil {
 			break
 		}
 	}

@@ -81,7 +81,7 @@ def check_pod_network_hosts(situation: Situation) -> Iterator[Problem]:
         if any(row.kernel) and tuple(map(int, re.findall(r"\d+", host.found["kernel"])[:2])) < row.kernel:
             yield Problem(host.host, f"has Linux {host.found['kernel']}, and {row.title} needs {row.kernel[0]}.{row.kernel[1]}", "install a later kernel")
         there = {one["name"] for one in host.found["interfaces"]}
-        taken = next((name for name in interfaces if name in there), None) if interfaces else host.found["default_interface"]
+        taken = next((name for name in interfaces if name in there), None) if interfaces else pod_network_chart.flannel_default(situation, host)
         if chooses and host.interface and taken != host.interface:
-            write = "write flannel.args into cluster_pod_network_values: --ip-masq, --kube-subnet-mgr, and --iface or --iface-regex for all nodes"
+            write = "write flannel.args into cluster_pod_network_values: --ip-masq, --kube-subnet-mgr, and --iface=ADDRESS for each node"
             yield Problem(host.host, f"has its address on {host.interface}, and Flannel would use {taken or 'no interface'}", write)

@@ -16,7 +16,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.release_out
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources.chart_source import files_of, wanted
 
 from .test_cluster_plan import CLUSTER, SIX, living, node, plan
-from .test_ip_families import IPV6_FIRST, with_ipv6
+from .test_ip_families import DUAL, IPV6_FIRST, with_ipv6
 from .test_new_nodes import LAN, PUBLIC, connected
 from .test_verification import healthy
 
@@ -114,6 +114,37 @@ def test_flannel_uses_the_interface_of_the_nodes_addresses():
     assert plan(inputs={"cluster_pod_network": "flannel"}, found=found)["charts"]["pod_network"]["values"]["flannel"]["args"][-1] == "--iface=eth1"
     with pytest.raises(Refused, match="w1: has its address on eth0, and Flannel would use no interface"):
         plan(inputs={"cluster_pod_network": "flannel"}, found={**found, "w1": node("w1")})
+
+
+def flannel_flags(found=None, **inputs):
+    return plan(inputs={"cluster_pod_network": "flannel", **inputs}, found=found)["charts"]["pod_network"]["values"]["flannel"]["args"][2:]
+
+
+def test_flannel_never_chooses_between_a_leased_address_and_the_virtual_ip():
+    assert flannel_flags() == ["--iface-can-reach=192.0.2.1"]
+    found = {host: node(host, **connected(host, PUBLIC, LAN)) for host in SIX}
+    assert flannel_flags(found) == [f"--iface={LAN}.11", f"--iface={LAN}.12", f"--iface={LAN}.13", "--iface=eth1"]
+
+
+def test_dual_stack_flannel_needs_no_default_route_of_the_second_family():
+    found = with_ipv6()
+    for facts in found.values():
+        facts["routes"].pop()
+    assert flannel_flags(found, **DUAL) == ["--iface-can-reach=192.0.2.1"]
+    found = with_ipv6()
+    for facts in found.values():
+        facts.update(routes=facts["routes"][1:], default_address=facts["interfaces"][1]["addresses"][-1]["address"])
+    assert flannel_flags(found, **IPV6_FIRST) == [f"--iface={LAN}.11", f"--iface={LAN}.12", f"--iface={LAN}.13", "--iface=eth0"]
+    with pytest.raises(Refused, match="w1: has its address on eth0, and Flannel would use no interface"):
+        flannel_flags({**with_ipv6(), "w1": found["w1"]}, **IPV6_FIRST)
+
+
+def test_flannel_without_ipv4_goes_by_the_routes_of_ipv6():
+    found, inputs = with_ipv6(), {**{name: networks[:1] for name, networks in IPV6_FIRST.items()}, "cluster_endpoint_address": "fd00::10"}
+    assert flannel_flags(found, **inputs) == []
+    for facts in found.values():
+        facts["routes"][-1]["network"] = inputs["cluster_service_subnets"][0]
+    assert flannel_flags(found, **inputs) == ["--iface=eth0"]
 
 
 def test_what_a_pod_network_cannot_run_with_is_refused():
