@@ -29,7 +29,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.installation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.adopt.facts import Description, Facts
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render import http_proxy
 
-CALICO_REGISTRIES = ("quay.io", "docker.io")
+CALICO_REGISTRIES = ("quay.io/calico", "docker.io/calico", "calico")
 # As the role containerd writes it, for APT and for DNF.
 CONTAINERD_REPOSITORY = r"(https?://\S+)/(?:(?:debian|ubuntu)\nSuites: \w+\nComponents: stable$|centos/\d+/\$basearch/stable)"
 
@@ -135,7 +135,7 @@ def _calico(facts: Facts, description: Description) -> bool:
     modules = facts.first_own_text(description.nodes, MODULES).split()
     if not (encapsulation and calico_manifest.node_release(image) and set(CALICO_MODULES) <= set(modules)):
         return False
-    registry = image.rpartition("/calico/node")[0]
+    registry = image.rpartition("/node:")[0]
     description.set(
         calico_version=calico_manifest.node_release(image),
         calico_encapsulation=encapsulation,

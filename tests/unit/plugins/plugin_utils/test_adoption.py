@@ -486,6 +486,17 @@ def test_a_mirror_of_the_packages(facts, path, text):
     assert drafted(facts).shared["repository_url"] == "https://mirror.test/k8s/v{minor}"
 
 
+@pytest.mark.parametrize("digest", ["", "@sha256:" + "0" * 64])
+@pytest.mark.parametrize("registry", ["example.org/calico", "example.org:5000/mirror", "quay.io/example", "quay.io/calico", "docker.io/calico", "calico"])
+def test_calico_keeps_its_mirror(facts, registry, digest):
+    for host in ADDRESSES:
+        put(facts, host, paths.MODULES, node_settings.modules_file("overlay br_netfilter nf_conntrack xt_conntrack xt_comment ip_set xt_set".split()))
+    facts.cluster["addons"]["calico-node"] = f"{registry}/node:v3.33.0{digest}"
+    facts.cluster["calico_pools"] = [{"name": "default-ipv4-ippool", "cidr": "10.244.0.0/16", "ipip": "Always", "vxlan": "Never"}]
+    shared = drafted(facts).shared
+    assert (shared["calico_version"], shared.get("calico_image_registry")) == ("3.33.0", registry if "example" in registry else None)
+
+
 def test_kernel_settings_calico_and_snapshots(facts):
     modules = "overlay br_netfilter rbd nf_conntrack xt_conntrack xt_comment xt_statistic ip_set xt_set ipip".split()
     for host in ADDRESSES:
