@@ -16,6 +16,8 @@ description:
     writes none and removes the one that it wrote earlier.
   - If all O(packages) are installed or in APT's cache, the key is not downloaded, and the result says that the package lists need no update. The key is
     downloaded through the HTTP proxy in APT's configuration.
+  - If the key expires within 30 days and O(key_url) has a minor version of Kubernetes in its path, a later version's copy of the same key is taken. An
+    installed key is never replaced by a copy that expires sooner.
 extends_documentation_fragment: quorum.kubeadm.attributes.changes
 attributes: {diff_mode: {support: full}}
 options:
@@ -75,6 +77,7 @@ fetches:
   type: bool
 """
 
+import time
 from functools import partial
 from pathlib import Path
 from typing import NamedTuple
@@ -83,12 +86,13 @@ from ansible.module_utils.basic import AnsibleModule
 from ansible.module_utils.urls import fetch_url
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software import openpgp
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.own_source import OwnSource
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner, run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.package_proxy import proxy_of_apt
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software.repository_keys import download_key
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.repository_keys import KEY_INPUTS, day, download_key, extended, extends
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.backups import back_up
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import TextFile, difference, unwritten, write
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import TextFile, difference, text_of, unwritten, write
 
 ROOT = Path("/")
 ASK = ["apt-get", "--quiet=2", "--yes", "--print-uris", "--no-install-recommends", "--allow-change-held-packages", "--allow-downgrades", "install"]
@@ -114,12 +118,21 @@ def need(packages: list[str], runner: Runner = run) -> Need:
 def fetch_key(module: AnsibleModule, url: str, there: bool, runner: Runner = run) -> str | None:
     """Return the repository's key, through the proxy that apt has; None, with a warning, where one is there already and this cannot be had."""
     try:
-        return download_key(partial(fetch_url, module), url, proxy_of_apt(url, runner))
+        download = partial(download_key, partial(fetch_url, module), proxy=proxy_of_apt(url, runner))
+        return extended(download(url), url, download, time.time())
     except Refused as error:
         if not there:
             raise Refused(f"{error}. Correct the URL of the repository's key, or the network access to it") from error
         module.warn(f"{error}. The installed key is used.")
         return None
+
+
+def warn_if_expired(module: AnsibleModule, text: str) -> None:
+    """Say what APT's error will not. It is no failure yet, since APT can install from the lists that it has."""
+    name, expires = module.params["name"], openpgp.expiry(text) or openpgp.NEVER
+    if expires <= time.time():
+        variable = KEY_INPUTS.get(name, "key_url")
+        module.warn(f"The key of the repository {name} expired on {day(expires)}, so APT will report EXPKEYSIG. Write the URL of a valid one into {variable}.")
 
 
 def main() -> None:
@@ -143,7 +156,8 @@ def main() -> None:
     try:
         if source.uses_own_key and needed:
             text = fetch_key(module, given["key_url"], key.exists())
-            files += [TextFile(str(key), text, 0o644)] if text else []
+            files += [TextFile(str(key), text, 0o644)] if text and not extends(text_of(key), text) else []
+            warn_if_expired(module, files[0].content if files else text_of(key))
         edits = unwritten([*files, *source.files(has_key=bool(files) or key.exists())])
         superfluous = source.is_superfluous
         back_up(module, (file for file, _found in edits))

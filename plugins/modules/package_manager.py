@@ -30,6 +30,11 @@ options:
     description: The URLs of the keys, by V(kubernetes) and V(containerd). Where one is missing or empty, it follows from the repository's file on the host.
     type: dict
     default: {}
+  installs_from:
+    description: The repository from which DNF installs next. If its key expires within 30 days, a later minor version's copy of that key is imported first.
+    type: str
+    choices: [kubernetes]
+    version_added: 0.14.0
   wait:
     description: Whether to wait until no package manager holds a lock. For use before C(ansible.builtin.dnf), which would wait without a timeout.
     type: bool
@@ -70,7 +75,17 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software import daemons, openpgp
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.package_locks import wait_for_locks
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.package_proxy import proxy_of_apt
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software.repository_keys import InstalledKey, day, download_key, due, proxy_of_dnf, replace_in_rpm
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.repository_keys import (
+    InstalledKey,
+    copies_in_rpm,
+    day,
+    download_key,
+    due,
+    extended,
+    not_in_rpm,
+    proxy_of_dnf,
+    replace_in_rpm,
+)
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.backups import back_up
 
 ROOT = Path("/")
@@ -80,7 +95,8 @@ def newer_key(module: AnsibleModule, key: InstalledKey) -> str | None:
     """Return the repository's present key if that is valid for longer. Only warn if not: a run that installs nothing does not need it."""
     url = module.params["key_urls"].get(key.repository) or key.url
     try:
-        text = download_key(partial(fetch_url, module), url, proxy_of_apt(url, run) if key.file else proxy_of_dnf(key.repository, ROOT))
+        download = partial(download_key, partial(fetch_url, module), proxy=proxy_of_apt(url, run) if key.file else proxy_of_dnf(key.repository, ROOT))
+        text = extended(download(url), url, download, time.time())
         if (openpgp.expiry(text) or 0) > max(key.expires, time.time()):
             return text
         problem = "the repository offers no valid key that expires later"
@@ -90,12 +106,29 @@ def newer_key(module: AnsibleModule, key: InstalledKey) -> str | None:
     return None
 
 
+def first_key(module: AnsibleModule, name: str) -> dict[InstalledKey, str]:
+    """Return the key to import before a repository's first package, where DNF would import a copy that is due."""
+    url = not_in_rpm(name, run, ROOT)
+    if not url:
+        return {}
+    download = partial(download_key, partial(fetch_url, module), proxy=proxy_of_dnf(name, ROOT))
+    try:
+        offered = download(url)
+    except Refused:  # DNF may reach it, or else says why not.
+        return {}
+    text = extended(offered, url, download, time.time())
+    copies = copies_in_rpm(text, run)
+    key = InstalledKey(name, url, min(copies.values(), default=openpgp.expiry(offered) or 0), rpm_names=tuple(copies))
+    return {key: text} if (openpgp.expiry(text) or 0) > key.expires else {}
+
+
 def main() -> None:
     """Entry point."""
     module = AnsibleModule(
         argument_spec={
             "daemons": {"type": "list", "elements": "str", "choices": list(daemons.DAEMONS), "default": []},
             "key_urls": {"type": "dict", "default": {}, "no_log": False},
+            "installs_from": {"type": "str", "choices": ["kubernetes"]},
             "wait": {"type": "bool", "default": False},
             "patience": {"type": "float", "default": 600},
         },
@@ -104,9 +137,10 @@ def main() -> None:
     given = module.params
     try:
         renewed = {key: text for key in due(time.time(), run, ROOT) if (text := newer_key(module, key))}
+        renewed.update(first_key(module, given["installs_from"]) if given["installs_from"] else {})
         files = daemons.exemptions([*given["daemons"], *daemons.exempt(ROOT)], ROOT) if given["daemons"] else []
         edits = unwritten([*files, *(TextFile(key.file, text, 0o644) for key, text in renewed.items() if key.file)])
-        of_rpm = {key: text for key, text in renewed.items() if key.rpm_names}
+        of_rpm = {key: text for key, text in renewed.items() if not key.file}
         back_up(module, (file for file, _found in edits))
         if not module.check_mode:
             # Before the wait: needrestart runs at the end of an update that is under way.

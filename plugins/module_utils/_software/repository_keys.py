@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import configparser
+import contextlib
 import os
 import re
 import tempfile
@@ -25,6 +26,9 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._software.package_p
 KEYRINGS = "etc/apt/keyrings"
 # A key is fetched again from so many seconds before it expires.
 RENEWAL = 30 * 86400
+# The minor version in the URL of Kubernetes' repository, and how many later ones are asked for its key. A mirror may not have all.
+_MINOR = re.compile(r"(?<![\d.])1\.(\d\d)(?![\d.])")
+LATER_MINORS = 10
 
 
 class Repository(NamedTuple):
@@ -41,6 +45,7 @@ REPOSITORIES = {
     "kubernetes": Repository("Release.key", "kubernetes.repo", "kubernetes", "kubeadm"),
     "containerd": Repository("gpg", "docker-ce.repo", "docker-ce-stable", "containerd.io"),
 }
+KEY_INPUTS = {"kubernetes": "cluster_repository_key_url", "containerd": "cluster_containerd_repository_key_url"}
 
 
 class InstalledKey(NamedTuple):
@@ -89,14 +94,18 @@ def _rpm_repository(name: str, root: Path) -> dict[str, str]:
     return _section(root / "etc/yum.repos.d" / REPOSITORIES[name].rpm_file, REPOSITORIES[name].rpm_id)
 
 
+def _in_rpm(signers: set[str], runner: Runner) -> dict[str, float]:
+    listed = runner(["rpm", "--query", "--queryformat=\f%{NAME}-%{VERSION}-%{RELEASE}\n%{DESCRIPTION}\n", "gpg-pubkey"]).stdout if signers else ""
+    return {entry.partition("\n")[0]: key.expires for entry in listed.split("\f") for key in openpgp.read_keys(entry) if signers & set(key.ids)}
+
+
 def _of_rpm(name: str, runner: Runner, root: Path) -> Iterator[InstalledKey]:
     urls = _rpm_repository(name, root).get("gpgkey", "").split()
     if not urls:
         return
     signatures = runner(["rpm", "--query", "--queryformat=%{RSAHEADER:pgpsig} %{DSAHEADER:pgpsig} %{SIGPGP:pgpsig}\n", REPOSITORIES[name].package]).stdout
     signers = set(re.findall(r"Key ID ([0-9a-f]{16})", signatures))
-    listed = runner(["rpm", "--query", "--queryformat=\f%{NAME}-%{VERSION}-%{RELEASE}\n%{DESCRIPTION}\n", "gpg-pubkey"]).stdout if signers else ""
-    found = {entry.partition("\n")[0]: key.expires for entry in listed.split("\f") for key in openpgp.read_keys(entry) if signers & set(key.ids)}
+    found = _in_rpm(signers, runner)
     if found:
         # Some versions of rpm keep an extended key beside the old one, and may use either.
         yield InstalledKey(name, urls[0], min(found.values()), rpm_names=tuple(found))
@@ -141,12 +150,45 @@ def download_key(fetch: Callable[..., Any], url: str, proxy: str) -> str:
     return text
 
 
+def extends(text: str, other: str) -> bool:
+    """Tell whether a text has the same keys as another one, valid for longer."""
+    ours, theirs = ({key.ids[0] for key in openpgp.read_keys(one)} for one in (text, other))
+    return ours == theirs and (openpgp.expiry(text) or 0) > (openpgp.expiry(other) or 0)
+
+
+def extended(text: str, url: str, download: Callable[[str], str], now: float) -> str:
+    """Return the key that came from a URL; if it is due, a later minor version's copy of the same key that is valid for longer.
+
+    One key signs all of Kubernetes' repositories, and upstream extends it only in those that still get releases (kubernetes/release#3818).
+    """
+    parts = urlsplit(url)
+    minor = _MINOR.search(parts.path)
+    for later in range(int(minor[1]) + 1, int(minor[1]) + 1 + LATER_MINORS) if minor else ():
+        if (openpgp.expiry(text) or openpgp.NEVER) >= now + RENEWAL:
+            break
+        with contextlib.suppress(Refused):
+            copy = download(parts._replace(path=_MINOR.sub(f"1.{later}", parts.path)).geturl())
+            text = copy if extends(copy, text) else text
+    return text
+
+
+def not_in_rpm(name: str, runner: Runner, root: Path) -> str:
+    """Return the URL of a repository's key if no package that it has signed is installed; otherwise nothing."""
+    return "" if list(_of_rpm(name, runner, root)) else next(iter(_rpm_repository(name, root).get("gpgkey", "").split()), "")
+
+
+def copies_in_rpm(text: str, runner: Runner) -> dict[str, float]:
+    """Return when rpm's copies of a key expire, by their names."""
+    return _in_rpm({key.ids[0] for key in openpgp.read_keys(text)}, runner)
+
+
 def replace_in_rpm(key: InstalledKey, text: str, runner: Runner) -> None:
     """Remove the key first, because rpm ignores the import of one that it has. If the run is killed in between, DNF imports it when it needs it."""
     with tempfile.NamedTemporaryFile("w", encoding="utf-8", suffix=".asc") as file:
         file.write(text)
         file.flush()
-        for argv in (["rpm", "--erase", "--allmatches", *key.rpm_names], ["rpmkeys", "--import", file.name]):
+        erase = [["rpm", "--erase", "--allmatches", *key.rpm_names]] if key.rpm_names else []
+        for argv in (*erase, ["rpmkeys", "--import", file.name]):
             done = runner(argv)
             if done.rc:
                 raise Refused(f"`{argv[0]} {argv[1]}` failed for the key of the repository {key.repository}: {done.stderr.strip()}")

@@ -11,9 +11,10 @@
     exclude: [kubelet, kubeadm, kubectl, cri-tools, kubernetes-cni]
   register: __kubernetes_repository
 
-- name: Rpm | Wait for other package managers
+- name: Rpm | Wait for other package managers, and check the repository's key
   quorum.kubeadm.package_manager:
     wait: true
+    installs_from: kubernetes
   when: __kubernetes_outdated
   register: __kubernetes_waited
 

@@ -8,10 +8,9 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.repository_keys import KEY_INPUTS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.repository_keys import RENEWAL
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import BELOW, Check, Evidence, _is_member, _listed, _together
-
-KEY_INPUTS = {"kubernetes": "cluster_repository_key_url", "containerd": "cluster_containerd_repository_key_url"}
 
 
 def _warning(name: str, rows: list[str]) -> Iterator[Check]:

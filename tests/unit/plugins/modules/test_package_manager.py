@@ -15,7 +15,7 @@ import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software import daemons, repository_keys
-from ansible_collections.quorum.kubeadm.plugins.modules import package_manager
+from ansible_collections.quorum.kubeadm.plugins.modules import apt_source, package_manager
 
 from ...signing_keys import keyring
 
@@ -121,3 +121,60 @@ def test_rpm_gets_the_extended_key(run_module, root, monkeypatch, gpg, keys):
     asked = offer(monkeypatch, keys["good"])
     assert run_module("package_manager")["renewed"] == ["kubernetes"] and not run_module("package_manager")["changed"]
     assert asked == [f"{URL}/rpm/repodata/repomd.xml.key"] and run(["rpmkeys", "--checksig", str(root / package)]).rc == 0
+
+
+def offer_by_minor(monkeypatch, module, texts):
+    def fetch(_module, url, **_options):
+        text = next((text for minor, text in texts.items() if f"/v1.{minor}/" in url), None)
+        return (io.BytesIO(text.encode()), {"status": 200}) if text else (None, {"status": 404, "msg": "Not Found"})
+
+    monkeypatch.setattr(module, "fetch_url", fetch)
+
+
+@pytest.fixture(name="with_other", scope="module")
+def and_another_key(keys):
+    with keyring() as gpg:
+        return {**keys, "other": gpg.export(gpg.make("100d"))}
+
+
+def test_the_key_of_an_unmaintained_minor_is_renewed_from_a_later_one(run_module, root, monkeypatch, with_other):
+    key = with_apt(root, with_other["expired"])
+    offer_by_minor(monkeypatch, package_manager, {37: with_other["expired"], 38: with_other["other"], 40: with_other["due"], 41: with_other["good"]})
+    assert run_module("package_manager")["renewed"] == ["kubernetes"] and key.read_text() == with_other["good"]
+
+
+@pytest.mark.parametrize(
+    ("installed", "offered", "right"),
+    [
+        (None, {37: "expired", 39: "good"}, "good"),
+        ("good", {37: "expired"}, "good"),
+        ("good", {37: "other"}, "other"),
+        (None, {37: "expired", 38: "other"}, "expired"),
+    ],
+)
+def test_apt_gets_the_copy_of_a_key_that_lasts_longest(run_module, root, monkeypatch, with_other, installed, offered, right):
+    key = with_apt(root, with_other.get(installed, ""))
+    monkeypatch.setattr(apt_source, "ROOT", root)
+    monkeypatch.setattr(apt_source, "need", lambda _packages: (False, True))
+    offer_by_minor(monkeypatch, apt_source, {minor: with_other[name] for minor, name in offered.items()})
+    done = run_module("apt_source", name="kubernetes", uri=f"{URL}/deb/", suite="/", key_url=f"{URL}/deb/Release.key", packages=["kubeadm"])
+    assert key.read_text() == with_other[right]
+    assert right != "expired" or "EXPKEYSIG. Write the URL of a valid one into cluster_repository_key_url" in str(done["warnings"])
+
+
+@pytest.mark.skipif(not shutil.which("rpmkeys"), reason="needs rpm")
+@pytest.mark.parametrize("failed_before", [False, True])
+def test_rpm_gets_a_valid_key_before_the_first_package(run_module, root, monkeypatch, keys, failed_before):
+    (root / ".rpmmacros").write_text(f"%_dbpath {root}/db\n")
+    monkeypatch.setitem(os.environ, "HOME", str(root))
+    (root / "etc/yum.repos.d").mkdir(parents=True)
+    (root / "etc/yum.repos.d/kubernetes.repo").write_text(f"[kubernetes]\ngpgkey = {URL}/rpm/repodata/repomd.xml.key\n")
+    offer_by_minor(monkeypatch, package_manager, {37: keys["good"]})
+    assert not run_module("package_manager", installs_from="kubernetes")["changed"]
+    if failed_before:
+        (root / "old.asc").write_text(keys["due"])
+        subprocess.run(["rpmkeys", "--import", root / "old.asc"], check=True)
+    offer_by_minor(monkeypatch, package_manager, {37: keys["expired"], 38: keys["good"]})
+    changes = [run_module("package_manager", check_mode=check, installs_from="kubernetes")["changed"] for check in (True, False, False)]
+    (expires,) = repository_keys.copies_in_rpm(keys["good"], run).values()
+    assert changes == [True, True, False] and expires > time.time() + 300 * 86400
