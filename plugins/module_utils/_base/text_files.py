@@ -51,6 +51,11 @@ def text_if_readable(path: Path) -> str:
         return ""
 
 
+def plain_pem(text: str) -> str:
+    """Return PEM without the byte-order marks of the files that it was read from: Go does not find a block that follows one."""
+    return text.replace("\ufeff", "")
+
+
 def is_as_wanted(file: TextFile, found: FileState) -> bool:
     """Tell whether there is nothing to do."""
     return found == FileState(file.content, file.mode, True)

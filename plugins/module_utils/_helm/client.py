@@ -16,10 +16,13 @@ from urllib.parse import urlsplit
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import plain_pem
 from ansible_collections.quorum.kubeadm.plugins.module_utils._helm.releases import Wanted, same_version
 
 SECONDS = 120
 REPOSITORY = "repository"
+# Helm looks up the login for Docker Hub under Docker's old URL (ServerAddressFromRegistry of oras-go).
+LOGIN_KEYS = dict.fromkeys(("docker.io", "registry-1.docker.io"), "https://index.docker.io/v1/")
 
 
 def error_of(stderr: str) -> str:
@@ -74,7 +77,7 @@ class Helm:
 
     @staticmethod
     def _ca_option(wanted: Wanted, directory: Path) -> list[str]:
-        (directory / "ca.crt").write_text(wanted.ca, encoding="utf-8")
+        (directory / "ca.crt").write_text(plain_pem(wanted.ca), encoding="utf-8")
         return [f"--ca-file={directory}/ca.crt"] if wanted.ca else []
 
     def _pull_from_repository(self, wanted: Wanted, directory: Path) -> None:
@@ -97,7 +100,8 @@ class Helm:
         self._run(["pull", f"{REPOSITORY}/{wanted.chart}", f"--version={version}", f"--destination={directory}"], variables)
 
     def _pull_from_registry(self, wanted: Wanted, directory: Path) -> None:
-        login = {urlsplit(wanted.chart).netloc: {"auth": base64.b64encode(f"{wanted.username}:{wanted.password}".encode()).decode()}}
+        registry = urlsplit(wanted.chart).netloc
+        login = {LOGIN_KEYS.get(registry, registry): {"auth": base64.b64encode(f"{wanted.username}:{wanted.password}".encode()).decode()}}
         (directory / "config.json").write_text(json.dumps({"auths": login if wanted.username else {}}), encoding="utf-8")
         options = [f"--version={wanted.version}", f"--destination={directory}", f"--plain-http={wanted.plain_http}", *self._ca_option(wanted, directory)]
         try:

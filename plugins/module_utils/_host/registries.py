@@ -16,7 +16,7 @@ from pathlib import Path
 from typing import Any, Mapping, NamedTuple
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.node_settings import HEADER
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import TextFile
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import TextFile, plain_pem
 
 DIRECTORY = "/etc/containerd/certs.d"
 HOSTS = "hosts.toml"
@@ -29,7 +29,7 @@ DEFAULT = "_default"
 def _endpoint(number: int, endpoint: Mapping[str, Any], directory: str) -> tuple[str, list[TextFile]]:
     """Return the part of hosts.toml for one endpoint, and the files that it names."""
     given = {"ca": endpoint.get("ca"), "client": endpoint.get("client_certificate")}
-    files = {field: TextFile(f"{directory}/{field}-{number}.pem", f"{text.strip()}\n", 0o600) for field, text in given.items() if text}
+    files = {field: TextFile(f"{directory}/{field}-{number}.pem", f"{plain_pem(text).strip()}\n", 0o600) for field, text in given.items() if text}
     lines = [
         "",
         f'[host."{endpoint["url"]}"]',

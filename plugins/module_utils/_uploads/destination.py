@@ -14,6 +14,7 @@ from typing import Any, Mapping, Union
 from urllib.parse import urlsplit
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import run
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import plain_pem
 
 S3 = "s3://"
 # Seconds for a request without much data, and for a transfer.
@@ -21,6 +22,8 @@ REQUEST, TRANSFER = 120, 3000
 CREDENTIALS = ("access_key_id", "secret_access_key")
 # The keys of the settings that rclone has under the same names.
 RCLONE_OPTIONS = ("endpoint", "region", "provider", *CREDENTIALS, "env_auth", "storage_class", "server_side_encryption")
+# rclone takes an ETag for an MD5 sum, which it is not in a bucket that is encrypted with KMS. The server still checks Content-MD5, and age what is downloaded.
+WITHOUT_ETAGS = {"RCLONE_IGNORE_CHECKSUM": "true", "RCLONE_S3_USE_MULTIPART_ETAG": "false"}
 
 
 class Directory:
@@ -62,13 +65,13 @@ class Bucket:
     PROGRAMS = ("rclone",)
 
     def __init__(self, url: str, settings: Mapping[str, Any], proxy: Mapping[str, str]) -> None:
-        self._url, self._ca = url.rstrip("/"), settings.get("ca") or ""
+        self._url, self._ca = url.rstrip("/"), plain_pem(settings.get("ca") or "")
         self._remote = f":s3:{self._url[len(S3) :]}"
         given = {name: str(settings[name]).strip() for name in RCLONE_OPTIONS if settings.get(name)}
         # Without no_check_bucket, rclone would create a bucket whose name is misspelt.
         options = {"provider": "Other" if "endpoint" in given else "AWS", **given, "no_check_bucket": "true"}
         # rclone 1.60 fails if AWS_CA_BUNDLE is set.
-        self._environment = {**proxy, "AWS_CA_BUNDLE": "", **{f"RCLONE_S3_{name.upper()}": value for name, value in options.items()}}
+        self._environment = {**proxy, **WITHOUT_ETAGS, "AWS_CA_BUNDLE": "", **{f"RCLONE_S3_{name.upper()}": value for name, value in options.items()}}
         self._secrets = [*map(given.get, CREDENTIALS), *(urlsplit(value).password for value in proxy.values() if "@" in value)]
 
     def _rclone(self, seconds: float, *arguments: str) -> str:
