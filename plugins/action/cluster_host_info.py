@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import time
+from collections.abc import Mapping
 from typing import Any
 
 from ansible.errors import AnsibleError
@@ -33,10 +34,10 @@ class ActionModule(HostAction):
     _requires_connection = True
     TRANSFERS_FILES = False
 
-    def _execute_module(self, *arguments: Any, **named: Any) -> dict[str, Any]:
-        """Run a module; a host that does not answer is no failure, which Ansible would print for each: the plan says it, of all of them at once."""
+    def _ask(self, asked: Mapping[str, Any], task_vars: dict[str, Any] | None) -> dict[str, Any]:
+        """Run node_info; a host that does not answer is no failure, which Ansible would print for each: the plan says it, of all of them at once."""
         try:
-            told: dict[str, Any] = super()._execute_module(*arguments, **named)
+            told: dict[str, Any] = self._execute_module(module_name=MODULE, module_args=asked, task_vars=task_vars)
         except AnsibleError as error:
             return {"changed": False, "problem": diagnosed(str(error), self._exit_status)}
         return {"changed": False, "problem": said(told)} if told.get("failed") else told
@@ -61,12 +62,12 @@ class ActionModule(HostAction):
             words={word: str(variables[word]) for word in words if word in variables},
         )
         began = time.time()
-        told = self._execute_module(module_name=MODULE, module_args=asked, task_vars=task_vars)
+        told = self._ask(asked, task_vars)
         busy = told.get("node", {}).get("busy")
         if busy:
             host = self._task.delegate_to or variables["inventory_hostname"]
             Display().display(f"{host}: kubeadm from an earlier run is still running. Waiting at most {PATIENCE:g} seconds: {', '.join(busy)}")
-            told = self._execute_module(module_name=MODULE, module_args={**asked, "patience": PATIENCE}, task_vars=task_vars)
+            told = self._ask({**asked, "patience": PATIENCE}, task_vars)
         node = told.get("node")
         if node:
             # The host read its clock at some moment between these two.

@@ -10,6 +10,7 @@ from typing import Any
 from unittest.mock import MagicMock
 
 import pytest
+from ansible.errors import AnsibleConnectionFailure
 from ansible.parsing.dataloader import DataLoader
 from ansible.plugins.action import ActionBase
 from ansible.template import Templar, trust_as_template
@@ -80,3 +81,10 @@ def test_a_kubeadm_that_an_earlier_run_has_left_is_named_and_waited_for(host: st
 def test_whether_the_procedure_drains_is_told_also_of_an_unreachable_host(procedure: str, drains: bool) -> None:
     answer = run_action(cluster_host_info, {}, {"procedure": procedure}, _execute_module=lambda **_arguments: {"problem": "timed out"})
     assert answer["drains"] is drains
+
+
+def test_a_dead_host_is_a_fact_also_where_a_strategy_replaces_execute_module() -> None:
+    """As Mitogen does."""
+    dead = MagicMock(side_effect=AnsibleConnectionFailure("Connection timed out"))
+    answer = run_action(cluster_host_info, {}, {}, _execute_module=dead, _low_level_execute_command=dead)
+    assert answer["problem"] == "Connection timed out"
