@@ -236,3 +236,10 @@ def test_the_examples_of_the_pages_are_accepted(block: dict[str, Any]) -> None:
 
 def test_the_pages_have_examples() -> None:
     assert len(SHOWN) == 30
+
+
+def test_the_cloud_controller_fits_the_cluster_and_starts_before_the_pod_network() -> None:
+    (values,) = (chart["values"] for _name, example in EXAMPLES for chart in example.get("cluster_charts", []) if chart["name"].startswith("aws-"))
+    default = yaml.safe_load((ROOT / "roles/kubernetes/defaults/main.yml").read_text(encoding="utf-8"))["kubernetes_version"]
+    assert values["image"]["tag"].startswith(f"v{default.rpartition('.')[0]}.")
+    assert {"operator": "Exists", "effect": "NoSchedule"} in values["tolerations"] and "kubernetes.io/cluster/NAME" in TEXTS["cloud"]

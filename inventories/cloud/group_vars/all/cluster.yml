@@ -95,7 +95,8 @@ cluster_calico_encapsulation: vxlan
 #     chart: metrics-server
 #     repository: https://kubernetes-sigs.github.io/metrics-server
 #     version: 3.13.0
-#   # Your provider's cloud controller manager, here that of AWS. It needs an instance role, and nodes that are named as AWS names them.
+#   # Your provider's cloud controller manager, here that of AWS. It needs an instance role, nodes that are named as AWS names them,
+#   # and the tag kubernetes.io/cluster/NAME on every instance, with the cluster's name as NAME.
 #   - name: aws-cloud-controller-manager
 #     namespace: kube-system
 #     chart: aws-cloud-controller-manager
@@ -103,6 +104,10 @@ cluster_calico_encapsulation: vxlan
 #     version: 0.0.10
 #     before_pod_network: true
 #     values:
+#       # Write a release of the cluster's minor version, also after each upgrade: github.com/kubernetes/cloud-provider-aws/releases.
+#       image: {tag: v1.37.0}
+#       # The chart's own tolerations keep it off nodes that have no pod network yet.
+#       tolerations: [{operator: Exists, effect: NoSchedule}]
 #       hostNetworking: true
 #       dnsPolicy: Default
 #       args: [--cloud-provider=aws, --configure-cloud-routes=false]
