@@ -65,6 +65,13 @@ def _anonymous(text: str, outcome: Outcome) -> str:
     return text
 
 
+def _without_host(text: str, host: str) -> str:
+    """A text without the name that it begins with for Ansible's own callback, if that is the host's, with or without its domain."""
+    name, _colon, rest = text.partition(": ")
+    shorter, longer = sorted((f"{name.lower()}.", f"{host.lower()}."), key=len)
+    return rest if rest and " " not in name and longer.startswith(shorter) else text
+
+
 class Journal:
     """Is told the events of a run in their order. Times are seconds since its start."""
 
@@ -125,12 +132,14 @@ class Journal:
 
     def note(self, kind: Kind, outcome: Outcome, text: str) -> Note:
         """Add a host to the note with this text."""
+        host = outcome.machine if outcome.task.once or outcome.status == "unreachable" else outcome.host
+        is_general = _on_controller(outcome) or (kind == "warning" and outcome.task.once and not outcome.delegate and outcome.status != "unreachable")
+        if not is_general and (kind == "warning" or (kind == "message" and "\n" not in text)):
+            text = _without_host(text, host)
         # A warning or a lost connection is the same whichever task has met it.
         key = (kind, "" if kind in ("warning", "unreachable") else outcome.task.name, text if kind in ("diff", "message") else _anonymous(text, outcome))
         note = self.notes.setdefault(key, Note(kind, outcome.task.name, self.phases[-1].name, text))
         note.varies |= text != note.text
-        host = outcome.machine if outcome.task.once or outcome.status == "unreachable" else outcome.host
-        is_general = _on_controller(outcome) or (kind == "warning" and outcome.task.once and not outcome.delegate and outcome.status != "unreachable")
         if not is_general and host not in note.hosts:
             note.hosts.append(host)
         return note

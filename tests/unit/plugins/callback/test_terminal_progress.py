@@ -226,3 +226,26 @@ def test_the_result_replaces_only_regular_files(tmp_path):
     assert sorted(path.name for path in tmp_path.iterdir()) == ["link", "result.json"] and (tmp_path / "link").is_symlink()
     with pytest.raises(OSError, match="not a regular file"):
         write(str(tmp_path), {})
+
+
+@pytest.mark.parametrize(
+    ("names", "line"),
+    [
+        ({"w3": "w3"}, "w3: swap is on"),
+        ({"w1": "w1", "w2": "W2.example.org"}, "w1, w2: swap is on"),
+        ({"w3.example.org": "w3"}, "w3.example.org: swap is on"),
+        ({"w3": "w30"}, "w3: w30: swap is on"),
+    ],
+)
+def test_a_warning_names_its_host_once(terminal, names, line):
+    for host, name in names.items():
+        terminal.ended(Outcome(host, WRITE, result={"warnings": [f"{name}: swap is on"]}), 1)
+    terminal.flush(1)
+    assert terminal.lines == [f"[WARNING]: {line}"]
+
+
+def test_a_message_and_a_warning_of_the_plan_name_their_host_once(terminal):
+    terminal.ended(Outcome("cp1", Task("Plan", "quorum.kubeadm.cluster_plan", once=True), result={"warnings": ["cp1: swap is on"]}), 1)
+    terminal.ended(Outcome("w3", Task("Say", "ansible.builtin.debug"), result={"msg": "w3: drained"}), 1)
+    terminal.flush(1)
+    assert terminal.lines == ["[WARNING]: cp1: swap is on", "w3: drained"]
