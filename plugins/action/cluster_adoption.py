@@ -16,7 +16,7 @@ from ansible import constants, context
 from ansible.utils.display import Display
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import unreachable
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import vault
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import inventory_encoding, vault
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.ansible_values import plain, resolved
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction, registered
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
@@ -119,6 +119,8 @@ class ActionModule(ControllerAction):
         return {"changed": False, **result}
 
     def _check(self, dest: Any, task_vars: dict[str, Any]) -> dict[str, Any]:
+        if misread := inventory_encoding.problems(task_vars.get("ansible_inventory_sources", ())):
+            raise RefusedAdoption(*misread)
         if not task_vars["groups"]["all"]:
             raise RefusedAdoption(Problem("-i", "names no host", "write a control plane and a comma, such as -i cp1.example.org,"))
         if task_vars.get("ansible_limit"):

@@ -48,7 +48,8 @@ from ansible.plugins.lookup import LookupBase
 from ansible.release import __version__
 from ansible.utils.display import Display
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import inventory_groups
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import inventory_encoding, inventory_groups
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.encodings import SAVE_AS_UTF8, decoded
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import Groups
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import PREFIX
@@ -93,14 +94,18 @@ class LookupModule(LookupBase):  # type: ignore[misc]  # the base class is untyp
         """Return the pattern, or fail."""
         options = context.CLIARGS
         if not any(options.get(name) for name in SHOWING):
-            groups = {str(name): [str(host) for host in hosts] for name, hosts in (variables or {}).get("groups", {}).items()}
+            given = (variables or {}).get("groups", {})
+            groups = {str(name): [str(host) for host in hosts if host != inventory_encoding.MARK] for name, hosts in given.items()}
             started = self._started(options, groups)
-            problems = [*version_problems(__version__), *inventory_groups.problems(groups, started), *self._unreadable(groups, started.sources)]
+            encodings = inventory_encoding.problems(started.sources)
+            # The groups of a file that was misread say nothing.
+            misread = [problem for problem in encodings if problem.wrong != inventory_encoding.BECOMES_A_HOST]
+            problems = [*version_problems(__version__), *(misread or inventory_groups.problems(groups, started)), *self._unreadable(groups, started.sources)]
             if problems:
                 heading = "The run cannot start; nothing on any host was changed."
                 Display().display("\n".join([heading, *(f"- {problem}" for problem in problems)]), color=constants.COLOR_ERROR)
                 raise AnsibleLookupError(f"{len(problems)} problem{'s' if len(problems) > 1 else ''}; the lines above say what to write or do")
-            for warning in [*inventory_groups.warnings(groups), *self._unread(groups, started.sources)]:
+            for warning in [*map(str, encodings), *inventory_groups.warnings(groups), *self._unread(groups, started.sources)]:
                 Display().warning(warning)
         # Variables of the inventory are not known yet, so the first play skips these hosts if the topology does not use them.
         etcd = ["etcd"] if (variables or {}).get("groups", {}).get("etcd") else []
@@ -111,6 +116,9 @@ class LookupModule(LookupBase):  # type: ignore[misc]  # the base class is untyp
         ours = {host for group in Groups._fields for host in groups.get(group, [])}
         names = {*ours, *(group for group, hosts in groups.items() if ours & set(hosts))}
         for path in (path for entry in _entries(sources) if {entry.name, entry.stem} & names for path in _files(entry)):
+            if os.access(path, os.R_OK) and (fault := inventory_encoding.yaml_fault(path.read_bytes())):
+                yield Problem(str(path), fault, SAVE_AS_UTF8)
+                continue
             try:
                 content = self._loader.load_from_file(str(path), cache="none")
             except AnsibleError as error:
@@ -126,7 +134,7 @@ class LookupModule(LookupBase):  # type: ignore[misc]  # the base class is untyp
         known = {"group_vars": set(groups), "host_vars": set(groups.get("all", []))}
         for entry in _entries(sources):
             names = known[entry.parent.name]
-            if {entry.name, entry.stem} & names or not any(PREFIX.encode() in path.read_bytes() for path in _files(entry)):
+            if {entry.name, entry.stem} & names or not any(PREFIX in decoded(path.read_bytes(), "replace") for path in _files(entry)):
                 continue
             kind = "group" if entry.parent.name == "group_vars" else "host"
             meant = inventory_groups.meant(entry.stem) if kind == "group" else None

@@ -171,6 +171,7 @@ node:
         boot_id: 6b1e0c4e-2f6d-4a53-9d0e-4f3c5a1f7a52
         pid_namespace: "4026531836"
         leftovers: {cni: [], static_pods: [], etcd: []}
+        duplicate_manifests: [[kube-scheduler.yaml, kube-scheduler.yaml.bak]]
     taken_by:
       description: The hardware address of the neighbour that has O(unused_address), or None.
       type: str

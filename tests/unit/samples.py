@@ -35,6 +35,7 @@ def condition(host: str, **differs: Any) -> dict[str, Any]:
         "machine_id": host,
         "product_uuid": "",
         "leftovers": {"cni": [], "static_pods": [], "etcd": []},
+        "duplicate_manifests": [],
         **differs,
     }
 

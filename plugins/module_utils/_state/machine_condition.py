@@ -7,14 +7,16 @@ from __future__ import annotations
 
 import os
 import re
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from pathlib import Path
 from typing import TypedDict
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import hosts_file
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import SEARCH_PATH, Runner
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ETCD_DATA, KUBERNETES, MANIFESTS
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ETCD_DATA, KUBERNETES, MANIFESTS, STATIC_PODS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_if_readable
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.yaml_parser import YamlError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.yaml_reader import entries
 
 HOSTS_FILE = "etc/hosts"
 CNI_CONFIGURATION = "etc/cni/net.d"
@@ -24,6 +26,8 @@ WRITTEN = ("etc", HOSTS_FILE, "usr/bin", "usr/local", "opt", "var/lib")
 PLACES = ("var/lib/containerd", "var/lib/kubelet", "usr/bin", ETCD_DATA, KUBERNETES)
 # What the roles node and kubernetes install where it is missing.
 PROGRAMS = ("iptables", "mount", "losetup", "modprobe", "crictl")
+# Bytes. A larger file among the manifests is something else, such as an archive.
+LARGEST_MANIFEST = 2**18
 
 
 class Space(TypedDict):
@@ -65,6 +69,7 @@ class Condition(TypedDict):
     boot_id: str
     pid_namespace: str
     leftovers: Leftovers
+    duplicate_manifests: list[list[str]]
 
 
 def _text(path: Path) -> str:
@@ -146,9 +151,31 @@ def _pid_namespace(root: Path) -> str:
     return re.sub(r"\D", "", os.readlink(link)) if link.is_symlink() else ""
 
 
+def _pod_of(path: Path) -> tuple[str, str] | None:
+    """Return the namespace and name of the pod in a file."""
+    try:
+        text = text_if_readable(path) if path.is_file() and path.stat().st_size < LARGEST_MANIFEST else ""
+        fields = {entry.path: entry.value for entry in reversed(entries(text))}
+    except (OSError, YamlError):
+        return None
+    name = fields.get(("metadata", "name"))
+    return (fields.get(("metadata", "namespace")) or "default", name) if name and fields.get(("kind",)) == "Pod" else None
+
+
+def duplicate_manifests(names: Sequence[str], root: Path) -> list[list[str]]:
+    """Return the groups of files that define the same static pod. The kubelet reads them whatever their suffix, and keeps the last (config/file.go)."""
+    if set(names) <= {f"{component}.yaml" for component in STATIC_PODS}:
+        return []
+    files: dict[tuple[str, str] | None, list[str]] = {}
+    for name in names:
+        files.setdefault(_pod_of(root / MANIFESTS / name), []).append(name)
+    return [group for pod, group in files.items() if pod and len(group) > 1]
+
+
 def read_condition(kernel_modules: Iterable[str], hostname: str, runner: Runner, root: Path) -> Condition:
     """Read a machine."""
     in_container = (root / "run/systemd/container").exists()
+    manifests = [name for name in _listed(root / MANIFESTS) if not name.startswith(".")]
     return Condition(
         processors=len(os.sched_getaffinity(0)),
         # sd_booted(3)
@@ -173,7 +200,8 @@ def read_condition(kernel_modules: Iterable[str], hostname: str, runner: Runner,
         pid_namespace=_pid_namespace(root),
         leftovers=Leftovers(
             cni=[name for name in _listed(root / CNI_CONFIGURATION) if re.search(r"\.(conf|conflist|json)$", name)],
-            static_pods=[name for name in _listed(root / MANIFESTS) if not name.startswith(".")],
+            static_pods=manifests,
             etcd=_listed(root / ETCD_DATA),
         ),
+        duplicate_manifests=duplicate_manifests(manifests, root),
     )

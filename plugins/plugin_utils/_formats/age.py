@@ -12,6 +12,7 @@ import tempfile
 from pathlib import Path
 from typing import IO
 
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.encodings import from_utf16
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import RefusedValue
 
 HEADER = b"age-encryption.org/v1\n"
@@ -42,7 +43,7 @@ def is_encrypted(path: Path) -> bool:
 
 def secret_keys(identity: str) -> list[str]:
     """The keys in the text of an identity file."""
-    return re.findall(r"AGE-SECRET-KEY-1[0-9A-Z]{58}", identity)
+    return re.findall(r"AGE-SECRET-KEY-1[0-9A-Z]{58}", from_utf16(identity))
 
 
 def decrypted(path: Path, identity: str) -> IO[bytes]:

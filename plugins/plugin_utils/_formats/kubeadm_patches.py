@@ -8,6 +8,7 @@ Names and meaning are those of cmd/kubeadm/app/util/patches/patches.go of k8s.io
 
 from __future__ import annotations
 
+import io
 import json
 import os
 import re
@@ -17,6 +18,7 @@ from typing import Any, TypedDict
 import yaml
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import PATCHES
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.encodings import decoded
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_kinds import Fault
 
 Document = dict[str, Any]
@@ -49,9 +51,9 @@ def faults(directory: str) -> Iterator[Fault]:
         names = f"{wrong[0]} in {directory} is no name of a patch" if len(wrong) == 1 else f"{', '.join(wrong[:3])} … in {directory} are no names of patches"
         yield names, f"name it target[suffix][+strategic|+merge|+json].yaml or .json, with one of the targets {', '.join(TARGETS)}"
     for name in _names(directory) if not wrong else ():
-        with open(os.path.join(directory, name), encoding="utf-8") as file:
+        with open(os.path.join(directory, name), "rb") as file:
             try:
-                documents = [document for document in yaml.safe_load_all(file) if document is not None]
+                documents = [document for document in yaml.safe_load_all(io.StringIO(decoded(file.read()))) if document is not None]
             except (yaml.YAMLError, UnicodeDecodeError) as error:
                 yield f"{name} in {directory} is not YAML: {' '.join(str(error).split())}", "correct it"
                 continue
@@ -65,8 +67,8 @@ def read(directory: str) -> list[Patch]:
     """The patches in a directory of the controller, in the order of their names; none where a run that writes none has no such directory."""
     patches = []
     for name in _names(directory) if os.path.isdir(directory) else []:
-        with open(os.path.join(directory, name), encoding="utf-8") as file:
-            patches.append(Patch(path=f"{DIRECTORY}/{name}", content=file.read()))
+        with open(os.path.join(directory, name), "rb") as file:
+            patches.append(Patch(path=f"{DIRECTORY}/{name}", content=decoded(file.read())))
     return patches
 
 

@@ -17,6 +17,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_st
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import ports
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import On, Port
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import MEMBER_STATES, PKI, url_host
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.encodings import decoded
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import Address, Network, as_address, release
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import calico_manifest
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import ENDPOINT_TYPES, EndpointType, Groups, split_endpoint
@@ -378,7 +379,7 @@ class Situation:
         if not manifest:
             return self.calico_version
         if os.path.isfile(manifest):
-            return calico_manifest.node_release(Path(manifest).read_text(encoding="utf-8", errors="replace"))
+            return calico_manifest.node_release(decoded(Path(manifest).read_bytes(), "replace"))
         named = re.search(r"/v([0-9]+\.[0-9]+\.[0-9]+)/", manifest)
         return named[1] if named else ""
 

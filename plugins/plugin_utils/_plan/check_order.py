@@ -36,6 +36,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.c
     check_leases,
     check_static_pods,
     check_validity,
+    warn_of_files,
 )
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.input_warnings import _eviction_warnings, _input_warnings, check_variables
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.kubelet_checks import (
@@ -68,6 +69,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines.so
     check_containerd,
     check_repository,
 )
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines.stray_manifests import check_hidden_manifests, warn_of_manifests
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines.virtual_ips import check_second_address, check_unused_address
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.visits import procedure_checks
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.etcd.topology import is_wasteful
@@ -158,6 +160,7 @@ CHECKS: tuple[tuple[Aspect, Check], ...] = (
     ("alone", check_old_endpoint),
     ("walking", procedure_checks.check_words),
     ("walking", procedure_checks.check_nodes_serve),
+    ("walking", check_hidden_manifests),
     ("encrypting", encryption_checks.check_encryption_inputs),
     ("encrypting", encryption_checks.check_encryption_keys),
     ("encrypting", encryption_checks.check_own_file),
@@ -229,6 +232,8 @@ def warnings_of(situation: Situation) -> list[str]:
     warnings += _eviction_warnings(situation) if situation.request.procedure.applies_settings else []
     warnings += warn_of_firewalls(situation) if situation.request.procedure.gives_steps else []
     warnings += warn_of_metrics(situation) if situation.request.procedure.gives_steps else []
+    warnings += warn_of_files(situation)
+    warnings += warn_of_manifests(situation)
     warnings += machine_checks.warnings_of_machines(situation)
     for host in situation.control_planes:
         if host.state == "control_plane" and host.found and not host.found["api_ready"]:

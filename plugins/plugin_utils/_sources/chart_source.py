@@ -21,6 +21,7 @@ from ansible.utils.vars import merge_hash
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._helm.releases import Wanted, same_version
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_files import BundleError, read_sums, sha256_of
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.encodings import decoded
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import RefusedValue
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.chart_checks import VERSION, is_path, is_remote, normalized
 
@@ -84,7 +85,7 @@ def files_of(path: Path) -> dict[str, bytes]:
             return {member.name.partition("/")[2]: file.read() for member in archive if (file := archive.extractfile(member))}
     if not (path / "Chart.yaml").is_file():
         return {}
-    lines = (path / ".helmignore").read_text(encoding="utf-8").splitlines() if (path / ".helmignore").is_file() else []
+    lines = decoded((path / ".helmignore").read_bytes(), "replace").splitlines() if (path / ".helmignore").is_file() else []
     files = list(_walk(path, path, [".git/", "templates/.?*", *(line.strip() for line in lines if line.strip() and not line.startswith("#"))]))
     if sum(file.stat().st_size for file in files) > LARGEST:
         raise RefusedValue(f"{path} has more than {LARGEST >> 20} MiB; list what is not part of the chart in .helmignore")

@@ -12,11 +12,11 @@ from typing import Any, List, Tuple
 from urllib.error import HTTPError, URLError
 
 import yaml
-from ansible.module_utils.common.text.converters import to_text
 from ansible.module_utils.urls import ConnectionError as UrlConnectionError
 from ansible.module_utils.urls import SSLValidationError, open_url
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import KubernetesObject
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.manifests import ManifestError, flatten
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.encodings import decoded
 
 # The C parser reads a manifest of 10,000 lines in a fraction of the pure one's seconds.
 _Base: Any = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
@@ -55,10 +55,10 @@ def download(url: str, timeout: float) -> str:
     """The text behind a URL, within so many seconds; raises Unreadable."""
     try:
         with open_url(url, timeout=timeout, http_agent="quorum.kubeadm") as answer:
-            return str(to_text(answer.read()))
+            return decoded(answer.read())
     except HTTPError as error:
         raise Unreadable(f"{url} answered {error.code} {error.reason}: write a URL or path the controller can read") from error
-    except (URLError, SSLValidationError, UrlConnectionError, OSError) as error:
+    except (URLError, SSLValidationError, UrlConnectionError, OSError, UnicodeDecodeError) as error:
         reason = getattr(error, "reason", None) or error
         raise Unreadable(f"{url} cannot be read from the controller: {reason}; a path or a mirror's URL can be used instead") from error
 
@@ -67,11 +67,11 @@ def texts(path: Path, source: str) -> List[Tuple[str, str]]:
     """The manifests in a file or in a directory, by name, each with what to call it; raises ManifestError."""
     try:
         if not path.is_dir():
-            return [(source, path.read_text("utf-8"))]
+            return [(source, decoded(path.read_bytes()))]
         files = sorted(entry for entry in path.iterdir() if entry.suffix in SUFFIXES)
         if not files:
             raise ManifestError(f"The directory {source} on the controller holds no manifest (*.yaml, *.yml, *.json)")
-        return [(str(entry), entry.read_text("utf-8")) for entry in files]
+        return [(str(entry), decoded(entry.read_bytes())) for entry in files]
     except (OSError, UnicodeDecodeError) as error:
         raise ManifestError(f"{source} cannot be read on the controller: {error}") from error
 

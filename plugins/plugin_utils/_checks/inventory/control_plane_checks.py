@@ -10,6 +10,8 @@ import re
 from collections.abc import Iterator
 from pathlib import Path
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_if_readable
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.encodings import SAVE_AS_UTF8, UTF16_MARKS, why_not_utf8
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import as_address
@@ -144,10 +146,22 @@ def check_kubeadm_patches(situation: Situation) -> Iterator[Problem]:
 def check_files(situation: Situation) -> Iterator[Problem]:
     for source in [file["source"] for file in situation.inputs.files if "source" in file]:
         try:
-            Path(os.path.expanduser(source)).read_text(encoding="utf-8")
-        except (OSError, UnicodeDecodeError) as error:
-            reason = getattr(error, "strerror", "it is not UTF-8 text")
-            yield Problem("cluster_files", f"{source} cannot be read on the controller: {reason}", "write the path of a text file")
+            data = Path(os.path.expanduser(source)).read_bytes()
+        except OSError as error:
+            yield Problem("cluster_files", f"{source} cannot be read on the controller: {error.strerror}", "write the path of a text file")
+            continue
+        if data.startswith(UTF16_MARKS):
+            yield Problem("cluster_files", f"{source} {why_not_utf8(data)}", SAVE_AS_UTF8)
+        elif why_not_utf8(data):
+            yield Problem("cluster_files", f"{source} cannot be read on the controller: it is not UTF-8 text", "write the path of a text file")
+
+
+def warn_of_files(situation: Situation) -> Iterator[str]:
+    """cluster_files are written as they are, and Go does not find a PEM block that follows a byte-order mark."""
+    for file in situation.inputs.files:
+        if "\ufeff-----BEGIN " in (text_if_readable(Path(os.path.expanduser(file["source"]))) if "source" in file else str(file.get("content"))):
+            name = file.get("source", file["path"])
+            yield f"cluster_files: {name} has a byte-order mark, and Kubernetes ignores the certificate or key that follows it; {SAVE_AS_UTF8}."
 
 
 def check_kubeconfig(situation: Situation) -> Iterator[Problem]:

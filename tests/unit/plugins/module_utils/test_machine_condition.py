@@ -75,6 +75,7 @@ def test_a_machine_that_somebody_has_had_before(machine: Path) -> None:
         "boot_id": "6b1e0c4e-2f6d-4a53-9d0e-4f3c5a1f7a52",
         "pid_namespace": "4026531836",
         "leftovers": {"cni": ["10-flannel.conflist"], "static_pods": ["etcd.yaml"], "etcd": ["lost+found"]},
+        "duplicate_manifests": [],
     }
     # Also of directories that are still to be made.
     assert space[0]["path"] == "/var/lib/containerd" and space[0]["size_mb"] >= space[0]["free_mb"] > 0 and len({place["device"] for place in space}) == 1

@@ -1,0 +1,105 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Users' files as Notepad and PowerShell save them."""
+
+import pytest
+from ansible.parsing.dataloader import DataLoader
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host import registries
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import age, kubeadm_patches
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import chart_source, manifest_source
+
+from ...ansible_programs import run_in
+from .test_cluster_plan import plan
+
+MARKED = pytest.mark.parametrize("encoding", ["utf-8", "utf-16-le", "utf-16-be"])
+PEM = "-----BEGIN CERTIFICATE-----\n"
+SAVE = "; save it as UTF-8 without a byte-order mark (BOM)"
+PLAY = "- hosts: \"{{ lookup('quorum.kubeadm.cluster_hosts') }}\"\n  gather_facts: false\n  tasks: [{ansible.builtin.debug: }]\n"
+
+
+def saved(path, text, encoding="utf-8"):
+    path.parent.mkdir(parents=True, exist_ok=True)
+    path.write_text("\ufeff" * encoding.startswith("utf") + text, encoding=encoding, newline="\r\n")
+    return str(path)
+
+
+def started(directory, playbook="play.yml"):
+    (directory / "play.yml").write_text(PLAY)
+    done = run_in(directory, "ansible-playbook", "-i", "inventory", playbook)
+    return done.returncode, (done.stdout + done.stderr).replace(f"{directory}/inventory/", "")
+
+
+def test_what_ansible_misreads_of_an_inventory_is_refused(tmp_path):
+    first_line = "begins with a byte-order mark, so Ansible misreads its first line"
+    files = {
+        "ansi.yml": ("workers:\n  # Büro\n  hosts: {w1: }\n", "cp1252", "has a character in line 2 that is not UTF-8"),
+        "notepad": ("[workers]\nw2\n", "utf-8", first_line),
+        "powershell": ("[workers]\nw3\n", "utf-16-le", "is saved as UTF-16"),
+        "group_vars/all/cluster.yml": ("cluster_name: lab\n", "utf-16-be", "is saved as UTF-16"),
+        "group_vars/all/vault.yml": ("$ANSIBLE_VAULT;1.1;AES256\n3030\n", "utf-8", first_line),
+    }
+    saved(tmp_path / "inventory/hosts.yml", "control_planes: {hosts: {cp1: }}\n")
+    for name, (text, encoding, _wrong) in files.items():
+        saved(tmp_path / "inventory" / name, text, encoding)
+    status, output = started(tmp_path)
+    assert status and [line for line in output.splitlines() if line.startswith("- ")] == [f"- {name}: {row[2]}{SAVE}" for name, row in files.items()]
+
+
+def test_what_ansible_reads_well_is_accepted(tmp_path):
+    saved(tmp_path / "inventory/commented", "# lab\n[control_planes]\ncp1\n")
+    saved(tmp_path / "inventory/yaml", "workers:\n  hosts: {w1: }\n")
+    saved(tmp_path / "inventory/ansi", "# Büro\n[workers]\nw2\n", "cp1252")
+    saved(tmp_path / "inventory/notes.txt", "notes", "utf-16-le")
+    saved(tmp_path / "inventory/group_vars/all.yml", "cluster_name: lab\n")
+    status, output = started(tmp_path)
+    assert (status, output.count("Hello world!"), output.count(SAVE), output.count("Left out")) == (0, 3, 1, 0), output
+    assert f"commented: begins with a byte-order mark, which Ansible takes for the name of a host{SAVE}" in output
+
+
+def test_adopt_names_the_mark(tmp_path):
+    saved(tmp_path / "inventory/hosts", "[masters]\ncp1\n")
+    status, output = started(tmp_path, "quorum.kubeadm.adopt")
+    assert status and "- hosts: begins with a byte-order mark" in output
+
+
+@MARKED
+def test_manifests(tmp_path, encoding):
+    path = saved(tmp_path / "a.yaml", "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\ndata:\n  place: |\n    Büro\n", encoding)
+    for source in (path, str(tmp_path), f"file://{path}"):
+        assert [one["data"] for one in manifest_source.documents(source)] == [{"place": "Büro\n"}]
+
+
+@MARKED
+def test_patches(tmp_path, encoding):
+    saved(tmp_path / "etcd.json", '{"spec": {}}\n', encoding)
+    assert not list(kubeadm_patches.faults(str(tmp_path))) and kubeadm_patches.read(str(tmp_path))[0]["content"] == '{"spec": {}}\n'
+
+
+@MARKED
+def test_the_first_line_of_helmignore(tmp_path, encoding):
+    for name in (".helmignore", "Chart.yaml", "passwords"):
+        saved(tmp_path / name, "passwords\n", encoding)
+    assert list(chart_source.files_of(tmp_path)) == [".helmignore", "Chart.yaml"]
+
+
+@MARKED
+def test_an_identity_of_age(tmp_path, encoding):
+    key = "AGE-SECRET-KEY-1" + "Q" * 58
+    assert age.secret_keys(DataLoader().get_text_file_contents(saved(tmp_path / "key.txt", f"{key}\n", encoding))) == [key]
+
+
+def test_the_certificates_of_a_mirror(tmp_path):
+    endpoint = {"url": "https://mirror.example.org", "ca": f"\ufeff{PEM}", "client_certificate": f"\ufeff{PEM}" * 2}
+    assert [file.content for file in registries.files_of({"registry": "docker.io", "endpoints": [endpoint]}, tmp_path)[:2]] == [PEM, PEM * 2]
+
+
+def test_files_for_control_planes(tmp_path):
+    def warnings(**file):
+        return "\n".join(plan(inputs={"cluster_files": [{"path": "/etc/kubernetes/oidc/ca.pem", **file}]})["warnings"])
+
+    assert "ca.pem has a byte-order mark, and Kubernetes ignores" in warnings(source=saved(tmp_path / "ca.pem", PEM))
+    assert "ca.pem has a byte-order mark" in warnings(content=f"\ufeff{PEM}") and "byte-order" not in warnings(content=PEM)
+    with pytest.raises(Refused, match="ca.pem is saved as UTF-16; save it as UTF-8"):
+        warnings(source=saved(tmp_path / "ca.pem", PEM, "utf-16-le"))
