@@ -152,14 +152,16 @@ rc:
 
 import contextlib
 import time
+from functools import partial
 from pathlib import Path
-from typing import Any, Mapping, TypedDict
+from typing import Any, Callable, Mapping, TypedDict
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._compat import kubeadm_options
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_config as config
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import wait_ready
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import RESTART
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.replaced_node import keep_unfinished
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import CertificateError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.config_files import SilentModule
@@ -169,6 +171,8 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.membership
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import (
     CA_CERTIFICATE,
     CA_KEY,
+    ETCD_DATA,
+    ETCD_MANIFEST,
     KUBERNETES,
     MEMBER_STATES,
     UNFINISHED_MARK,
@@ -227,6 +231,13 @@ def permit_reset(params: Mapping[str, Any], state: State, root: Path) -> None:
             f"an earlier kubeadm {'join' if state == 'half_joined' else 'init'} was interrupted on this node (see {root / CA_CERTIFICATE} and "
             "beside it). When no other node belongs to its cluster, set reset: true, or run `kubeadm reset` on it, and run again"
         )
+    traces = read_traces(root)
+    # A join writes etcd's manifest before there are data.
+    if traces.unfinished is None and traces.api_server and not traces.etcd and (root / ETCD_DATA / "member").exists():
+        raise Refused(
+            f"this control plane has etcd's data in {root / ETCD_DATA}, but no {root / ETCD_MANIFEST}: it is not reset. Put the manifest back, "
+            "or, when nobody needs that cluster, run quorum.kubeadm.reset"
+        )
     lives = what_lives_here(root)
     if lives:
         raise Refused(
@@ -242,7 +253,7 @@ def set_orphaned_key_aside(root: Path) -> None:
         key.rename(root / KUBERNETES / f"ca.key.{time.strftime('%Y%m%dT%H%M%S')}.orphaned")
 
 
-def make_authority(params: Mapping[str, Any], check_mode: bool, runner: Runner, root: Path = ROOT) -> Outcome:
+def make_authority(params: Mapping[str, Any], check_mode: bool, runner: Runner, root: Path = ROOT, *, warn: Callable[[str], None] = lambda _text: None) -> Outcome:
     """Make the cluster's CA when there is none."""
     wanted = documents(params)
     traces, state = read_traces(root), actual_membership(root)["state"]
@@ -261,7 +272,7 @@ def make_authority(params: Mapping[str, Any], check_mode: bool, runner: Runner, 
     if missing and not check_mode:
         with unfinished("init", root) if foreign else contextlib.nullcontext():
             if foreign:
-                reset(runner, wanted[0]["nodeRegistration"]["criSocket"], keep_authority=False, root=root)
+                reset(runner, wanted[0]["nodeRegistration"]["criSocket"], keep_authority=False, root=root, keep_data=keep_unfinished(root, warn))
             set_orphaned_key_aside(root)
             result = kubeadm(runner, AUTHORITY, wanted[:2])
         stdout, stderr = result.stdout, result.stderr
@@ -279,7 +290,7 @@ def make_authority(params: Mapping[str, Any], check_mode: bool, runner: Runner, 
     )
 
 
-def initialise(params: Mapping[str, Any], check_mode: bool, runner: Runner, root: Path = ROOT) -> Outcome:
+def initialise(params: Mapping[str, Any], check_mode: bool, runner: Runner, root: Path = ROOT, *, warn: Callable[[str], None] = lambda _text: None) -> Outcome:
     """Initialise the control plane, or say why that must not be."""
     # A cluster that is there already may have been built without an endpoint.
     wanted = documents(params, needs_endpoint=False)
@@ -309,13 +320,18 @@ def initialise(params: Mapping[str, Any], check_mode: bool, runner: Runner, root
     stdout = stderr = ""
     join: JoinFacts | None = None
     if needed and not check_mode:
-        external.refuse_another_cluster(wanted[1], root)
+        dedicated, ignored = etcd_authority.signs_for(wanted[1], root), wanted[0]["nodeRegistration"].get("ignorePreflightErrors", [])
+        if not dedicated:
+            external.refuse_another_cluster(wanted[1], root, ignored)
         with unfinished("init", root):
             if must_reset:
-                dedicated = etcd_authority.signs_for(wanted[1], root)
-                reset(runner, wanted[0]["nodeRegistration"]["criSocket"], keep_authority=traces.ca_key, root=root, keep_etcd_authority=dedicated)
+                socket, kept = wanted[0]["nodeRegistration"]["criSocket"], keep_unfinished(root, warn)
+                reset(runner, socket, keep_authority=traces.ca_key, root=root, keep_data=kept, keep_etcd_authority=dedicated)
             set_orphaned_key_aside(root)
             etcd_authority.issue_client(wanted[:2], runner, root)
+            if dedicated:
+                # Only now is there a certificate to ask with.
+                external.refuse_another_cluster(wanted[1], root, ignored)
             result = kubeadm(runner, arguments, wanted)
         stdout, stderr = result.stdout, result.stderr
         join = join_facts(stdout)
@@ -352,7 +368,7 @@ def main() -> None:
         supports_check_mode=True,
     )
     work = make_authority if module.params["phase"] == "certificate_authority" else initialise
-    answer(module, work, CertificateError, Refused)
+    answer(module, partial(work, warn=module.warn), CertificateError, Refused)
 
 
 if __name__ == "__main__":

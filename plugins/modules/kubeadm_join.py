@@ -136,13 +136,14 @@ rc:
 """
 
 from pathlib import Path
-from typing import Any, Mapping, TypedDict
+from typing import Any, Callable, Mapping, TypedDict
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._compat import kubeadm_options
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_config as config
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import wait_ready
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.replaced_node import keep_unfinished
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import CertificateError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.config_files import SilentModule
@@ -213,7 +214,9 @@ def check_configuration(params: Mapping[str, Any]) -> None:
         raise Refused(f"credentials lack {' and '.join(missing)}: ask quorum.kubeadm.join_credentials for them, with control_plane as here")
 
 
-def join(params: Mapping[str, Any], check_mode: bool, runner: Runner, kubectl: Kubectl, root: Path = ROOT) -> Outcome:
+def join(
+    params: Mapping[str, Any], check_mode: bool, runner: Runner, kubectl: Kubectl, root: Path = ROOT, *, warn: Callable[[str], None] = lambda _text: None
+) -> Outcome:
     """Join the node, or say why that must not be."""
     params = kubeadm_options.join_params(params)
     membership = actual_membership(root, PATIENCE)
@@ -237,7 +240,8 @@ def join(params: Mapping[str, Any], check_mode: bool, runner: Runner, kubectl: K
             if must_reset:
                 if state == "half_joined":
                     removed = forget_own_member(root, config.advertise_address(params["configuration"]), kubectl)
-                reset(runner, config.registration(params["configuration"])["criSocket"], keep_authority=False, root=root)
+                kept = keep_unfinished(root, warn) if state == "initialising" else None
+                reset(runner, config.registration(params["configuration"])["criSocket"], keep_authority=False, root=root, keep_data=kept)
             result = kubeadm(runner, ["join"], [document])
         stdout, stderr = result.stdout, result.stderr
     server = read_api_server(root) if not (needed and check_mode) else None
@@ -293,7 +297,7 @@ def main() -> None:
     try:
         with exclusively() as runner:
             kubectl = Kubectl(str(ROOT / ADMIN_KUBECONFIG), Deadline(module.params["cleanup_timeout"]))
-            module.exit_json(**join(module.params, module.check_mode, runner, kubectl))
+            module.exit_json(**join(module.params, module.check_mode, runner, kubectl, warn=module.warn))
     except KubeadmError as error:
         module.fail_json(msg=explained(str(error)), **error.returned)
     except (EtcdError, KubectlError) as error:

@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-import base64
 import json
 import ssl
 from concurrent.futures import ThreadPoolExecutor
@@ -230,12 +229,6 @@ def add_learner(ask: Ask, endpoints: Sequence[str], peer_url: str) -> None:
 def promote(ask: Ask, endpoints: Sequence[str], member: Member) -> None:
     """Give a learner its vote; etcd refuses until it has caught up."""
     _first_answer(ask, endpoints, "/v3/cluster/member/promote", {"ID": str(int(member["id"], 16))})
-
-
-def read_key(ask: Ask, endpoints: Sequence[str], key: str) -> bytes | None:
-    """Return the value of a key; None if there is none."""
-    found = _first_answer(ask, endpoints, "/v3/kv/range", {"key": base64.b64encode(key.encode()).decode()}).get("kvs")
-    return base64.b64decode(found[0].get("value", "")) if found else None
 
 
 def transfer_leadership(ask: Ask, leader: Member, target: Member) -> None:

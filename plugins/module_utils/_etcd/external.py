@@ -7,15 +7,18 @@ from __future__ import annotations
 
 import ssl
 from pathlib import Path
-from typing import Any, Mapping, TypedDict
+from typing import Any, Iterable, Mapping, TypedDict
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import client_context
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd, etcd_snapshot
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.key_values import Reader
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import read_authority
 
 # Every API server writes its cluster's CA there when it starts.
 AUTHENTICATION = "configmaps/kube-system/extension-apiserver-authentication"
+# kubeadm's check that an external etcd answers.
+PREFLIGHT = "ExternalEtcdVersion"
 
 
 class ExternalEtcd(TypedDict):
@@ -47,16 +50,29 @@ def fetch_snapshot(external: Mapping[str, Any], path: Path, timeout: float, root
     return etcd_snapshot.fetch(healthy, path, context, timeout)
 
 
-def refuse_another_cluster(configuration: Mapping[str, Any], root: Path) -> None:
-    """Raise Refused if the etcd of a ClusterConfiguration has the data of a cluster whose CA is not this node's: `kubeadm init` would write over them."""
+def key_prefix(flag: str | None) -> str:
+    """Return what the keys of a cluster begin with, before a slash, given its API servers' --etcd-prefix."""
+    return f"/{('registry' if flag is None else flag).strip('/')}".rstrip("/")
+
+
+def refuse_another_cluster(configuration: Mapping[str, Any], root: Path, ignored_checks: Iterable[str] = ()) -> None:
+    """Raise Refused unless the etcd of a ClusterConfiguration shows that it has no cluster with another CA: `kubeadm init` would write over its data."""
     external = (configuration.get("etcd") or {}).get("external")
-    flags = {flag["name"]: flag["value"] for flag in (configuration.get("apiServer") or {}).get("extraArgs") or []}
-    prefix = "/" + flags.get("etcd-prefix", "/registry").strip("/")
-    try:
-        stored = etcd.read_key(etcd.asker_with(client(external, root)), external["endpoints"], f"{prefix}/{AUTHENTICATION}") if external else None
-    except (etcd.EtcdError, OSError):
-        # kubeadm's preflight says why etcd does not answer.
+    if not external:
         return
+    flags = {flag["name"]: flag["value"] for flag in (configuration.get("apiServer") or {}).get("extraArgs") or []}
+    prefix = key_prefix(flags.get("etcd-prefix"))
+    try:
+        stored = Reader(external["endpoints"], lambda: client(external, root)).value(f"{prefix}/{AUTHENTICATION}")
+    except (etcd.EtcdError, OSError) as error:
+        # Not `all`, which people write for other reasons.
+        if PREFLIGHT.lower() in map(str.lower, ignored_checks):
+            return
+        raise Refused(
+            f"etcd may have the data of another Kubernetes cluster below {prefix}, since it cannot be read: {error}. Check the endpoints, the certificates "
+            f"and their permissions. If `etcdctl get --prefix --keys-only --limit 1 {prefix}/` succeeds and prints nothing, you can add {PREFLIGHT} to "
+            "cluster_ignore_preflight_errors"
+        ) from None
     own = read_authority(root)
     if stored is not None and not (own and own[0].strip().encode() in stored):
         raise Refused(

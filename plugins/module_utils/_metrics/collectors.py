@@ -99,10 +99,20 @@ def etcd_samples(ask: etcd.Ask, endpoints: Sequence[str]) -> Iterator[Sample]:
         except etcd.EtcdError:
             return {}
 
+    def has_leader(url: str) -> bool:
+        try:
+            return str(ask(f"{url.rstrip('/')}/health?{'&'.join(f'exclude={alarm}' for alarm in ALARMS)}", None).get("health")).lower() == "true"
+        except etcd.EtcdError:
+            return False
+
     with ThreadPoolExecutor(max_workers=9) as pool:
         lists = pool.map(lambda url: etcd.parse_members(answer([url], "cluster/member/list")), endpoints)
         voters = [member for member in next((members for members in lists if members), []) if not member["learner"]]
         statuses = list(pool.map(lambda member: answer(member["client_urls"], "maintenance/status"), voters))
+        if not voters:
+            # The JSON gateway may be off, or refuse the certificate. The endpoints need not be all members, so none is reported.
+            yield Sample("etcd_has_leader", any(list(pool.map(has_leader, endpoints))))
+            return
     yield Sample("etcd_has_leader", any(one.get("leader") for one in statuses))
     for member, one in zip(voters, statuses):
         yield Sample("etcd_member_healthy", bool(one.get("leader")), {"member": member["name"] or member["id"]})

@@ -7,7 +7,8 @@ from __future__ import annotations
 
 import shutil
 from pathlib import Path
-from typing import Sequence
+from time import gmtime, strftime
+from typing import Callable, Sequence
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import empty, reset, unfinished
@@ -24,6 +25,23 @@ def has_anything(root: Path) -> bool:
     return classify(read_traces(root)) != "clean" or (root / ETCD_DATA / "member").exists() or (is_dedicated(root) and read_traces(root).etcd)
 
 
+def _keep_files(root: Path, time: str) -> Path:
+    kept = root / KEPT.lstrip("/") / time
+    kept.mkdir(mode=0o700, parents=True, exist_ok=True)
+    if (root / KUBERNETES).is_dir():
+        shutil.copytree(root / KUBERNETES, kept / "kubernetes", symlinks=True, dirs_exist_ok=True)
+    return kept
+
+
+def keep_unfinished(root: Path, warn: Callable[[str], None]) -> Path | None:
+    """Before an unfinished `init` is reset, copy its keys, and return where etcd's data go: an API server that is down cannot show that they are unused."""
+    if not (root / ETCD_DATA / "member").exists():
+        return None
+    kept = _keep_files(root, strftime("%Y%m%dT%H%M%SZ", gmtime()))
+    warn(f"etcd's data and the keys of the unfinished control plane are kept in {kept}; delete that directory if you do not need them")
+    return kept / "etcd"
+
+
 def set_aside(root: Path, runner: Runner, cri_socket: str, time: str, pod_subnets: Sequence[str] = ()) -> Path | None:
     """Stop everything that kubeadm has brought to a control plane, and move it away; return where it is kept now, or None where there was nothing.
 
@@ -31,10 +49,7 @@ def set_aside(root: Path, runner: Runner, cri_socket: str, time: str, pod_subnet
     """
     if not has_anything(root):
         return None
-    kept = root / KEPT.lstrip("/") / time
-    kept.mkdir(mode=0o700, parents=True, exist_ok=True)
-    if (root / KUBERNETES).is_dir():
-        shutil.copytree(root / KUBERNETES, kept / "kubernetes", symlinks=True, dirs_exist_ok=True)
+    kept = _keep_files(root, time)
     # Until its pod network is gone, too, it is no clean machine to the next run.
     with unfinished("join", root):
         reset(runner, cri_socket, keep_authority=True, root=root, keep_data=kept / "etcd")

@@ -71,6 +71,8 @@ def test_only_what_is_missing_of_the_ca_is_written_and_no_other_is_replaced(tmp_
 def test_a_control_plane_with_etcds_ca_alone_needs_no_reset_and_keeps_it_in_one(node, monkeypatch):
     monkeypatch.setattr(kubeadm_init, "wait_ready", lambda *_arguments: None)
     root, kubeadm = node("authority"), Kubeadm(node)
+    asked_after = []
+    monkeypatch.setattr(external, "refuse_another_cluster", lambda *_arguments: asked_after.append(kubeadm.calls[-1]))
     install(root)
     assert not has_node_traces(read_traces(root))
     lay_out(root, {"etc/kubernetes/pki/apiserver.crt": "left by a killed init"})
@@ -79,6 +81,7 @@ def test_a_control_plane_with_etcds_ca_alone_needs_no_reset_and_keeps_it_in_one(
     assert [call.partition(" --")[0] for call in kubeadm.calls] == ["reset", "init phase certs apiserver-etcd-client", "init"]
     assert kubeadm.found[1] == ["pki/ca.crt", "pki/ca.key", "pki/etcd/ca.crt", "pki/etcd/ca.key", "pki/quorum.kubeadm.unfinished"]
     assert ["etcd" in documents[1] for documents in kubeadm.documents[1:]] == [False, True]
+    assert asked_after == kubeadm.calls[1:2], "etcd is asked as soon as there is a client certificate"
 
 
 @pytest.mark.parametrize(("stored", "own", "refused"), [(None, None, False), (CA, None, True), (CA, CA, False), ("another CA", CA, True)])

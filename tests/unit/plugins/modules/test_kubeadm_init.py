@@ -21,6 +21,8 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command impor
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import KubeadmError
 from ansible_collections.quorum.kubeadm.plugins.modules import kubeadm_init
 
+from ...machines import lay_out
+
 FIXTURES = Path(__file__).parents[2] / "fixtures"
 PIN = "sha256:1428bdb174c5554a24f7c98fa30f25066859370d868ce873809d0fcca3462d64"
 SAID = (FIXTURES / "kubeadm_output" / "captured" / "v1.37.2-init-withheld.txt").read_text()
@@ -335,3 +337,18 @@ def test_main_reports_a_refusal(run_module: Callable[..., dict[str, Any]], kubea
     monkeypatch.setattr(kubeadm_init.initialise, "__defaults__", (node("worker"),))
     answer = run_module("kubeadm_init", check_mode=True, cluster_configuration=PARAMS["cluster_configuration"])
     assert answer["failed"] and "is a worker" in answer["msg"]
+
+
+def test_a_silent_api_server_does_not_prove_that_etcds_data_are_unused(kubeadm: Kubeadm, node: Node) -> None:
+    root, warnings = lay_out(node("killed init"), {"var/lib/etcd/member/snap/db": "data"}), []
+    kubeadm_init.initialise({**PARAMS, "reset": True}, False, kubeadm, root, warn=warnings.append)
+    (kept,) = root.glob("var/lib/quorum.kubeadm/replaced/*")
+    assert (kept / "etcd/member/snap/db").read_text() == "data" and (kept / "kubernetes/pki/ca.key").exists() and str(kept) in warnings[0]
+
+
+def test_a_control_plane_whose_etcd_manifest_was_moved_away_is_not_reset(kubeadm: Kubeadm, node: Node) -> None:
+    root = lay_out(node("control_plane"), {"var/lib/etcd/member/snap/db": "data"})
+    (root / "etc/kubernetes/manifests/etcd.yaml").unlink()
+    with pytest.raises(kubeadm_init.Refused, match="it is not reset. Put the manifest back"):
+        initialise(kubeadm, reset=True)
+    assert kubeadm.calls == []

@@ -316,3 +316,10 @@ def test_main_explains_what_etcd_says(
     monkeypatch.setattr(kubeadm_join.join, "__defaults__", (node("killed join"),))
     answer = run_module("kubeadm_join", credentials=CREDENTIALS, control_plane=True)
     assert answer["msg"] == "the etcd member from an earlier join of this node cannot be removed: no quorum"
+
+
+def test_the_data_of_an_unfinished_init_are_moved_aside(kubeadm: Kubeadm, node: Node) -> None:
+    root = node("killed init")
+    (root / "var/lib/etcd/member/wal").mkdir(parents=True)
+    join(kubeadm, reset=True)
+    assert len(list(root.glob("var/lib/quorum.kubeadm/replaced/*/etcd/member/wal"))) == 1
