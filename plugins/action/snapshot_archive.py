@@ -57,7 +57,7 @@ class ActionModule(SecretAction):
 
         try:
             archive.write(path, description, contents, parts(), (lambda text: vault.encrypt(self._loader, text)) if given["encrypt"] else None)
-            removed = archive.surplus(directory, description["cluster"], given["keep"])
+            removed = archive.surplus(directory, description["cluster"], given["keep"], path)
             for old in removed:
                 old.unlink()
         except (RefusedValue, OSError) as error:

@@ -218,11 +218,26 @@ def archive_name(cluster: str, taken: datetime) -> str:
     return f"{cluster}-{taken:%Y%m%dT%H%M%SZ}.tar"
 
 
-def surplus(directory: Path, cluster: str, keep: int) -> list[Path]:
-    """The archives of a cluster beyond the newest ones, and the parts of older ones that were cut short."""
+def _ca_hash(path: Path) -> str | None:
+    try:
+        with tarfile.open(path, "r:") as tar:
+            file = tar.extractfile(DESCRIPTION)
+            return str(json.load(file)["ca_hash"]) if file else None
+    except (tarfile.TarError, OSError, KeyError, ValueError):
+        return None
+
+
+def surplus(directory: Path, cluster: str, keep: int, newest: Path | None = None) -> list[Path]:
+    """The archives of a cluster beyond the newest ones, and the parts of older ones that were cut short.
+
+    newest: the one that was just written. Only earlier ones with its CA count: many clusters are named `kubernetes`, and clocks can be wrong.
+    """
     # The times alone differ, so another cluster whose name begins with this one's is not meant.
     name = f"{cluster}-{'[0-9]' * 8}T{'[0-9]' * 6}Z.tar"
     whole = sorted(directory.glob(name), reverse=True)
+    if newest:
+        own = _ca_hash(newest)
+        whole = [path for path in whole if own and path.name <= newest.name and _ca_hash(path) == own]
     # A newer one may be written just now: Ansible's worker goes on when its run is killed, beside the next run.
     return [*whole[keep:], *(part for part in directory.glob(f".{name}.partial") if whole and part.name < f".{whole[0].name}")]
 
