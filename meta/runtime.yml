@@ -70,6 +70,7 @@ plugin_routing:
     run_processes: *on_host
     shared_keys: *on_host
     static_pods: *on_host
+    stored_encryption: *on_host
     tls_probe: *on_host
     vrrp_probe: *on_host
     wait_for_addons: *on_host

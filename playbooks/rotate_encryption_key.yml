@@ -5,6 +5,26 @@
   vars:
     procedure: rotate_encryption_key
 
+- name: Check the encrypted objects
+  hosts: control_planes
+  gather_facts: false
+  any_errors_fatal: true
+  vars:
+    plan: "{{ planned.plan }}"
+  tasks:
+    # Also if nothing is to be rotated: the last lines say which keys are unused.
+    - name: Check in etcd that the keys of all objects are known
+      quorum.kubeadm.stored_encryption:
+        layout: "{{ plan.encryption.written }}"
+      when: inventory_hostname == plan.primary and plan.encryption.written | length > 0
+
+    - name: Check that all objects can be rewritten
+      quorum.kubeadm.object_rewrite:
+        resources: "{{ plan.encryption.resources }}"
+        retired: "{{ plan.encryption.retired }}"
+        dry_run: true
+      when: inventory_hostname == plan.primary and plan.todo | length > 0
+
 - name: Start the procedure
   ansible.builtin.import_playbook: begin.yml
   vars:

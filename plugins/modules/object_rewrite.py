@@ -17,6 +17,7 @@ description:
   - Objects that are modified in the meantime are read and written again. A second run causes no writes to etcd, because the API server skips objects that are
     already stored correctly.
   - Run it on one control plane, after all API servers write with the new key. M(quorum.kubeadm.encryption_in_force) waits for that.
+  - Its success does not prove that a key is unused. M(quorum.kubeadm.stored_encryption) checks that.
   - Requires C(become), to read the client certificate.
 extends_documentation_fragment:
   - quorum.kubeadm.attributes.changes
@@ -32,6 +33,11 @@ options:
     type: list
     elements: str
     default: []
+  dry_run:
+    description: Only ask the API server whether it would admit each write. This does not wait, and also runs in check mode.
+    type: bool
+    default: false
+    version_added: 0.14.0
   settle:
     description: >-
       Seconds to wait before. A request that began before the API server had the new key may still write by the old one, and lasts as long as the API server's
@@ -67,7 +73,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, read_control_plane
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.object_rewrite import RewriteError, asker, rewrite_all
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.object_rewrite import RewriteError, advice, asker, rewrite_all
 
 ROOT = Path("/")
 
@@ -78,21 +84,23 @@ def main() -> None:
         argument_spec={
             "resources": {"type": "list", "elements": "str", "required": True},
             "retired": {"type": "list", "elements": "str", "default": []},
+            "dry_run": {"type": "bool", "default": False},
             "settle": {"type": "int", "default": 60},
             "timeout": {"type": "int", "default": 3600},
         },
         supports_check_mode=True,
     )
-    if module.check_mode:
+    dry_run = module.params["dry_run"]
+    if module.check_mode and not dry_run:
         module.exit_json(changed=True)
     try:
         server = read_control_plane(ROOT).api_server
-        time.sleep(module.params["settle"])
+        time.sleep(0 if dry_run else module.params["settle"])
         ask = asker(server, ROOT, Deadline(module.params["timeout"]))
-        written = rewrite_all(ask, module.params["resources"], module.params["retired"])
+        written = rewrite_all(ask, module.params["resources"], module.params["retired"], dry_run)
     except (RewriteError, NoControlPlane, OSError) as error:
-        module.fail_json(msg=f"not all objects were rewritten: {error}")
-    module.exit_json(changed=True, written=written)
+        module.fail_json(msg=f"not all objects {'can be' if dry_run else 'were'} rewritten: {error}{advice(str(error))}")
+    module.exit_json(changed=not dry_run, written=written)
 
 
 if __name__ == "__main__":

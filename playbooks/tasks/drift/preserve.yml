@@ -43,3 +43,14 @@
         primary_files: "{{ primary_files }}"
       run_once: true
       register: preserved
+
+    - name: Check in etcd that no object needs an encryption key that is removed
+      quorum.kubeadm.stored_encryption:
+        layout: "{{ __encryption.layout | default(omit) }}"
+        file: "{{ __encryption.file | default(omit) }}"
+      vars:
+        __encryption: "{{ found.node.encryption | quorum.kubeadm.changed_encryption(stored_files.files, {}) }}"
+      # With discard_settings, kubeadm drops a flag that was set by hand, unless the upgrade first writes it into kubeadm-config.
+      when:
+        - preserved_before == 'upgrade' and stored_files.files is defined and __encryption | length > 0
+        - found.node.encryption.flag is none or found.node.encryption.flag not in preserved.documents.cluster | default('')

@@ -27,6 +27,14 @@
         cluster: "{{ living.cluster }}"
       run_once: true
 
+    - name: Check in etcd that no object needs an encryption key that is removed
+      quorum.kubeadm.stored_encryption:
+        layout: "{{ __encryption.layout | default(omit) }}"
+        file: "{{ __encryption.file | default(omit) }}"
+      vars:
+        __encryption: "{{ found.node.encryption | quorum.kubeadm.changed_encryption(kubeadm_files.files, plan.encryption.own_files) }}"
+      when: kubeadm_files.files is defined and __encryption | length > 0
+
 - name: Start the procedure
   ansible.builtin.import_playbook: ../../begin.yml
   vars:

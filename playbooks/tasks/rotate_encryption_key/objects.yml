@@ -7,6 +7,12 @@
         retired: "{{ plan.encryption.retired }}"
       register: __visit_rewritten
 
+    - name: Check in etcd that no object needs the old key
+      quorum.kubeadm.stored_encryption:
+        layout: "{{ plan.encryption.described }}"
+      when: not query('quorum.kubeadm.lost_connections') and not ansible_check_mode
+      register: __visit_stored
+
     - name: Fail after a lost connection
       ansible.builtin.import_tasks: ../maintenance/none_lost.yml
   rescue:

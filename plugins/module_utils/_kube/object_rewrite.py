@@ -10,6 +10,7 @@ pkg/storage/etcd3/store.go of k8s.io/apiserver): to repeat this costs etcd nothi
 from __future__ import annotations
 
 import json
+import re
 import time
 from pathlib import Path
 from typing import Any, Callable, Collection, Dict, Iterable, Mapping, Optional, Tuple
@@ -28,9 +29,12 @@ Ask = Callable[[str, str, Optional[Document]], Tuple[int, Document]]
 PAGE = 50
 ANSWER = 30
 PAUSE = 0.5
-OK, NOT_FOUND, CONFLICT, GONE = 200, 404, 409, 410
+OK, CREATED, NOT_FOUND, CONFLICT, GONE = 200, 201, 404, 409, 410
 # The API server is restarting or busy, or etcd elects a leader.
 PASSING = (429, 500, 502, 503, 504)
+# Seconds for which a webhook may be away, attempts at an object that others keep changing, and refusals after which the rest is not tried.
+WEBHOOK_RESTART, WRITES, SHOWN = 30, 100, 10
+DEAD_WEBHOOK = "failed calling webhook"
 
 
 class RewriteError(Exception):
@@ -46,10 +50,11 @@ def asker(server: ApiServer, root: Path, deadline: Deadline, sleep: Callable[[fl
     connection = connection_to(server.address, server.port, administrators_context(root), ANSWER)
 
     def ask(method: str, path: str, body: Optional[Document]) -> Tuple[int, Document]:
+        patience = deadline.anew(WEBHOOK_RESTART)
         for _attempt in attempts(deadline, PAUSE, sleep, margin=PAUSE):
             try:
                 status, text = send(connection, method, path, json.dumps(body) if body else None)
-                if status not in PASSING:
+                if status not in PASSING or (DEAD_WEBHOOK in text and not patience.left):
                     return status, json.loads(text)
                 reason = f"{status}: {text[:200]}"
             except (*FAILURES, ValueError) as error:
@@ -77,10 +82,11 @@ def collection_path(ask: Ask, resource: str) -> str:
     return f"/apis/{_expected(ask('GET', path, None), path)['preferredVersion']['groupVersion']}"
 
 
-def rewrite(ask: Ask, resource: str) -> int:
+def rewrite(ask: Ask, resource: str, dry_run: bool = False) -> int:
     """Write all objects of a resource anew, a page at a time, and return how many; those that appear meanwhile are written as they should be already."""
     base, name = collection_path(ask, resource), resource.partition(".")[0]
     count, token = 0, ""
+    refusals = []
     while True:
         path = f"{base}/{name}?{urlencode({'limit': PAGE, **({'continue': token} if token else {})})}"
         status, page = ask("GET", path, None)
@@ -90,22 +96,28 @@ def rewrite(ask: Ask, resource: str) -> int:
             continue
         _expected((status, page), path)
         for item in page["items"]:
+            own = f"{base}{_place(item)}/{name}/{quote(item['metadata']['name'], safe='')}"
             # A list says once what all its items are.
-            _write(ask, f"{base}{_place(item)}/{name}", {"apiVersion": page["apiVersion"], "kind": page["kind"][: -len("List")], **item})
+            if refusal := _write(ask, own, {"apiVersion": page["apiVersion"], "kind": page["kind"][: -len("List")], **item}, dry_run):
+                refusals.append(f"{own}: {refusal[1].get('message') or refusal[0]}")
+                if len(refusals) == SHOWN or refusal[0] in PASSING:
+                    raise RewriteError(f"{'; '.join(refusals)}; the remaining objects were not tried")
         count += len(page["items"])
         token = page["metadata"].get("continue") or ""
+        if not token and refusals:
+            raise RewriteError("; ".join(refusals))
         if not token:
             return count
 
 
-def rewrite_all(ask: Ask, resources: Iterable[str], retired: Collection[str]) -> Dict[str, int]:
+def rewrite_all(ask: Ask, resources: Iterable[str], retired: Collection[str], dry_run: bool = False) -> Dict[str, int]:
     """Write all objects of some resources anew, and return how many of each; of the retired ones, some may be gone from the cluster."""
     written = {}
     for resource in resources:
         try:
-            written[resource] = rewrite(ask, resource)
+            written[resource] = rewrite(ask, resource, dry_run)
         except NotServed:
-            # The objects of a CustomResourceDefinition go with it.
+            # Whether its objects went with their CustomResourceDefinition, only etcd shows: see stored_objects.py.
             if resource not in retired:
                 raise
     return written
@@ -116,13 +128,31 @@ def _place(item: Mapping[str, Any]) -> str:
     return f"/namespaces/{namespace}" if namespace else ""
 
 
-def _write(ask: Ask, path: str, item: Document) -> None:
-    """Write one object; somebody else may have changed or deleted it meanwhile."""
-    own = f"{path}/{quote(item['metadata']['name'], safe='')}"
-    status, answer = ask("PUT", own, item)
-    while status == CONFLICT:
-        status, answer = ask("GET", own, None)
-        if status == OK:
-            status, answer = ask("PUT", own, answer)
-    if status != NOT_FOUND:
-        _expected((status, answer), own)
+def _write(ask: Ask, path: str, item: Document, dry_run: bool) -> Optional[Tuple[int, Document]]:
+    """Write one object, which somebody else may have changed or deleted meanwhile. Return the answer if it is a refusal."""
+    for _attempt in range(WRITES):
+        status, answer = ask("PUT", f"{path}?dryRun=All" if dry_run else path, item)
+        # The second is a webhook with side effects.
+        if status in (OK, CREATED) or (dry_run and "does not support dry run" in answer.get("message", "")):
+            return None
+        if status not in (CONFLICT, NOT_FOUND):
+            break
+        # Admission answers 404 too, before Kubernetes 1.37 for a missing namespace. A read passes no admission.
+        read = ask("GET", path, None)
+        if read[0] == NOT_FOUND:
+            return None
+        if _expected(read, path)["metadata"]["resourceVersion"] == item["metadata"]["resourceVersion"]:
+            break
+        item = read[1]
+    return status, answer
+
+
+def advice(refusals: str) -> str:
+    """Return what to do about the API server's refusals, in sentences that each follow a full stop."""
+    namespaces = dict.fromkeys(re.findall(r'namespaces "([^"]+)" not found', refusals))
+    said = [f"The namespace {name} was removed without its objects: run `kubectl create namespace {name}`" for name in namespaces]
+    if DEAD_WEBHOOK in refusals:
+        said.append("Repair that webhook, or delete its configuration if it is a leftover")
+    if re.search(r"denied (the )?request", refusals):
+        said.append("Let that webhook or policy admit updates that change nothing, for example with the match condition `object != oldObject`")
+    return "".join(f". {one}" for one in said)

@@ -35,7 +35,7 @@ def containerd_restart_play():
 
 
 def rewrite_task():
-    return name_of(lambda task: "quorum.kubeadm.object_rewrite" in task)
+    return name_of(lambda task: "quorum.kubeadm.object_rewrite" in task, "playbooks/tasks/**/*.yml")
 
 
 def health_reporter_tasks():

@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import KMS, mark
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import FILE, KMS, mark
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import PREFIX
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
@@ -13,6 +13,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.encryption 
 
 NAME = "rotate_encryption_key"
 REWRITE = "encryption_rewrite"
+SNAPSHOTS = "Keep a copy as long as you keep earlier snapshots of etcd: only archives contain their keys."
 
 
 def todo(situation: Situation) -> list[str]:
@@ -36,6 +37,9 @@ def summary(situation: Situation) -> list[str]:
 def closing(situation: Situation) -> list[str]:
     """What is left to do for a person at the end of a rotation."""
     inputs, wanted = situation.inputs, described(situation.inputs)
+    flags = [host.found["encryption"]["flag"] for host in situation.control_planes if host.found]
+    if owners := [path for path in flags if path and path != FILE]:
+        return [f"Nothing was rotated: the API servers encrypt with {listed(owners)}, which {PREFIX}encryption_keys does not describe."]
     if not any(said(providers) for providers in wanted.values()):
         given = [f"{PREFIX}{name}" for name in ("encryption_keys", "encryption_kms_socket") if getattr(inputs, name)]
         left = [f"Delete {listed(given)} from the inventory, and run `ansible-playbook quorum.kubeadm.reconfigure`."] if given else []
@@ -44,7 +48,7 @@ def closing(situation: Situation) -> list[str]:
     old = [key["name"] for key in inputs.encryption_keys if (key["name"], mark(key["name"], key["secret"])) not in used]
     lines = [f"Done: {resource} are encrypted by {said(providers)}." for resource, providers in wanted.items()]
     if old and todo(situation):
-        lines.append(f"Delete {listed(old)} from cluster_encryption_keys: only snapshots need it that were taken until now, and these have it themselves.")
+        lines.append(f"Delete {listed(old)} from cluster_encryption_keys: nothing in etcd needs it. {SNAPSHOTS}")
     elif old:
         # Nobody can tell an old key that is left there from a new one in the wrong place.
         lines.append(f"Nothing is encrypted by {listed(old)}. If that is to be the new key, write it first into cluster_encryption_keys, and run this again.")

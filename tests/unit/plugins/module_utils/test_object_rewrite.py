@@ -18,7 +18,7 @@ import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ApiServer
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.object_rewrite import PAGE, RewriteError, asker, rewrite, rewrite_all
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.object_rewrite import PAGE, RewriteError, advice, asker, rewrite, rewrite_all
 
 from ..modules.authority import authority, served
 
@@ -165,3 +165,25 @@ def test_what_passes_is_asked_again(tmp_path: Path, answers: tuple[ApiServer, li
     given += [(503, b"shutting down")]
     with pytest.raises(RewriteError, match=r"/api/v1/secrets had no answer within 0 seconds \(503: shutting down\)"):
         asker(server, tmp_path, Deadline(0))("GET", "/api/v1/secrets", None)
+
+
+@pytest.mark.parametrize("dry_run", [False, True])
+def test_the_404_of_a_missing_namespace_is_not_a_deleted_object(dry_run: bool) -> None:
+    server = Server(2)
+
+    def orphans(method: str, path: str, body: Any) -> tuple[int, dict[str, Any]]:
+        if method == "GET":
+            return server(method, path, body)
+        assert path.endswith("?dryRun=All") is dry_run
+        return 404, {"message": f'namespaces "{body["metadata"]["namespace"]}" not found'}
+
+    with pytest.raises(RewriteError, match='s000: namespaces "team0" not found; .*s001: namespaces "team1" not found$') as refusal:
+        rewrite(orphans, "secrets", dry_run)
+    assert "`kubectl create namespace team1`" in advice(str(refusal.value))
+
+
+def test_a_dead_webhook_is_not_awaited_for_an_hour(tmp_path: Path, answers: tuple[ApiServer, list[tuple[int, bytes] | None]]) -> None:
+    (server, given), slept = answers, []
+    given += [(500, b'{"message": "Internal error occurred: failed calling webhook"}')] * 4
+    status, answer = asker(server, tmp_path, Deadline(3600, lambda: 10.0 * len(slept)), slept.append)("GET", "/api/v1/secrets", None)
+    assert (status, given) == (500, []) and "Repair that webhook" in advice(answer["message"])

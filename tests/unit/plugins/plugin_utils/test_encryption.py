@@ -172,7 +172,8 @@ def test_what_changes_is_said_before() -> None:
 def test_what_is_left_to_do_is_said_at_the_end() -> None:
     assert rotation(secrets("old", "identity"), inputs=keys(NEW, OLD))["closing"] == [
         "Done: secrets are encrypted by secretbox new.",
-        "Delete old from cluster_encryption_keys: only snapshots need it that were taken until now, and these have it themselves.",
+        "Delete old from cluster_encryption_keys: nothing in etcd needs it. "
+        "Keep a copy as long as you keep earlier snapshots of etcd: only archives contain their keys.",
     ]
     assert rotation(secrets("old", "identity"), inputs=keys(OLD, provider="identity"))["closing"] == [
         "Done: nothing in etcd is encrypted.",

@@ -1,0 +1,101 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Which objects in etcd an API server could not read with other keys. Each encrypted value begins with the names of its provider and key."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import Iterable, Iterator, NamedTuple
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_of
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import external
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import EtcdError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.key_values import Reader
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import IDENTITY, KMS, PLAIN, Layout, Provider
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import FILE_FLAGS
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import API_SERVER_MANIFEST, flag
+
+ENCRYPTED = b"k8s:enc:"
+# Resources whose keys have another name (SpecialDefaultResourcePrefixes in pkg/kubeapiserver).
+RENAMED = {
+    "controllers": "replicationcontrollers",
+    "minions": "nodes",
+    "services/endpoints": "endpoints",
+    "services/specs": "services",
+    "ingress": "ingresses.networking.k8s.io",
+    "masterleases": "apiserveripinfo",
+    "ranges/serviceips": "serviceipallocations",
+    "ranges/servicenodeports": "servicenodeportallocations",
+}
+CORE = "configmaps events limitranges namespaces persistentvolumeclaims persistentvolumes pods podtemplates resourcequotas secrets serviceaccounts"
+
+
+class Findings(NamedTuple):
+    """Keys of etcd, by the provider that they are stored with."""
+
+    read: int
+    needed: dict[str, list[str]]
+    """Readable now, and not afterwards."""
+    unreadable: dict[str, list[str]]
+    """Readable neither now nor afterwards."""
+    unknown: dict[str, list[str]]
+    """The same, of resources that the API server does not encrypt: they may belong to another server that shares the prefix."""
+
+
+def read_objects(root: Path) -> tuple[str, Iterator[tuple[str, bytes]]]:
+    """Return the prefix of this host's API server and everything below it, read with that server's own endpoints and certificate."""
+    manifest = text_of(root / API_SERVER_MANIFEST)
+    prefix, files = external.key_prefix(flag(manifest, "etcd-prefix")), {field: flag(manifest, name) for field, name in FILE_FLAGS.items()}
+    overrides = [one.partition("#")[2].split(";") for one in (flag(manifest, "etcd-servers-overrides") or "").split(",") if one]
+    stores = dict.fromkeys(tuple(filter(None, urls)) for urls in [(flag(manifest, "etcd-servers") or "").split(","), *overrides])
+    return prefix, (pair for urls in stores for pair in Reader(urls, lambda: external.client(files, root)).below(prefix))
+
+
+def _reads(provider: Provider, value: bytes) -> bool:
+    if provider["kind"] == IDENTITY:
+        return not value.startswith(ENCRYPTED)
+    versions = ("v1", "v2") if provider["kind"] == KMS else ("v1",)
+    return any(value.startswith(ENCRYPTED + f"{provider['kind']}:{version}:{provider['name']}:".encode()) for version in versions)
+
+
+def _stored_with(value: bytes) -> str:
+    return " ".join(part.decode(errors="replace") for part in value.split(b":", 5)[2:5:2]) if value.startswith(ENCRYPTED) else IDENTITY
+
+
+def _resources(path: str, value: bytes, groups: Iterable[str]) -> list[str]:
+    """The resources that a key may belong to. The keys of most built-in resources lack the group, which only a plain value shows."""
+    first, second, *_rest = f"{path}/".split("/")
+    if known := RENAMED.get(first) or RENAMED.get(f"{first}/{second}"):
+        return [known]
+    if "." in first:
+        return [f"{second}.{first}"]
+    if first in CORE.split():
+        return [first]
+    return [f"{first}.{group}" for group in groups if group == "*" or value.startswith(ENCRYPTED) or f"{group}/".encode() in value[:100]]
+
+
+def _providers(resource: str, layout: Layout) -> list[Provider] | None:
+    return next((layout[name] for name in (resource, f"*.{resource.partition('.')[2]}", "*.*") if name in layout), None)
+
+
+def examine(prefix: str, objects: Iterable[tuple[str, bytes]], before: Layout, after: Layout) -> Findings:
+    """Raise EtcdError unless the objects are those of a cluster: an empty answer proves nothing."""
+    groups = {name.partition(".")[2] for name in (*before, *after)} - {""}
+    kept = [PLAIN, *(one for providers in after.values() for one in providers)]
+    dropped = [one for providers in before.values() for one in providers if one not in kept]
+    found, count, is_cluster = Findings(0, {}, {}, {}), 0, False
+    for key, value in objects:
+        count += 1
+        is_cluster = is_cluster or key == f"{prefix}/namespaces/kube-system"
+        resources = _resources(key[len(prefix) + 1 :], value, groups)
+        # By the providers themselves, not their names: a key may keep its name and get another secret.
+        now, then = ([one for name in resources for one in _providers(name, layout) or [PLAIN] if _reads(one, value)] for layout in (before, after))
+        if any(one not in then for one in now) or (not now and any(_reads(one, value) for one in dropped)):
+            found.needed.setdefault(_stored_with(value), []).append(key)
+        elif not then and value.startswith(ENCRYPTED):
+            is_ours = not before or any(_providers(name, before) for name in resources)
+            (found.unreadable if is_ours else found.unknown).setdefault(_stored_with(value), []).append(key)
+    if not is_cluster:
+        raise EtcdError(f"the {count} keys below {prefix}/ do not include the namespace kube-system")
+    return found._replace(read=count)
