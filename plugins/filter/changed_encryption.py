@@ -53,7 +53,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state i
 
 def changed_encryption(there: EncryptionAtRest, files: Iterable[Mapping[str, str]], own_files: Mapping[str, Layout]) -> dict[str, Any]:
     path = next((flag(file["wanted"], FILE_FLAG) for file in files if file["path"] == f"/{API_SERVER_MANIFEST}"), there["flag"])
-    if path in own_files:
+    if path and path in own_files:
         return {} if own_files[path] == there.get("own_layout") else {"layout": own_files[path]}
     # Only rotate_encryption_key takes a key out of the collection's file.
     if path in (there["flag"], FILE):
