@@ -82,7 +82,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._drill import drill
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import ports
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_background import CLIENT_ARGUMENTS, CLIENT_REQUIRED_IF, Background
 
-JOB = ("address", "port", "server_name", "ca_certificate", "token", "namespace", "api_servers", "seconds")
+JOB = ("address", "port", "server_name", "ca_certificate", "token", "namespace", "labels", "api_servers", "seconds")
 # 30 MB: enough to keep an API server busy, and little of etcd's default quota of 2 GB.
 OBJECTS = 1500
 OBJECT_SIZE = 20_000

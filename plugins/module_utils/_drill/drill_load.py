@@ -66,12 +66,13 @@ class Load:
 
     def create(self, numbers: range) -> None:
         """Create the objects that are listed, unless an earlier round has."""
+        labels = {**self.job.get("labels", {}), LABEL: "listed"}
         with self.connection(ENDPOINT) as connection:
             connection.request("GET", f"{self._objects}/load-{numbers[-1]}", headers=self._headers)
             last = connection.getresponse()
             last.read()
             for number in numbers if last.status != 200 else ():
-                body = {"metadata": {"name": f"load-{number}", "labels": {LABEL: "listed"}}, "data": {"text": "x" * self.job["object_size"]}}
+                body = {"metadata": {"name": f"load-{number}", "labels": labels}, "data": {"text": "x" * self.job["object_size"]}}
                 connection.request("POST", self._objects, json.dumps(body), self._headers)
                 answer = connection.getresponse()
                 said = answer.read()
