@@ -65,6 +65,7 @@ plugin_routing:
     procedure_lease: *on_host
     proxy_info: *on_host
     proxy_server: *on_host
+    recovery_exemptions: *on_host
     replaced_control_plane: *on_host
     repository_probe: *on_host
     run_processes: *on_host

@@ -26,6 +26,18 @@
         timeout: 300
       when: inventory_hostname in silent
 
+    - name: Exempt the recovery from admission rules
+      quorum.kubeadm.recovery_exemptions:
+      vars:
+        # A control plane that still serves is visited, whatever has expired there.
+        __serving_certificates: >-
+          {{ plan.order.control_planes | select('in', plan.todo) | map('extract', hostvars, ['found', 'node', 'certificates']) | flatten }}
+        __expired_there: "{{ __serving_certificates | selectattr('not_after') | selectattr('not_after', 'lt', now(utc=true, fmt='%Y-%m-%dT%H:%M:%SZ')) }}"
+      when: (gone + __expired_there) | length > 0 and not ansible_check_mode
+      delegate_to: "{{ plan.primary }}"
+      run_once: true
+      register: __recovery_begun
+
     - name: Request new client certificates for the workers
       ansible.builtin.include_tasks: tasks/renew_certificates/request.yml
       when: plan.expired.workers | length > 0
@@ -56,3 +68,23 @@
   ansible.builtin.import_playbook: end.yml
   vars:
     procedure: renew_certificates
+
+- name: End the exemption from admission rules
+  hosts: control_planes:workers
+  gather_facts: false
+  any_errors_fatal: true
+  tasks:
+    # Also if nothing has expired: an interrupted run may have renewed everything.
+    - name: Put back what was set aside
+      quorum.kubeadm.recovery_exemptions:
+        state: absent
+      delegate_to: "{{ planned.plan.primary }}"
+      run_once: true
+      when: __recovery_begun is not skipped or living.cluster.reachable | default(false)
+      register: __recovery_ended
+
+    - name: List what was put back
+      ansible.builtin.debug:
+        msg: "{{ __recovery_ended.report | join('\n') }}"
+      run_once: true
+      when: __recovery_ended.report | default([]) | length > 0

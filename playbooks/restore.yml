@@ -19,13 +19,19 @@
         state: absent
       when: plan.restore is none
 
-    - name: Release the Lease
-      quorum.kubeadm.procedure_lease:
-        state: free
+    - name: Put back what was set aside, and release the Lease
+      quorum.kubeadm.recovery_exemptions:
+        state: absent
         run: "{{ plan.lease.run }}"
         takes_over: "{{ plan.lease.takes_over }}"
-        procedure: restore
       delegate_to: "{{ plan.primary }}"
       run_once: true
       # A check has nobody who could hold one.
       when: not ansible_check_mode
+      register: __recovery_ended
+
+    - name: List what was put back
+      ansible.builtin.debug:
+        msg: "{{ __recovery_ended.report | join('\n') }}"
+      run_once: true
+      when: __recovery_ended.report | default([]) | length > 0

@@ -186,6 +186,11 @@
       ansible.builtin.include_tasks: tasks/restore/control_planes.yml
       when: plan.restore is not none
 
+    # The interrupted run may have ended the exemption already, or an operator may have undone it.
+    - name: Exempt a continued restore from admission rules
+      quorum.kubeadm.recovery_exemptions:
+      when: procedure | default('') == 'restore' and plan.restore is none and inventory_hostname == plan.primary
+
     - name: Start the members of the dedicated etcd
       ansible.builtin.include_tasks: tasks/etcd/members.yml
       when: plan.restore is none and plan.etcd.joining | length > 0

@@ -18,6 +18,7 @@ description:
   - With C(etcd.external) in O(cluster_configuration), the node gets only the keys. O(phase=prepared) on a dedicated etcd host restores the data there, for
     M(quorum.kubeadm.kubeadm_etcd).
   - Afterwards the cluster has one control plane. The snapshot's records of the others are deleted, so that they can join again.
+  - Exempts the restore from admission webhooks and policies, and removes the finalizers of those Nodes. M(quorum.kubeadm.recovery_exemptions) puts both back.
 extends_documentation_fragment:
   - quorum.kubeadm.attributes.changes
   - quorum.kubeadm.internal
@@ -56,7 +57,7 @@ options:
     required: true
   run:
     description:
-      - The name of the run, by which it holds the Lease of the procedures when the control plane is there. M(quorum.kubeadm.procedure_lease) releases it
+      - The name of the run, by which it holds the Lease of the procedures when the control plane is there. M(quorum.kubeadm.recovery_exemptions) releases it
         when the other control planes have joined.
     type: str
     required: true
@@ -105,21 +106,23 @@ revision:
 """
 
 from datetime import datetime, timezone
+from functools import partial
 from pathlib import Path
-from typing import Any, Mapping
+from typing import Any, Callable, Mapping, Sequence
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster import procedure_lease
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import authority, etcd_snapshot, etcdutl
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node import restored_node
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node import restored_node, static_pods
+from ansible_collections.quorum.kubeadm.plugins.module_utils._recovery import exemptions
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_config as config
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import wait_ready
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.config_files import SilentModule
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import local_kubectl
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl, read_control_plane
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import KubeadmError, answer, kubeadm, unfinished
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import KubectlError
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import read_api_server, url_host
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import RESTART, Kubectl, KubectlError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import SUPER_ADMIN_KUBECONFIG, read_api_server, url_host
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import ETCD_PEERS
 
 ROOT = Path("/")
@@ -133,6 +136,9 @@ SKIPPED = "addon"
 NOTED = "upload-config/kubeadm"
 # All that a killed `init` can lack when the API server is ready: the data have the rest of what it makes then.
 FINALIZE = ["init", "phase", "kubelet-finalize", "all"]
+# `init` runs twice: admission rules in the data could refuse the later phases, of which even the wait writes a ClusterRoleBinding.
+LOCAL_PHASES = ("preflight", "certs", "kubeconfig", "etcd", "control-plane", "kubelet-start")
+LATER_PHASES = ("wait-control-plane", "upload-config", "upload-certs", "mark-control-plane", "bootstrap-token", "kubelet-finalize", "show-join-command")
 
 
 def documents(params: Mapping[str, Any]) -> list[config.Document]:
@@ -199,7 +205,23 @@ def prepare(params: Mapping[str, Any], check_mode: bool, runner: Runner, root: P
     return {"changed": True, "revision": revision}
 
 
-def start(params: Mapping[str, Any], check_mode: bool, runner: Runner, root: Path = ROOT) -> dict[str, Any]:
+def skipping(phases: Sequence[str], wanted: list[config.Document]) -> list[config.Document]:
+    """Return kubeadm's documents with further phases to skip."""
+    return [{**wanted[0], "skipPhases": [*wanted[0]["skipPhases"], *phases]}, *wanted[1:]]
+
+
+def exempt(root: Path) -> list[str]:
+    """Exempt the restore from admission rules as soon as the API server answers, which may need that to become ready; return the warnings."""
+    # As long as kubeadm waits for the kubelet and then the API server. The rights of admin.conf depend on the data.
+    kubectl = Kubectl(str(root / SUPER_ADMIN_KUBECONFIG), Deadline(2 * RESTART), server=read_control_plane(root).api_server.url)
+    try:
+        return exemptions.warnings(exemptions.exempt(kubectl))
+    except KubectlError as error:
+        logged = static_pods.last_words(static_pods.KUBE_APISERVER, root)
+        raise KubectlError(f"the restored API server does not answer: {error}. See `journalctl -u kubelet`. Its last log lines: {logged}") from None
+
+
+def start(params: Mapping[str, Any], check_mode: bool, runner: Runner, root: Path = ROOT, warn: Callable[[str], None] = lambda _text: None) -> dict[str, Any]:
     """Make the control plane."""
     wanted = documents(params)
     # None is named where a killed run has begun with it, and the API server was ready.
@@ -207,11 +229,15 @@ def start(params: Mapping[str, Any], check_mode: bool, runner: Runner, root: Pat
     arguments = ["init", "--skip-token-print"] if has_snapshot else FINALIZE
     if check_mode:
         return {"changed": True, "diff": config.difference(" ".join(["kubeadm", *arguments]), wanted)}
+    results = []
     with unfinished("init", root):
         if has_snapshot:
             restored_node.begin(root, with_data=not has_external_etcd(params))
             authority.issue_client(wanted[:2], runner, root)
-        result = kubeadm(runner, arguments, wanted)
+            results.append(kubeadm(runner, arguments, skipping(LATER_PHASES, wanted)))
+        for warning in exempt(root):
+            warn(warning)
+        results.append(kubeadm(runner, arguments, skipping(LOCAL_PHASES, wanted)))
         server = read_api_server(root)
         reason = wait_ready(root, server, READY_SECONDS) if server else "it has no manifest"
         if reason:
@@ -225,7 +251,7 @@ def start(params: Mapping[str, Any], check_mode: bool, runner: Runner, root: Pat
         held = {"state": "held", "run": params["run"], "takes_over": "", "procedure": PROCEDURE, "step": "the first control plane is restored"}
         procedure_lease.work(kubectl, held, False, datetime.now(timezone.utc))
     restored_node.end(root)
-    return {"changed": True, "stdout": result.stdout, "stderr": result.stderr}
+    return {"changed": True, "stdout": "".join(one.stdout for one in results), "stderr": "".join(one.stderr for one in results)}
 
 
 def main() -> None:
@@ -246,8 +272,8 @@ def main() -> None:
         },
         supports_check_mode=True,
     )
-    work = prepare if module.params["phase"] == "prepared" else start
-    answer(module, work, KubectlError, KubeadmError, etcdutl.EtcdutlError, etcd_snapshot.SnapshotError)
+    work = prepare if module.params["phase"] == "prepared" else partial(start, warn=module.warn)
+    answer(module, work, NoControlPlane, KubectlError, KubeadmError, etcdutl.EtcdutlError, etcd_snapshot.SnapshotError)
 
 
 if __name__ == "__main__":

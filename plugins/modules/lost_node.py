@@ -16,6 +16,7 @@ description:
     C(kubeadm join) rejects the name of a Node that is Ready, which a failed machine remains for up to a minute.
   - A Node with the new machine's address is deleted at once. A Node with another address, or without a replacement, may belong to a running machine, so the
     module waits, and fails if the Node stays Ready.
+  - Finalizers that the Node still has 60 seconds after its deletion are removed, and named in a warning.
 extends_documentation_fragment:
   - quorum.kubeadm.attributes.changes
   - quorum.kubeadm.cluster.kubeconfig
@@ -58,13 +59,22 @@ from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import parse_node
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._recovery import finalizers
 
 PAUSE = 1.0
 # For the calls of kubectl themselves, after the wait.
 CALLS = 20
 
 
-def forget(name: str, address: str, timeout: float, check_mode: bool, kubectl: Kubectl, sleep: Callable[[float], None] = time.sleep) -> bool:
+def forget(
+    name: str,
+    address: str,
+    timeout: float,
+    check_mode: bool,
+    kubectl: Kubectl,
+    sleep: Callable[[float], None] = time.sleep,
+    warn: Callable[[str], None] = lambda _text: None,
+) -> bool:
     """Delete the Node when its machine is gone; return whether there was one."""
     # A Node says nothing when its machine dies; the controller manager notices after a while.
     for _attempt in attempts(kubectl.deadline, PAUSE, sleep, margin=max(0.0, kubectl.deadline.left - timeout)):
@@ -79,8 +89,12 @@ def forget(name: str, address: str, timeout: float, check_mode: bool, kubectl: K
         if not address:
             raise KubectlError(f"{where}, so its machine is not dead: switch it off, or repair the connection to it")
         raise KubectlError(f"{where}, so another machine has this name: rename the new one in the inventory, or switch the other one off")
-    if not check_mode:
-        kubectl("delete", "node", name, "--ignore-not-found", "--wait=true")
+    removed = [] if check_mode else finalizers.delete_node(kubectl, name, sleep=sleep)
+    if removed:
+        warn(
+            f"Node {name} still had finalizers {finalizers.GRACE} seconds after its deletion, so they were removed: {', '.join(removed)}. "
+            "Check whether their controllers have left something of this node behind."
+        )
     return True
 
 
@@ -98,7 +112,7 @@ def main() -> None:
     given = module.params
     try:
         kubectl = Kubectl(given["kubeconfig"], Deadline(given["timeout"] + CALLS))
-        removed = forget(given["name"], given["address"], given["timeout"], module.check_mode, kubectl)
+        removed = forget(given["name"], given["address"], given["timeout"], module.check_mode, kubectl, warn=module.warn)
     except KubectlError as error:
         module.fail_json(msg=str(error))
     module.exit_json(changed=removed, removed=removed)

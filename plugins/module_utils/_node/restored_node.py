@@ -14,6 +14,7 @@ from pathlib import Path
 from typing import Mapping, TypedDict
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd_snapshot
+from ansible_collections.quorum.kubeadm.plugins.module_utils._recovery import finalizers
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state import shared_keys
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import CertificateError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import LEASE, MAINTENANCE, parse_node
@@ -215,12 +216,15 @@ def forget_the_past(kubectl: Kubectl, own_name: str) -> None:
     kubeadm refuses to let a control plane join by the name of one that reads Ready, and looks for etcd's members in the static pods, whose kubelets
     write them anew.
     """
-    nodes = [parse_node(node) for node in kubectl.objects("get", "nodes")]
+    found = kubectl.objects("get", "nodes")
+    nodes = [parse_node(node) for node in found]
     gone = [node["name"] for node in nodes if node["control_plane"] and node["name"] != own_name]
-    if gone:
-        kubectl("delete", "node", "--ignore-not-found", "--wait=true", *gone)
+    finalizers.set_aside(kubectl, [node for node in found if node["metadata"]["name"] in gone])
+    for name in gone:
+        finalizers.delete_node(kubectl, name, grace=0)
     kubectl("--namespace=kube-system", "delete", "lease", LEASE, "--ignore-not-found")
-    kubectl("--namespace=kube-system", "delete", "pods", "--selector=tier=control-plane", "--force", "--grace-period=0", "--wait=false")
+    # One request, and so one error instead of one for each pod.
+    kubectl("delete", "--raw", "/api/v1/namespaces/kube-system/pods?labelSelector=tier%3Dcontrol-plane&gracePeriodSeconds=0")
     for node in nodes:
         if node["name"] not in gone and MAINTENANCE in node["annotations"]:
             # As the procedure would have done that was at work on it then.

@@ -19,6 +19,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure im
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Node, Request
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.restoration import PlannedRestore, Restoration, Snapshot
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore import edited_containerd
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore.download import Unavailable, local_archive
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore.restoration import (
     from_archive,
@@ -94,6 +95,7 @@ def questions(host: str, words: Mapping[str, str]) -> dict[str, Any]:
 
 
 def prepare(request: Request, controller: ControllerFiles) -> Request:
+    request = edited_containerd.left_alone(request)
     return request if is_restored(request.cluster) else restoring(request, *_snapshot(request, controller))
 
 

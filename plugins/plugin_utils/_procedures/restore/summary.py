@@ -10,6 +10,7 @@ from collections.abc import Iterator
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.replaced_node import KEPT
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import verb
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore import edited_containerd
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore.restoration import lost
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.site.summary import summary as site_summary
 
@@ -29,6 +30,7 @@ def summary(situation: Situation) -> list[str]:
 
 
 def warnings(situation: Situation) -> Iterator[str]:
+    yield from edited_containerd.warnings(situation.request)
     if situation.request.restoration is None:
         yield (
             "An earlier run has restored this cluster, and this one goes on with its work, whatever -e restore names. To replace the cluster by another "

@@ -146,10 +146,14 @@ def test_the_past_is_forgotten() -> None:
         return Result(0, json.dumps({"kind": "NodeList", "items": nodes}) if "get" in argv else "", "")
 
     restored_node.forget_the_past(Kubectl("admin.conf", Deadline(5), runner), "cp1")
-    assert calls[1] == "delete node --ignore-not-found --wait=true cp2 cp3"
-    assert calls[2] == "--namespace=kube-system delete lease quorum.kubeadm --ignore-not-found"
+    assert [call for call in calls if "delete" in call] == [
+        "delete node cp2 --ignore-not-found --wait=false",
+        "delete node cp3 --ignore-not-found --wait=false",
+        "--namespace=kube-system delete lease quorum.kubeadm --ignore-not-found",
+        "delete --raw /api/v1/namespaces/kube-system/pods?labelSelector=tier%3Dcontrol-plane&gracePeriodSeconds=0",
+    ]
     # The snapshot was taken while a procedure had it out of service.
-    assert calls[4].startswith("patch node w1") and '"unschedulable": null' in calls[4] and '"quorum.kubeadm/maintenance": null' in calls[4]
+    assert calls[-1].startswith("patch node w1") and '"unschedulable": null' in calls[-1] and '"quorum.kubeadm/maintenance": null' in calls[-1]
 
 
 @pytest.fixture(name="survivor")

@@ -56,20 +56,29 @@ def test_what_kubeadm_is_told(tmp_path: Path, node: Node, monkeypatch: pytest.Mo
     def forget(_kubectl: Any, name: str) -> None:
         done.append(f"forget all but {name}")
 
+    def exempt(_root: Path) -> list[str]:
+        done.append("exempt")
+        return []
+
+    monkeypatch.setattr(kubeadm_restore, "exempt", exempt)
     monkeypatch.setattr(kubeadm_restore, "wait_ready", lambda *_arguments: done.append("ready"))
     monkeypatch.setattr(restored_node, "forget_the_past", forget)
     monkeypatch.setattr(procedure_lease, "work", lambda _kubectl, held, *_more: done.append(f"Lease of {held['procedure']}"))
     kubeadm_restore.start(PARAMS, False, kubeadm, tmp_path)
     assert done == [
         "kubeadm init --skip-token-print --config /dev/stdin",
+        "exempt",
+        "kubeadm init --skip-token-print --config /dev/stdin",
         "ready",
         "kubeadm init phase upload-config kubeadm --config /dev/stdin",
         "forget all but cp1",
         "Lease of restore",
     ]
-    init, cluster, kubelet, noted = given[:4]
+    init, cluster, kubelet, later, _cluster, _kubelet, noted = given[:7]
     assert init["nodeRegistration"]["ignorePreflightErrors"] == ["Swap", "DirAvailable--var-lib-etcd"]
-    assert init["skipPhases"] == ["kubelet-finalize", "addon", "upload-config/kubeadm"]
+    assert init["skipPhases"][:3] == later["skipPhases"][:3] == ["kubelet-finalize", "addon", "upload-config/kubeadm"]
+    assert "wait-control-plane" in set(init["skipPhases"]) - set(later["skipPhases"])
+    assert "kubelet-start" in set(later["skipPhases"]) - set(init["skipPhases"])
     # What the inventory skips stays skipped in the next upgrades, and nothing else.
     assert noted["skipPhases"] == ["kubelet-finalize"]
     assert (cluster["kubernetesVersion"], kubelet["failSwapOn"]) == ("v1.37.2", False)
@@ -79,7 +88,7 @@ def test_what_kubeadm_is_told(tmp_path: Path, node: Node, monkeypatch: pytest.Mo
         (tmp_path / "var/lib/quorum.kubeadm" / left).mkdir(parents=True)
     done.clear()
     kubeadm_restore.start({**PARAMS, "archive": ""}, False, kubeadm, tmp_path)
-    assert done == ["kubeadm init phase kubelet-finalize all --config /dev/stdin", "ready", "forget all but cp1", "Lease of restore"]
+    assert done == ["exempt", "kubeadm init phase kubelet-finalize all --config /dev/stdin", "ready", "forget all but cp1", "Lease of restore"]
     assert list((tmp_path / "var/lib/quorum.kubeadm").iterdir()) == []
 
 

@@ -76,3 +76,13 @@ def test_nothing_is_to_be_done_without_a_node() -> None:
 def test_check_mode_deletes_nothing() -> None:
     world = World(node("True"))
     assert world.forget(check_mode=True) and not world.deleted
+
+
+@pytest.mark.parametrize(("later", "waited", "removed"), [((), 60, True), (("",), 2, False), ((node("True"),), 2, False)])
+def test_a_finalizer_is_removed_only_if_its_controller_does_not(later: tuple[str, ...], waited: int, removed: bool) -> None:
+    held = json.loads(node("Unknown"))
+    held["metadata"] |= {"deletionTimestamp": "2026-11-28T17:00:00Z", "finalizers": ["example.org/gone"]}
+    world = World(node("Unknown"), json.dumps(held), *later)
+    warnings: list[str] = []
+    assert forget("w2", "", 90, False, Kubectl("admin.conf", Deadline(110, clock=lambda: world.now), runner=world.run), world.sleep, warnings.append)
+    assert (world.now, world.asked[-1][0] == "patch", "example.org/gone" in "".join(warnings)) == (waited, removed, removed)

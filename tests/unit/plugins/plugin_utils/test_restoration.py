@@ -15,6 +15,7 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore.edited_containerd import left_alone
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore.plan import is_restored, restoring
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import make_plan
@@ -307,3 +308,25 @@ def test_the_control_plane_that_has_the_data_begins() -> None:
         from_host("cp2", there)
     with pytest.raises(ArchiveError, match="cp9 is no control plane of this run"):
         from_host("cp9", None)
+
+
+@pytest.mark.parametrize(
+    ("host", "unedited", "discards", "is_left"),
+    [
+        ("w1", False, "no", True),
+        ("w1", None, "no", True),
+        ("w1", True, "no", False),
+        ("w1", False, "yes", False),
+        # A control plane that a killed run has stopped, and a new machine with the file of a package.
+        ("cp2", False, "no", True),
+        ("cp2", None, "no", False),
+    ],
+)
+def test_an_edited_containerd_is_left_alone(host: str, unedited: bool | None, discards: str, is_left: bool) -> None:
+    found = copy.deepcopy({**DEAD, **WORKING})
+    found[host]["cri_socket"] = "unix:///run/containerd/containerd.sock"
+    found[host]["containerd"]["configuration"] = {"text": '[debug]\nlevel = "warn"\n', "unedited": unedited}
+    asked = replace(request(found=found, procedure="restore", words={"discard_settings": discards}), now=NOW)
+    plan = make_plan(restoring(left_alone(asked), SNAPSHOT))
+    assert [name for name, planned in plan["nodes"].items() if planned["existing_runtime"]] == [host] * is_left
+    assert (f"containerd is left as it is on {host}," in "".join(plan["warnings"])) is is_left

@@ -1,0 +1,102 @@
+#!/usr/bin/python
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Exempt a recovery from admission rules, and put back what it has set aside."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: recovery_exemptions
+short_description: Exempt the recovery of a cluster from admission webhooks and policies
+version_added: 0.14.0
+author: Quorum contributors (@quorum)
+description:
+  - Adds the match condition C(quorum.kubeadm/recovery) to every admission webhook and ValidatingAdmissionPolicy, or removes it. With it they skip the
+    requests of kubelets, and those of the control plane and its administrator outside the namespaces of applications.
+  - Runs on a working control plane.
+extends_documentation_fragment:
+  - quorum.kubeadm.attributes.changes
+  - quorum.kubeadm.internal
+options:
+  state:
+    description: V(absent) also puts back the finalizers that M(quorum.kubeadm.kubeadm_restore) has removed from Nodes.
+    type: str
+    choices: [present, absent]
+    default: present
+  run:
+    description: With O(state=absent), the run whose Lease is released too. A webhook might refuse that afterwards.
+    type: str
+    default: ""
+  takes_over:
+    description: The name of the run that held the Lease and is dead.
+    type: str
+    default: ""
+"""
+
+EXAMPLES = r"""
+- name: Let the admission rules apply to all requests again
+  quorum.kubeadm.recovery_exemptions:
+    state: absent
+  delegate_to: cp1
+"""
+
+RETURN = r"""
+report:
+  description: What was put back, as sentences.
+  returned: success
+  type: list
+  elements: str
+"""
+
+from datetime import datetime, timezone
+from typing import Any, Mapping
+
+from ansible.module_utils.basic import AnsibleModule
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster import procedure_lease
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import RESTART, Kubectl, KubectlError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._recovery import exemptions, finalizers
+
+
+def finish(kubectl: Kubectl, params: Mapping[str, Any], check_mode: bool) -> dict[str, Any]:
+    """Put everything back."""
+    report, released = finalizers.put_back(kubectl, check_mode), False
+    if params["run"]:
+        # Without the Lease no run continues this one, so nothing else may be exempt by then.
+        exemptions.set_condition(kubectl, exemptions.ALL_BUT_THE_LEASE, check_mode)
+        released = procedure_lease.work(kubectl.within(), {**params, "state": "free"}, check_mode, datetime.now(timezone.utc))
+    outcome = exemptions.set_condition(kubectl, "", check_mode)
+    if outcome.errors:
+        raise KubectlError("\n".join([*report, f"Remove the match condition {exemptions.CONDITION} from these with `kubectl edit`:", *outcome.errors]))
+    if outcome.changed:
+        report.append(f"These apply to all requests again: {', '.join(outcome.changed)}. `ansible-playbook quorum.kubeadm.verify` names dead webhooks.")
+    return {"changed": released or bool(report), "report": report}
+
+
+def main() -> None:
+    """Entry point."""
+    module = AnsibleModule(
+        argument_spec={
+            "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
+            "run": {"type": "str", "default": ""},
+            "takes_over": {"type": "str", "default": ""},
+        },
+        supports_check_mode=True,
+    )
+    try:
+        kubectl = local_kubectl(Deadline(RESTART))
+        if module.params["state"] == "absent":
+            module.exit_json(**finish(kubectl, module.params, module.check_mode))
+        outcome = exemptions.exempt(kubectl, module.check_mode)
+    except (KubectlError, NoControlPlane, OSError) as error:
+        module.fail_json(msg=str(error))
+    for warning in exemptions.warnings(outcome):
+        module.warn(warning)
+    module.exit_json(changed=bool(outcome.changed), report=[])
+
+
+if __name__ == "__main__":
+    main()
