@@ -5,6 +5,7 @@ plugin_routing:
   # All that have no action of their own.
   modules:
     address_handover: &on_host {action_plugin: quorum.kubeadm.host_module}
+    admission_info: *on_host
     api_extension_info: *on_host
     api_server_certificate: *on_host
     api_server_flags: *on_host

@@ -2,6 +2,7 @@
 # A building block of procedures, to be imported and not run by itself: quorum.kubeadm.begin.
 # Follows look.yml in a procedure that works on one node at a time: lists the nodes, and acquires the Lease that keeps other procedures out.
 # `todo` are the hosts that need work, if the plan does not know them. A playbook that does this twice names its second `round`, the suffix of its groups.
+# `written_objects` are those of kubeadm that it writes, as the module admission_info names them.
 - name: Start the procedure
   hosts: "{{ everybody if everybody is defined else hostvars | default({}) | quorum.kubeadm.with_etcd_hosts }}"
   gather_facts: false
@@ -43,6 +44,14 @@
     - name: End the play if no node needs work
       ansible.builtin.meta: end_play
       when: walk.visits.nodes | length == 0
+
+    - name: Check that the API server admits the changes
+      quorum.kubeadm.cluster_admission:
+        procedure: "{{ procedure }}"
+        hosts: "{{ walk.visits.nodes }}"
+        objects: "{{ written_objects | default([]) }}"
+      delegate_to: "{{ plan.primary }}"
+      run_once: true
 
     - name: Lock out other procedures
       run_once: true

@@ -29,6 +29,7 @@
   vars:
     procedure: change_endpoint
     probed: "{{ planned.plan.change_endpoint.probed.first }}"
+    written_objects: [endpoint]
 
 - name: Record the old endpoint
   ansible.builtin.import_playbook: tasks/change_endpoint/stage.yml

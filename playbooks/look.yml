@@ -34,6 +34,7 @@
         # The API server was ready a moment ago: if it does not answer now, it is restarting.
         timeout: 240
         drain_facts: "{{ found.drains }}"
+        obstacles_only: true
       delegate_to: "{{ serving | first | default(inventory_hostname) }}"
       run_once: true
       when: serving | length > 0

@@ -24,6 +24,13 @@
         charts_stage: check
       run_once: true
 
+    - name: Check that the API server admits the new nodes
+      quorum.kubeadm.cluster_admission:
+        procedure: "{{ procedure | default('site') }}"
+      delegate_to: "{{ plan.primary }}"
+      run_once: true
+      when: plan.joining | length > 0 and not plan.initialise and living.cluster.reachable | default(false)
+
     - name: Evaluate the roles for the workers
       quorum.kubeadm.worker_expectations:
         file: tasks/site/compared.yml

@@ -16,6 +16,20 @@
       quorum.kubeadm.wait_for_cluster:
         workloads: [{kind: Deployment, namespace: served-pods, name: served}]
 
+    - name: Create the directory of a local volume
+      ansible.builtin.file:
+        path: /var/lib/ledger
+        state: directory
+        mode: "0700"
+      delegate_to: life-w2
+
+    - name: Add a webhook, a policy and a database on that volume
+      ansible.builtin.command:
+        argv: [bash, -c, "{{ lookup('ansible.builtin.file', '../in_use/files/apply.sh') }}", apply.sh, life-w2]
+        stdin: "{{ lookup('ansible.builtin.file', '../in_use/files/objects.yaml') }}"
+        expand_argument_vars: false
+      changed_when: true
+
 - name: Upgrade by a minor, while others use it
   hosts: localhost
   gather_facts: false
@@ -31,6 +45,7 @@
           # An election takes half a second here, on a busy machine a few.
           - output is search('writes paused for [0-4]\.[0-9]+ s at most')
           - output is search('Of [0-9]{3,} requests to the Service, 0 failed twice')
+          - output is not search('The API server says')
 
 - name: Look at what it is now
   hosts: life-cp1
@@ -48,6 +63,12 @@
           - living.cluster.nodes | selectattr('unschedulable') | length == 0
           - living.cluster.etcd_members | map(attribute='version') | unique == ['3.7.0']
           - living.cluster.etcd_members | rejectattr('learner') | selectattr('healthy') | length == 3
+
+    - name: Check that the webhook and the database run again
+      ansible.builtin.command:
+        argv: [kubectl, --kubeconfig=/etc/kubernetes/admin.conf, rollout, status, --timeout=30s, "--namespace={{ item.key }}", "{{ item.value }}"]
+      loop: "{{ {'guard': 'deployment/guard', 'default': 'statefulset/ledger'} | dict2items }}"
+      changed_when: false
 
 - name: Reconfigure it
   hosts: localhost

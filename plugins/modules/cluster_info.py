@@ -34,6 +34,11 @@ options:
     type: bool
     default: false
     version_added: 0.14.0
+  obstacles_only:
+    description: Whether RV(cluster.drain_facts) leaves out the pods that their budget lets go. Otherwise it grows with the number of pods.
+    type: bool
+    default: false
+    version_added: 0.14.0
   timeout:
     description: Seconds for each request. Lists are read in pages of 500 objects, so the size of the cluster does not matter.
     default: 15
@@ -169,10 +174,11 @@ cluster:
       description:
         - C(unmanaged) has the pods without a controller, by node.
         - C(protected) has an entry for each C(budget) and C(node) with pods of it - how many of them are C(ready), how many the budget can C(spare), and
-          the C(destinations), up to 20 nodes whose taints and labels admit their replacements.
+          the C(destinations), up to 20 nodes whose taints and labels admit their replacements. The pods are C(pinned) if their nodeSelector names the node,
+          and the budget is C(operated) if it has a controller.
       returned: with O(drain_facts)
       type: dict
-      sample: {unmanaged: {w1: [shop/debug]}, protected: [{budget: shop/web, node: w1, ready: 2, spare: 1, destinations: [w2]}]}
+      sample: {unmanaged: {w1: [shop/debug]}, protected: [{budget: shop/web, node: w1, ready: 2, spare: 1, destinations: [w2], pinned: false, operated: false}]}
     bootstrap_tokens:
       description: The bootstrap tokens. C(ours) are those of M(quorum.kubeadm.join_credentials) and M(quorum.kubeadm.kubeadm_init).
       type: list
@@ -211,10 +217,10 @@ etcd_members = cluster_reading.etcd_members
 calico_pools = cluster_reading.calico_pools
 
 
-def drain_facts(kubectl: Kubectl) -> DrainFacts:
+def drain_facts(kubectl: Kubectl, obstacles_only: bool = False) -> DrainFacts:
     """Read what would stop the drain of a node."""
     pods = kubectl.pages("/api/v1/pods", "status.phase!=Succeeded,status.phase!=Failed")
-    return read_drain_facts(all_nodes(kubectl), pods, kubectl.pages(BUDGETS))
+    return read_drain_facts(all_nodes(kubectl), pods, kubectl.pages(BUDGETS), obstacles_only)
 
 
 def main() -> None:
@@ -224,6 +230,7 @@ def main() -> None:
             "must_answer": {"type": "bool", "default": True},
             "drain_facts": {"type": "bool", "default": False},
             "local_volumes": {"type": "bool", "default": False},
+            "obstacles_only": {"type": "bool", "default": False},
             "timeout": {"type": "float", "default": 15},
         },
         supports_check_mode=True,
@@ -232,7 +239,7 @@ def main() -> None:
     try:
         answer["cluster"] = cluster(local_kubectl(Deadline(module.params["timeout"])))
         if module.params["drain_facts"]:
-            answer["cluster"]["drain_facts"] = drain_facts(local_kubectl(Deadline(max(PODS_TIMEOUT, module.params["timeout"]))))
+            answer["cluster"]["drain_facts"] = drain_facts(local_kubectl(Deadline(max(PODS_TIMEOUT, module.params["timeout"]))), module.params["obstacles_only"])
         if module.params["local_volumes"]:
             answer["cluster"]["local_volumes"] = read_local_volumes(local_kubectl(Deadline(module.params["timeout"])), answer["cluster"]["nodes"])
     except (KubectlError, NoControlPlane, OSError) as error:

@@ -16,6 +16,8 @@ description:
     pods, and pods that return despite the cordon stay.
   - If a pod is not gone within O(timeout), the module fails and names the pod and the budget that blocks it. If a pod has no controller, it fails before any
     change, unless O(evict_unmanaged) is set.
+  - It also fails before any change if M(quorum.kubeadm.admission_info) would find a pod that cannot be evicted or replaced. The last ready pod of a webhook
+    that has to admit its own pods stays until another one is ready.
   - An annotation records that this collection cordoned the node, so that the next run can uncordon it after an interrupted one. A cordon without the
     annotation is an administrator's, and is kept.
   - Afterwards it waits until the evicted workloads have as many ready pods as before, on any node, and until the node's DaemonSet pods that were
@@ -46,6 +48,11 @@ options:
     description: Whether pods without a controller are evicted too. Nothing recreates them.
     type: bool
     default: false
+  ignore_admission:
+    description: Whether pods are evicted although dry runs show that they cannot be replaced. Their workloads are not waited for afterwards.
+    type: bool
+    default: false
+    version_added: 0.14.0
   booted:
     description:
       - With O(state=left), when the node booted, in seconds since the epoch by its own clock.
@@ -93,6 +100,8 @@ from typing import Any, Callable, Sequence
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._admission.drain_guard import DrainGuard
+from ansible_collections.quorum.kubeadm.plugins.module_utils._admission.dry_run import Api, local_transport
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts, backoff
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import MAINTENANCE, parse_node
@@ -106,9 +115,12 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.node_drain
     EVICTED,
     MAINTENANCE_ANNOTATIONS,
     Pod,
+    Workload,
     controller,
     controllers_of,
+    eviction,
     identity,
+    last_warning,
     leaves,
     lost_for_ever,
     merged,
@@ -131,9 +143,9 @@ DrainError = Refused  # its name in earlier releases
 class Drain:
     """One node."""
 
-    def __init__(self, node: str, run: str, kubectl: Kubectl, sleep: Callable[[float], None] = time.sleep) -> None:
+    def __init__(self, node: str, run: str, kubectl: Kubectl, sleep: Callable[[float], None] = time.sleep, guard: DrainGuard | None = None) -> None:
         self.node, self.run = node, run
-        self._kubectl, self._sleep = kubectl, sleep
+        self._kubectl, self._sleep, self._guard = kubectl, sleep, guard
 
     def look(self) -> KubernetesObject:
         """Return the Node."""
@@ -167,14 +179,8 @@ class Drain:
 
     def evict(self, pod: Pod) -> str:
         """Ask the API server to evict a pod; return why it does not."""
-        eviction = {
-            "apiVersion": "policy/v1",
-            "kind": "Eviction",
-            "metadata": {"name": pod.name, "namespace": pod.namespace},
-            "deleteOptions": {"preconditions": {"uid": pod.uid}},
-        }
         path = f"/api/v1/namespaces/{pod.namespace}/pods/{pod.name}/eviction"
-        done = self._kubectl.attempt("create", "--raw", path, "-f", "-", stdin=json.dumps(eviction), seconds=LAST_QUESTION)
+        done = self._kubectl.attempt("create", "--raw", path, "-f", "-", stdin=json.dumps(eviction(pod)), seconds=LAST_QUESTION)
         gone = done.rc == 0 or "NotFound" in done.stderr or "Precondition failed" in done.stderr
         return "" if gone else f"the API server does not evict it: {done.stderr.strip()}"
 
@@ -218,8 +224,9 @@ class Drain:
             if not self._kubectl.deadline.left:
                 break
             waiting = [identity(pod) for pod in left if not pod["metadata"].get("deletionTimestamp")]
+            allowed, refused = self._guard.divide(waiting) if self._guard else (waiting, {})
             with ThreadPoolExecutor(max_workers=SIDE_BY_SIDE) as side_by_side:
-                refused = dict(zip(waiting, side_by_side.map(self.evict, waiting)))
+                refused.update(zip(allowed, side_by_side.map(self.evict, allowed)))
             evicted.update(dict.fromkeys(pod for pod, why in refused.items() if not why))
             self._sleep(backoff(self._kubectl.deadline, PAUSE))
         late = self._kubectl.attempt("get", "poddisruptionbudgets", "--all-namespaces", "--output=json", seconds=LAST_QUESTION, late=True)
@@ -243,12 +250,13 @@ class Drain:
                 f"{self.node}: no controller would recreate {', '.join(bare)}, so nothing is evicted. Delete what is not needed, or let a Deployment or "
                 "another workload have it"
             )
+        given_up = self._guard.check() if self._guard and pods else set()
         if not check_mode:
             marks = {MAINTENANCE: self.run, DAEMON_SETS: with_ready_daemon_sets(annotations.get(DAEMON_SETS, ""), present) or None}
             if drain:
                 self.cordon(node, marks)
                 if pods:
-                    self.note(pods, annotations)
+                    self.note([pod for pod in pods if str(identity(pod)) not in given_up], annotations)
                 return {"changed": True, "evicted": self.drain(), "cordoned_by_others": others}
             self.patch(marks)
         would = bool(pods) or annotations.get(MAINTENANCE) != self.run
@@ -262,10 +270,17 @@ class Drain:
         """Wait until all that was evicted runs again; say what does not."""
         wanted = noted(annotations.get(EVICTED))
         for _attempt in attempts(self._kubectl.deadline, PAUSE, self._sleep, eager=True):
-            missing = self.missing(wanted)
-            if not missing:
-                break
-        return missing
+            if not self.missing(wanted):
+                return []
+        found = self.by_name(wanted)
+        return [f"{text}{self.warning_about(one)}" for one in wanted for text in not_again([one], found)]
+
+    def warning_about(self, workload: Workload) -> str:
+        """Return the cluster's own words on why a workload lacks pods, in brackets."""
+        asked = ("get", "events", f"--namespace={workload['namespace']}", "--field-selector=type=Warning", "--output=json")
+        late = self._kubectl.attempt(*asked, seconds=LAST_QUESTION, late=True)
+        said = last_warning(workload, json.loads(late.stdout)["items"] if late.rc == 0 else [])
+        return f" ({said})" if said else ""
 
     def unready_daemons(self, annotations: dict[str, str], booted: float, deadline: Deadline) -> list[Pod]:
         """Wait until the DaemonSet pods that were ready are ready again; return those that are not."""
@@ -282,8 +297,8 @@ class Drain:
         missing = [] if check_mode else self.missing_at_last(self.annotations(node))
         if missing:
             raise Refused(
-                f"after {self._kubectl.deadline.seconds:g} s not all pods evicted from {self.node} are running elsewhere: {'; '.join(missing)}. See "
-                "`kubectl get events`; the other nodes may have no room for it"
+                f"after {self._kubectl.deadline.seconds:g} s not all pods evicted from {self.node} are running elsewhere: {'; '.join(missing)}. "
+                "The other nodes may have no room for it"
             )
         return {"changed": False, "evicted": [], "cordoned_by_others": bool(node["spec"].get("unschedulable")) and CORDONED_BY not in self.annotations(node)}
 
@@ -309,8 +324,7 @@ class Drain:
             if missing:
                 raise Refused(
                     f"{self.node} is uncordoned, but after {self._kubectl.deadline.seconds:g} s not all evicted pods are running again: "
-                    f"{'; '.join(missing)}. See "
-                    "`kubectl get events`"
+                    f"{'; '.join(missing)}. Correct that, and repeat the run"
                 )
             self.patch({MAINTENANCE: None, EVICTED: None, DAEMON_SETS: None})
         return {"changed": changed, "evicted": [], "cordoned_by_others": others}
@@ -324,6 +338,7 @@ def main() -> None:
             "state": {"type": "str", "choices": ["entered", "drained", "left", "moved"], "required": True},
             "run": {"type": "str", "default": "by hand"},
             "evict_unmanaged": {"type": "bool", "default": False},
+            "ignore_admission": {"type": "bool", "default": False},
             "booted": {"type": "float", "default": 0},
             "timeout": {"type": "float", "default": 600},
         },
@@ -331,7 +346,9 @@ def main() -> None:
     )
     given = module.params
     try:
-        drain = Drain(given["node"], given["run"], local_kubectl(Deadline(given["timeout"])))
+        kubectl = local_kubectl(Deadline(given["timeout"]))
+        guard = DrainGuard(given["node"], kubectl, Api(local_transport()), given["ignore_admission"]) if given["state"] == "drained" else None
+        drain = Drain(given["node"], given["run"], kubectl, guard=guard)
         if given["state"] == "left":
             result = drain.leave(module.check_mode, given["booted"])
         elif given["state"] == "moved":

@@ -40,6 +40,7 @@
   vars:
     procedure: reconfigure
     todo: "{{ changes.todo }}"
+    written_objects: "{{ changes.shared }}"
 
 - name: Reconfigure one node at a time
   ansible.builtin.import_playbook: ../../visits.yml

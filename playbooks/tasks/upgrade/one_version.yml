@@ -8,6 +8,7 @@
   ansible.builtin.import_playbook: ../../begin.yml
   vars:
     procedure: upgrade
+    written_objects: [static-pods, kubeadm-config, kubelet-config, bootstrap-token, coredns, kube-proxy]
 
 - name: Prepare the control planes for the upgrade
   hosts: "{{ groups['visited_control_planes' ~ round | default('')] | default([]) }}"

@@ -10,7 +10,7 @@ import http.client
 import socket
 import ssl
 from pathlib import Path
-from typing import Iterator, NamedTuple
+from typing import Iterator, Mapping, NamedTuple
 
 # What a request raises when it gets no complete answer.
 FAILURES = (OSError, http.client.HTTPException)
@@ -61,9 +61,9 @@ def connection_to(address: str, port: int, context: ssl.SSLContext | None, timeo
     return http.client.HTTPSConnection(address, port, timeout=timeout, context=context)
 
 
-def send(connection: http.client.HTTPConnection, method: str, path: str, json_body: str | None = None) -> Answer:
+def send(connection: http.client.HTTPConnection, method: str, path: str, json_body: str | None = None, headers: Mapping[str, str] | None = None) -> Answer:
     """Send a request and read the whole response, whatever its status; raise one of FAILURES."""
-    connection.request(method, path, json_body, {} if json_body is None else {"Content-Type": "application/json"})
+    connection.request(method, path, json_body, {**({} if json_body is None else {"Content-Type": "application/json"}), **(headers or {})})
     response = connection.getresponse()
     return Answer(response.status, response.read().decode("utf-8", "replace"))
 

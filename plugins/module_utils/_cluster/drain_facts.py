@@ -9,10 +9,11 @@ from collections.abc import Iterable, Mapping, Sequence
 from itertools import islice
 from typing import Any, TypedDict
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import MAINTENANCE
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import MAINTENANCE, strict_budgets
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import KubernetesObject
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.node_drain import CORDONED_BY, is_ready, leaves, lost_for_ever, selects
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.node_drain import CORDONED_BY, controller, is_ready, leaves, lost_for_ever, selects
 
+HOSTNAME = "kubernetes.io/hostname"
 CORDON = "node.kubernetes.io/unschedulable"
 # The taints by which the control plane keeps pods from a node that is down.
 DOWN = ("node.kubernetes.io/not-ready", "node.kubernetes.io/unreachable")
@@ -31,6 +32,10 @@ class ProtectedPods(TypedDict):
     """How many pods the budget lets be missing when all of them are healthy."""
     destinations: list[str]
     """The nodes that the scheduler could choose for their replacements while this node is cordoned; at most ENOUGH_DESTINATIONS."""
+    pinned: bool
+    """Whether their nodeSelector names this node."""
+    operated: bool
+    """Whether the budget has a controller, which may change it during the drain."""
 
 
 class DrainFacts(TypedDict):
@@ -68,6 +73,16 @@ def _destinations(nodes: Iterable[KubernetesObject], pods: Sequence[KubernetesOb
     return list(islice((node["metadata"]["name"] for node in nodes if any(_accepts(node, pod) for pod in pods)), ENOUGH_DESTINATIONS))
 
 
+def can_move(pod: KubernetesObject, nodes: Iterable[KubernetesObject]) -> bool:
+    """Tell whether any node accepts a pod's replacement while its own node is cordoned."""
+    return any(_accepts(node, pod) for node in nodes)
+
+
+def _candidates(selector: Mapping[str, Any] | None, by_label: Mapping[object, list[KubernetesObject]]) -> list[KubernetesObject]:
+    """Return the pods that have the selector's rarest label: comparing each budget with each pod of its namespace takes too long."""
+    return min((by_label.get(label, []) for label in (None, *(selector or {}).get("matchLabels", {}).items())), key=len)
+
+
 def _essentials(pod: KubernetesObject) -> KubernetesObject:
     """Return what is read of a pod afterwards: whole pods of a large cluster take gigabytes."""
     spec = {name: pod["spec"][name] for name in ("nodeName", "nodeSelector", "tolerations") if name in pod["spec"]}
@@ -75,30 +90,40 @@ def _essentials(pod: KubernetesObject) -> KubernetesObject:
     return {"metadata": {"labels": pod["metadata"].get("labels", {})}, "spec": spec, "status": {"conditions": ready}}
 
 
-def read_drain_facts(nodes: Sequence[KubernetesObject], pods: Iterable[KubernetesObject], budgets: Iterable[KubernetesObject]) -> DrainFacts:
-    """Read the Nodes, and the Pods and PodDisruptionBudgets of all namespaces."""
+def read_drain_facts(
+    nodes: Sequence[KubernetesObject], pods: Iterable[KubernetesObject], budgets: Iterable[KubernetesObject], obstacles_only: bool = False
+) -> DrainFacts:
+    """Read the Nodes, and the Pods and PodDisruptionBudgets of all namespaces. `obstacles_only` leaves out the pods that their budget lets go."""
     unmanaged: dict[str, list[str]] = {}
-    by_namespace: dict[str, list[KubernetesObject]] = {}
+    # By namespace and label; all pods of a namespace are under None.
+    index: dict[str, dict[object, list[KubernetesObject]]] = {}
     for pod in pods:
         if leaves(pod) and pod["spec"].get("nodeName") and not pod["metadata"].get("deletionTimestamp"):
-            by_namespace.setdefault(pod["metadata"]["namespace"], []).append(_essentials(pod))
+            kept, by_label = _essentials(pod), index.setdefault(pod["metadata"]["namespace"], {})
+            for label in (None, *kept["metadata"]["labels"].items()):
+                by_label.setdefault(label, []).append(kept)
             for name in lost_for_ever([pod]):
                 unmanaged.setdefault(pod["spec"]["nodeName"], []).append(name)
     protected = []
     for budget in budgets:
         metadata, status = budget["metadata"], budget.get("status", {})
         by_node: dict[str, list[KubernetesObject]] = {}
-        for pod in by_namespace.get(metadata["namespace"], []):
+        for pod in _candidates(budget["spec"].get("selector"), index.get(metadata["namespace"], {})):
             if selects(budget["spec"].get("selector"), pod["metadata"].get("labels", {})):
                 by_node.setdefault(pod["spec"]["nodeName"], []).append(pod)
+        spare = max(0, status.get("expectedPods", 0) - status.get("desiredHealthy", 0))
+        is_strict = bool(strict_budgets([budget]))
         protected += [
             ProtectedPods(
                 budget=f"{metadata['namespace']}/{metadata['name']}",
                 node=name,
                 ready=sum(map(is_ready, there)),
-                spare=max(0, status.get("expectedPods", 0) - status.get("desiredHealthy", 0)),
+                spare=spare,
                 destinations=_destinations(nodes, there),
+                pinned=all(HOSTNAME in pod["spec"].get("nodeSelector", {}) for pod in there),
+                operated=controller(budget) is not None,
             )
             for name, there in by_node.items()
+            if not obstacles_only or is_strict or sum(map(is_ready, there)) > spare
         ]
     return DrainFacts(unmanaged=unmanaged, protected=protected)

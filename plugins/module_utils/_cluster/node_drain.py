@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import json
+import re
 from typing import Any, Iterable, Mapping, NamedTuple, Sequence, TypedDict
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import MAINTENANCE, OURS
@@ -57,6 +58,16 @@ def controllers_of(things: Iterable[Mapping[str, Any]]) -> list[dict[str, str]]:
 def identity(pod: Mapping[str, Any]) -> Pod:
     """Return which pod it is."""
     return Pod(pod["metadata"]["namespace"], pod["metadata"]["name"], pod["metadata"]["uid"])
+
+
+def eviction(pod: Pod) -> KubernetesObject:
+    """Return the Eviction of this pod, and not of a new one with its name."""
+    return {
+        "apiVersion": "policy/v1",
+        "kind": "Eviction",
+        "metadata": {"name": pod.name, "namespace": pod.namespace},
+        "deleteOptions": {"preconditions": {"uid": pod.uid}},
+    }
 
 
 def leaves(pod: Mapping[str, Any]) -> bool:
@@ -115,7 +126,9 @@ def why_kept(left: Iterable[KubernetesObject], budgets: Sequence[KubernetesObjec
     together: dict[str, list[str]] = {}
     for pod in left:
         blocked = " and ".join(blocking(pod, budgets))
-        if pod["metadata"].get("deletionTimestamp"):
+        if pod["metadata"].get("deletionTimestamp") and pod["metadata"].get("finalizers"):
+            reason = f"is terminating, and has the finalizers {', '.join(pod['metadata']['finalizers'])}"
+        elif pod["metadata"].get("deletionTimestamp"):
             reason = "was told to end and has not ended: its grace period is long, or its kubelet does not answer"
         elif blocked:
             reason = f"kept by {blocked}"
@@ -170,3 +183,11 @@ def not_again(wanted: Iterable[Workload], found: Iterable[KubernetesObject]) -> 
         if ready < needed:
             missing.append(f"{one['kind']} {one['namespace']}/{one['name']} has {ready} ready pods, and had {needed}")
     return missing
+
+
+def last_warning(workload: Workload, events: Iterable[KubernetesObject]) -> str:
+    """Return the newest of the Events about a workload, its ReplicaSets or its pods; nothing if there is none."""
+    own = re.compile(re.escape(workload["name"]) + r"(-[b-df-hj-np-tv-xz0-9]+){0,2}")
+    about = [one for one in events if one["metadata"]["namespace"] == workload["namespace"] and own.fullmatch(one["involvedObject"].get("name", ""))]
+    last = max(about, key=lambda one: one.get("lastTimestamp") or one["metadata"]["creationTimestamp"], default=None)
+    return f"{last.get('reason')}: {' '.join(last.get('message', '').split())}" if last else ""

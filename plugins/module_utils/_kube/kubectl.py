@@ -131,7 +131,7 @@ class Kubectl:
             if result.rc == TOO_SLOW:
                 before = f". Before that: {said}" if said else ""
                 raise KubectlError(f"`kubectl {shown}` did not finish within the task's timeout of {self.deadline.seconds:g} seconds{before}")
-            said = (result.stderr or result.stdout).strip()
+            said = "\n".join(dict.fromkeys((result.stderr or result.stdout).strip().splitlines()))
             if passing.search(result.stderr):
                 refusing, again = None, True
             else:

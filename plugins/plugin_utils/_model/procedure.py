@@ -165,7 +165,7 @@ class Procedure:
 
     def is_switch(self, word: str) -> bool:
         """Whether a word is switched on or off, as Ansible understands that."""
-        return word in (TAKEOVER, DESPITE_BUDGETS, *DRAIN_WORDS, DISCARD_SETTINGS, *self.switches)
+        return word in (TAKEOVER, DESPITE_BUDGETS, *DRAIN_WORDS, DISCARD_SETTINGS, IGNORE_ADMISSION, *self.switches)
 
 
 # What is checked before nodes of a living cluster are worked on, and the word by which the user says that the run that holds the Lease is dead.
@@ -174,5 +174,6 @@ TAKEOVER = "procedure_takeover"
 DESPITE_BUDGETS = "upgrade_despite_budgets"
 DRAIN_WORDS = EVICT_UNMANAGED, SKIP_DRAIN = "evict_unmanaged_pods", "skip_drain"
 DISCARD_SETTINGS = "discard_settings"
+IGNORE_ADMISSION = "ignore_admission"
 
 YES, NO = (True, "yes", "true"), (False, "no", "false", "")

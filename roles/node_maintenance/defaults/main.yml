@@ -7,6 +7,7 @@ node_maintenance_absent: []
 
 node_maintenance_drain: true
 node_maintenance_evict_unmanaged: false
+node_maintenance_ignore_admission: false
 # Seconds.
 node_maintenance_drain_timeout: 600
 node_maintenance_timeout: 300

@@ -34,6 +34,10 @@ argument_specs:
         description: Whether pods without a controller are evicted too. Nothing recreates them.
         type: bool
         default: false
+      node_maintenance_ignore_admission:
+        description: Whether pods are evicted although dry runs show that they cannot be replaced.
+        type: bool
+        default: false
       node_maintenance_drain_timeout:
         description: Timeout in seconds for evicting the pods, and again for them and the node's DaemonSet pods to be ready afterwards.
         type: int

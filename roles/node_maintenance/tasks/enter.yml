@@ -30,6 +30,7 @@
         run: "{{ node_maintenance_run }}"
         timeout: "{{ node_maintenance_drain_timeout }}"
         evict_unmanaged: "{{ node_maintenance_evict_unmanaged }}"
+        ignore_admission: "{{ node_maintenance_ignore_admission }}"
       delegate_to: "{{ node_maintenance_serving }}"
       become: true
       register: __node_maintenance_enter_drained

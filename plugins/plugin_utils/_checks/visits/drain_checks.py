@@ -9,7 +9,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, cast
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import Budget
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.drain_facts import ENOUGH_DESTINATIONS, DrainFacts
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.drain_facts import ENOUGH_DESTINATIONS, DrainFacts, ProtectedPods
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
@@ -38,26 +38,40 @@ def check_unmanaged_pods(situation: Situation, emptied: Sequence[Host]) -> Itera
             )
 
 
-def check_destinations(situation: Situation, drained: Sequence[Host]) -> Iterator[Problem]:
+def _without_destination(situation: Situation, drained: Sequence[Host]) -> Iterator[tuple[Host, ProtectedPods]]:
     """A budget lets only so many pods go until replacements are ready, and these need another node."""
     facts, living = _facts(situation), situation.request.cluster
     if facts is None or living is None:
         return
     returning = [situation.hosts[host].name for host in situation.left_in_maintenance]
     usable = {node["name"] for node in living["nodes"] if node["ready"] or node["name"] in returning} - {host.name for host in situation.leaving}
-    hosts = {host.name: host.host for host in drained}
+    hosts = {host.name: host for host in drained}
     for pods in facts["protected"]:
         # An operator changes such a budget when the node is cordoned.
         if situation.said(DESPITE_BUDGETS) and not pods["spare"]:
             continue
         has_nowhere = usable.isdisjoint(pods["destinations"]) and len(pods["destinations"]) < ENOUGH_DESTINATIONS
         if pods["node"] in hosts and pods["ready"] > pods["spare"] and has_nowhere:
-            yield Problem(
-                hosts[pods["node"]],
-                f"cannot be drained: PodDisruptionBudget {pods['budget']} lets {pods['spare']} of its {pods['ready']} pods there be evicted, and no other node "
-                "can run their replacements",
-                f"add or uncordon a node, or relax the budget; or add -e {SKIP_DRAIN}=yes, which drains no node and interrupts the pods where they are",
-            )
+            yield hosts[pods["node"]], pods
+
+
+def _may_be_released(situation: Situation, host: Host, pods: ProtectedPods) -> bool:
+    """Rook's budget lets one OSD go, and is then replaced by budgets that let the others of its node go too."""
+    return bool(pods.get("pinned") and (pods["operated"] or pods["spare"]) and host not in situation.leaving)
+
+
+def _allowance(pods: ProtectedPods) -> str:
+    return f"PodDisruptionBudget {pods['budget']} lets {pods['spare']} of its {pods['ready']} pods there be evicted"
+
+
+def check_destinations(situation: Situation, drained: Sequence[Host]) -> Iterator[Problem]:
+    """Pods that their budget keeps for good. Pinned ones often hold data, which only the budget protects, so the advice does not bypass it."""
+    movable = f"add or uncordon a node, or relax the budget; or add -e {SKIP_DRAIN}=yes, which drains no node and interrupts the pods where they are"
+    pinned = "their nodeSelector names this node, so move or retire them by the application's own means, or relax the budget"
+    for host, pods in _without_destination(situation, drained):
+        if not _may_be_released(situation, host, pods):
+            wrong = f"cannot be drained: {_allowance(pods)}, and no other node can run their replacements"
+            yield Problem(host.host, wrong, pinned if pods.get("pinned") else movable)
 
 
 def strict_budgets(situation: Situation, drained: Sequence[Host]) -> list[Budget]:
@@ -78,3 +92,9 @@ def warn_of_budgets(situation: Situation, drained: Sequence[Host]) -> Iterator[s
             f"PodDisruptionBudget {budget['namespace']}/{budget['name']} allows no eviction now ({budget['healthy']} pods are healthy, {budget['required']} "
             "are required). If that persists, the drain of a node with one of its pods fails after cluster_drain_timeout."
         )
+    for host, pods in _without_destination(situation, drained):
+        if _may_be_released(situation, host, pods) and not pods["operated"]:
+            yield (
+                f"{host.host}: {_allowance(pods)}, and they can run on no other node. Unless an operator changes the budget, the drain fails after "
+                "cluster_drain_timeout."
+            )

@@ -7,7 +7,15 @@ from __future__ import annotations
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.kubelet_checks import check_removed_flags
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines.machine_checks import APART
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import DESPITE_BUDGETS, DISCARD_SETTINGS, DRAIN_WORDS, TAKEOVER, WALKS, Procedure
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import (
+    DESPITE_BUDGETS,
+    DISCARD_SETTINGS,
+    DRAIN_WORDS,
+    IGNORE_ADMISSION,
+    TAKEOVER,
+    WALKS,
+    Procedure,
+)
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade import checks, later_versions, losses, plan
 
 UPGRADE = Procedure(
@@ -16,7 +24,7 @@ UPGRADE = Procedure(
     aspects=WALKS | {"machines"},
     walks=True,
     drains=True,
-    words=(TAKEOVER, DESPITE_BUDGETS, *DRAIN_WORDS, DISCARD_SETTINGS),
+    words=(TAKEOVER, DESPITE_BUDGETS, *DRAIN_WORDS, DISCARD_SETTINGS, IGNORE_ADMISSION),
     writes=("/etc", "/usr/bin", "/var/lib"),
     replaces_packages=True,
     can_wait=True,

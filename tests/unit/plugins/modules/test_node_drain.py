@@ -33,6 +33,7 @@ class World:
         self.pods = [pod for pod in objects("drain/pods.json") if pods(pod["metadata"]["name"])]
         self.budgets, self.owners = objects("drain/budgets.json"), objects("drain/owners.json")
         self.budgets[0]["status"]["disruptionsAllowed"] = allows
+        self.events: list[dict[str, Any]] = []
         self.evicted: list[str] = []
         self.patches: list[dict[str, Any]] = []
         self.now, self.on_sleep = 0.0, list[Callable[[], None]]()
@@ -57,6 +58,7 @@ class World:
             "node": lambda: self.node,
             "pods": lambda: {"kind": "PodList", "items": self.pods},
             "poddisruptionbudgets": lambda: {"kind": "List", "items": self.budgets},
+            "events": lambda: {"kind": "List", "items": self.events},
         }
         if asked in answers:
             return Result(0, json.dumps(answers[asked]()), "")

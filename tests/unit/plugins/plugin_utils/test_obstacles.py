@@ -63,6 +63,34 @@ def test_a_drain_with_nowhere_to_go(procedure: str) -> None:
     assert plan(**with_pods(asked(procedure), "web", schedulable=("w1",), required=0))["drains"]
 
 
+def with_osds(arguments, operated=True, required=1):
+    """Two pods on w1 under one budget, as Rook pins and protects the OSDs of local disks."""
+    pinned = {"nodeName": "w1", "nodeSelector": {"kubernetes.io/hostname": "w1"}}
+    pods = [{**pod, "spec": {**pod["spec"], **pinned}} for pod in objects("drain/pods.json") if pod["metadata"]["name"].startswith("web")]
+    budgets = objects("drain/budgets.json")
+    budgets[0]["status"].update(desiredHealthy=required, disruptionsAllowed=2 - required)
+    budgets[0]["metadata"]["ownerReferences"] = [{"kind": "CephCluster", "name": "ceph", "controller": True}] if operated else []
+    arguments["cluster"]["drain_facts"] = read_drain_facts(objects("drain/nodes.json"), pods, budgets, obstacles_only=True)
+    return arguments
+
+
+@pytest.mark.parametrize("procedure", ["reboot", "upgrade"])
+def test_two_osds_on_a_node_are_left_to_their_operator(procedure):
+    assert "PodDisruptionBudget" not in str(plan(**with_osds(asked(procedure)))["warnings"])
+    assert "Unless an operator changes the budget" in str(plan(**with_osds(asked(procedure), operated=False))["warnings"])
+
+
+@pytest.mark.parametrize(("procedure", "options"), [("remove_node", {}), ("reboot", {"operated": False, "required": 2})])
+def test_the_advice_for_pinned_pods_does_not_bypass_their_budget(procedure, options):
+    with pytest.raises(Refused, match="w1: cannot be drained: .* by the application's own means") as refused:
+        plan(**with_osds(asked(procedure), **options))
+    assert "skip_drain" not in str(refused.value)
+
+
+def test_pods_that_their_budget_lets_go_are_not_sent_to_the_controller():
+    assert with_osds(asked("reboot"), required=0)["cluster"]["drain_facts"]["protected"] == []
+
+
 def test_a_worker_that_is_down_or_leaves_takes_no_pods() -> None:
     arguments = with_pods(asked("reboot"), "web", schedulable=("w1", "w2"))
     arguments["cluster"]["nodes"][4]["ready"] = False
