@@ -10,8 +10,8 @@ from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._admission.dry_run import Api, Request, path_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._admission.webhooks import Webhook
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.node_drain import selects
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import KubernetesObject
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.label_selectors import selects
 
 
 def _covers(rule: Mapping[str, Any], request: Request) -> bool:

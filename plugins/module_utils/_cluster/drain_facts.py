@@ -11,7 +11,8 @@ from typing import Any, TypedDict
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import MAINTENANCE, strict_budgets
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import KubernetesObject
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.node_drain import CORDONED_BY, controller, is_ready, leaves, lost_for_ever, selects
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.node_drain import CORDONED_BY, controller, is_ready, leaves, lost_for_ever
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.label_selectors import selects
 
 HOSTNAME = "kubernetes.io/hostname"
 CORDON = "node.kubernetes.io/unschedulable"

@@ -11,6 +11,7 @@ from typing import Any, Iterable, Mapping, NamedTuple, Sequence, TypedDict
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import MAINTENANCE, OURS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import KubernetesObject
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.label_selectors import selects
 
 # Of a node that this collection has cordoned: the run that did so. Without it, an unschedulable node is an administrator's business.
 CORDONED_BY = f"{OURS}cordoned-by"
@@ -85,26 +86,6 @@ def lost_for_ever(pods: Iterable[KubernetesObject]) -> list[str]:
 def is_ready(pod: Mapping[str, Any]) -> bool:
     """Tell whether a pod has the condition Ready."""
     return any(one["type"] == "Ready" and one["status"] == "True" for one in pod.get("status", {}).get("conditions", []))
-
-
-def selects(selector: Mapping[str, Any] | None, labels: Mapping[str, str]) -> bool:
-    """Tell whether a label selector (metav1.LabelSelector) selects an object with these labels; an empty one selects all, none selects nothing."""
-    if selector is None:
-        return False
-    for name, value in selector.get("matchLabels", {}).items():
-        if labels.get(name) != value:
-            return False
-    for one in selector.get("matchExpressions", []):
-        there, value = one["key"] in labels, labels.get(one["key"])
-        holds = {
-            "In": there and value in one.get("values", []),
-            "NotIn": not there or value not in one.get("values", []),
-            "Exists": there,
-            "DoesNotExist": not there,
-        }[one["operator"]]
-        if not holds:
-            return False
-    return True
 
 
 def blocking(pod: Mapping[str, Any], budgets: Iterable[Mapping[str, Any]]) -> list[str]:
