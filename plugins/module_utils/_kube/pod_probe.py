@@ -362,7 +362,8 @@ def _clear_stale(kubectl: Kubectl) -> None:
 
 def _connect(kubectl: Kubectl, namespace: str, target: Target) -> str:
     # A webhook may have added other containers.
-    command = ["exec", f"--namespace={namespace}", "--container=probe", target.source.name, "--", "/agnhost", "connect", f"--timeout={CONNECT}s", target.address]
+    container = [f"--namespace={namespace}", "--container=probe", target.source.name]
+    command = ["exec", *container, "--", "/agnhost", "connect", f"--timeout={CONNECT}s", target.address]
     for _attempt in range(TRIES):
         result = kubectl.attempt(*command, seconds=EXEC, late=True)
         if result.rc == 0:

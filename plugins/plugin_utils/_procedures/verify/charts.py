@@ -24,4 +24,5 @@ def _charts(evidence: Evidence) -> Iterator[Check]:
     if pending and not problems:
         yield Check(NAME, True, f"but `site` has changes for {_listed(pending)}", warning=True)
     else:
-        yield _judge(NAME, problems, _listed(f"{one['name']} {one['version'] or 'is absent'}" for one in releases), unchecked="" if releases else "none was read")
+        fine = _listed(f"{one['name']} {one['version'] or 'is absent'}" for one in releases)
+        yield _judge(NAME, problems, fine, unchecked="" if releases else "none was read")

@@ -38,7 +38,7 @@ def _why_down(webhook: Mapping[str, Any], evidence: Evidence) -> str:
     if webhook["state"] in STATES:
         return f"the Service {webhook['service']} {STATES[webhook['state']]}"
     # Only a call shows an expired certificate, a closed port or a dead URL.
-    failed = f"failed calling webhook \"{webhook['name']}\": "
+    failed = f'failed calling webhook "{webhook["name"]}": '
     return next((words.partition(failed)[2] for words in (evidence.pods or {}).get("rejections", ()) if failed in words), "")
 
 

@@ -28,7 +28,8 @@ def _uploads(evidence: Evidence) -> Iterator[Check]:
     state = f"the newest is {newest}" if newest else "none has been uploaded yet"
     failed = [host for host, one in found.items() if one["problem"]]
     advice = f"{state}; to upload now, run `systemctl start quorum-snapshot-uploads` on {_listed(failed) if failed else 'a control plane'}"
-    judged = _judge("Archives are uploaded on schedule", [*problems, advice] if problems else [], state if newest else advice, unchecked="" if found else NO_HOST)
+    unchecked = "" if found else NO_HOST
+    judged = _judge("Archives are uploaded on schedule", [*problems, advice] if problems else [], state if newest else advice, unchecked)
     yield judged._replace(warning=bool(judged.passed) and not newest)
 
 
