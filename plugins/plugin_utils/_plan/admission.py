@@ -28,7 +28,8 @@ def questions(plan: Mapping[str, Any], hosts: Collection[str], objects: Sequence
     visits = [plan["visits"][host] for host in hosts if plan["visits"][host]["enters"]]
     return {
         "nodes": [visit["name"] for visit in visits],
-        "drain": plan["drains"],
+        # A node that is removed loses its pods with or without a drain.
+        "drain": plan["drains"] or bool(plan["leaving"]),
         "joining": [] if hosts else [plan["nodes"][host]["name"] for host in plan["joining"] if host in plan["nodes"]],
         "objects": list(objects) if any(visit["control_plane"] for visit in visits) else [],
         "health_check_image": _health_check_image(plan, hosts),

@@ -9,6 +9,7 @@ import copy
 import json
 from collections.abc import Callable, Sequence
 from datetime import datetime, timezone
+from types import SimpleNamespace
 from typing import Any
 
 import pytest
@@ -354,3 +355,27 @@ def test_daemon_pods_that_were_not_ready_or_are_gone_are_not_waited_for():
     del world.pods[0]
     world.drain().leave(False, BOOTED)
     assert world.now == 0 and world.ours == {}
+
+
+def guarded(world, **guard):
+    return Drain("w3", "this", Kubectl("admin.conf", Deadline(30, clock=lambda: world.now), runner=world.run), world.sleep, SimpleNamespace(**guard))
+
+
+def test_a_pod_that_the_guard_holds_is_not_evicted():
+    world = World(allows=2)
+    with pytest.raises(DrainError, match="shop/web-.*: serves a webhook"):
+        guarded(world, check=set, divide=lambda pods: (pods[1:], {pods[0]: "serves a webhook"})).enter(True, False)
+    assert len(world.evicted) == 1
+
+
+def test_pods_that_are_given_up_are_not_waited_for():
+    world = World(allows=2)
+    guarded(world, check=lambda: {f"shop/{pod['metadata']['name']}" for pod in world.pods}, divide=lambda pods: (pods, {})).enter(True, False)
+    assert len(world.evicted) == 2 and world.ours["evicted"] == "[]"
+
+
+def test_the_finalizer_of_a_pod_that_stays_is_named():
+    world = World(allows=2)
+    world.pods[-1]["metadata"].update(deletionTimestamp="2026-12-01T00:00:00Z", finalizers=["example.org/hold"])
+    with pytest.raises(DrainError, match="is terminating, and has the finalizers example.org/hold"):
+        world.drain().enter(True, False)
