@@ -1,7 +1,7 @@
 # Copyright: Quorum contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A real etcd whose JSON gateway does not work. Needs etcd and etcdctl, as in Debian's etcd-server and etcd-client."""
+"""A real etcd whose JSON gateway does not work. Runs with each etcd that the lab has compiled, and with an installed one."""
 
 from __future__ import annotations
 
@@ -9,6 +9,7 @@ import contextlib
 import shutil
 import socket
 import subprocess
+from pathlib import Path
 
 import pytest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
@@ -16,7 +17,9 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd, external, key_values
 from ansible_collections.quorum.kubeadm.plugins.module_utils._metrics.collectors import etcd_samples
 
-needs_etcd = pytest.mark.skipif(not (shutil.which("etcd") and shutil.which("etcdctl")), reason="etcd is not installed")
+COMPILED = (Path(__file__).parents[4] / "lab/.state/bundle").resolve().parent.glob("cache/products/etcd-*/server")
+PROGRAMS = [(str(server), str(server.with_name("etcdctl"))) for server in sorted(COMPILED)]
+PROGRAMS += [("etcd", "etcdctl")] if shutil.which("etcd") and shutil.which("etcdctl") else []
 GATEWAYS = {"works": None, "authentication": 400, "server certificate": 503, "off": 404}
 FILES = {"caFile": "/ca.crt", "certFile": "/client.crt", "keyFile": "/client.key"}
 
@@ -38,20 +41,20 @@ def issue(root, name, usage=""):
 
 
 @contextlib.contextmanager
-def running(root, gateway):
+def running(root, gateway, server, control):
     """Yields kubeadm's etcd.external, and etcdctl. The etcd has another cluster below /registry."""
     issue(root, "ca")
     issue(root, "client", "clientAuth")
     issue(root, "server", "serverAuth" if gateway == "server certificate" else "serverAuth,clientAuth")
     url = f"https://127.0.0.1:{free_port()}"
-    command = f"etcd --listen-client-urls={url} --advertise-client-urls={url} --listen-peer-urls=http://127.0.0.1:{free_port()} --client-cert-auth"
+    command = f"--listen-client-urls={url} --advertise-client-urls={url} --listen-peer-urls=http://127.0.0.1:{free_port()} --client-cert-auth"
     command += f" --trusted-ca-file=ca.crt --cert-file=server.crt --key-file=server.key --enable-grpc-gateway={gateway != 'off'}"
 
     def etcdctl(words, stdin=b""):
-        client = f"etcdctl --endpoints={url} --cacert=ca.crt --cert=client.crt --key=client.key --dial-timeout=60s --command-timeout=60s"
-        subprocess.run(f"{client} {words}".split(), cwd=root, check=True, input=stdin)
+        client = f"--endpoints={url} --cacert=ca.crt --cert=client.crt --key=client.key --dial-timeout=60s --command-timeout=60s"
+        subprocess.run([control, *client.split(), *words.split()], cwd=root, check=True, input=stdin)
 
-    with subprocess.Popen(command.split(), cwd=root, stderr=subprocess.DEVNULL) as process:
+    with subprocess.Popen([server, *command.split()], cwd=root, stderr=subprocess.DEVNULL) as process:
         try:
             assert wait_until(lambda: etcd.is_healthy(etcd.asker_with(external.client(FILES, root)), [url]), Deadline(120), 0.2)
             etcdctl(f"put /registry/{external.AUTHENTICATION} another-ca")
@@ -67,10 +70,10 @@ def guard(named, root, prefix, *ignored):
     external.refuse_another_cluster({"etcd": {"external": named}, "apiServer": {"extraArgs": [{"name": "etcd-prefix", "value": prefix}]}}, root, *ignored)
 
 
-@needs_etcd
+@pytest.mark.parametrize("programs", PROGRAMS)
 @pytest.mark.parametrize("gateway", GATEWAYS)
-def test_etcd_is_read_whatever_its_gateway_does(tmp_path, monkeypatch, gateway):
-    with running(tmp_path, gateway) as (named, etcdctl):
+def test_etcd_is_read_whatever_its_gateway_does(tmp_path, monkeypatch, gateway, programs):
+    with running(tmp_path, gateway, *programs) as (named, etcdctl):
         ask = etcd.asker_with(external.client(named, tmp_path), 30)
         with pytest.raises(etcd.EtcdError, match=f"answers {GATEWAYS[gateway]}") if GATEWAYS[gateway] else contextlib.nullcontext():
             etcd.list_members(ask, named["endpoints"])
