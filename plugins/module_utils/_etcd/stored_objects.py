@@ -24,10 +24,9 @@ RENAMED = {
     "services/endpoints": "endpoints",
     "services/specs": "services",
     "ingress": "ingresses.networking.k8s.io",
-    "masterleases": "apiserveripinfo",
-    "ranges/serviceips": "serviceipallocations",
-    "ranges/servicenodeports": "servicenodeportallocations",
 }
+# The API server's own records, which are no resources: not even `*.*` encrypts them.
+INTERNAL = ("masterleases", "peerserverleases", "ranges")
 CORE = "configmaps events limitranges namespaces persistentvolumeclaims persistentvolumes pods podtemplates resourcequotas secrets serviceaccounts"
 
 
@@ -66,6 +65,8 @@ def _stored_with(value: bytes) -> str:
 def _resources(path: str, value: bytes, groups: Iterable[str]) -> list[str]:
     """The resources that a key may belong to. The keys of most built-in resources lack the group, which only a plain value shows."""
     first, second, *_rest = f"{path}/".split("/")
+    if first in INTERNAL:
+        return []
     if known := RENAMED.get(first) or RENAMED.get(f"{first}/{second}"):
         return [known]
     if "." in first:

@@ -54,6 +54,9 @@ def asker(server: ApiServer, root: Path, deadline: Deadline, sleep: Callable[[fl
         for _attempt in attempts(deadline, PAUSE, sleep, margin=PAUSE):
             try:
                 status, text = send(connection, method, path, json.dumps(body) if body else None)
+                # An unknown API group is answered in plain text.
+                if status == NOT_FOUND and not text.startswith("{"):
+                    return status, {"message": "the server could not find the requested resource"}
                 if status not in PASSING or (DEAD_WEBHOOK in text and not patience.left):
                     return status, json.loads(text)
                 reason = f"{status}: {text[:200]}"

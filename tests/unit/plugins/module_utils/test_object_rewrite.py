@@ -162,6 +162,8 @@ def test_what_passes_is_asked_again(tmp_path: Path, answers: tuple[ApiServer, li
     ask = asker(server, tmp_path, Deadline(60), sleep=lambda _seconds: None)
     assert ask("GET", "/api/v1/secrets", None) == (200, {"kind": "SecretList"})
     assert ask("GET", "/api/v1/secretz", None) == (404, {"message": "not found"})
+    given += [(404, b"404 page not found\n")]
+    assert rewrite_all(ask, ["widgets.example.org"], ["widgets.example.org"]) == {}
     given += [(503, b"shutting down")]
     with pytest.raises(RewriteError, match=r"/api/v1/secrets had no answer within 0 seconds \(503: shutting down\)"):
         asker(server, tmp_path, Deadline(0))("GET", "/api/v1/secrets", None)

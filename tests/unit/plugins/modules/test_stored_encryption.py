@@ -44,6 +44,7 @@ BOTH = [NEW, OLD, PLAIN]
         ("deployments/a/b", BY_NEW, {"*.*": BOTH}, {"*.apps": [NEW]}, None),
         ("deployments/a/b", DEPLOYMENT, {}, {"*.apps": [NEW]}, "needed"),
         ("deployments/a/b", DEPLOYMENT, {}, {"*.batch": [NEW]}, None),
+        ("ranges/servicenodeports", b"k8s\0", {"*.*": BOTH}, {"namespaces": [PLAIN], "*.*": [NEW]}, None),
         ("unheard-of/a", BY_OLD, {"*.": BOTH}, {"*.": [NEW, PLAIN]}, "needed"),
     ],
 )
