@@ -30,6 +30,11 @@
         expand_argument_vars: false
       changed_when: true
 
+    - name: Give CoreDNS more memory by hand
+      ansible.builtin.command:
+        argv: [kubectl, --kubeconfig=/etc/kubernetes/admin.conf, --namespace=kube-system, set, resources, deployment/coredns, --limits=memory=512Mi]
+      changed_when: true
+
 - name: Upgrade by a minor, while others use it
   hosts: localhost
   gather_facts: false
@@ -69,6 +74,13 @@
         argv: [kubectl, --kubeconfig=/etc/kubernetes/admin.conf, rollout, status, --timeout=30s, "--namespace={{ item.key }}", "{{ item.value }}"]
       loop: "{{ {'guard': 'deployment/guard', 'default': 'statefulset/ledger'} | dict2items }}"
       changed_when: false
+
+    - name: Check that CoreDNS has kept its memory
+      ansible.builtin.command:
+        argv: [kubectl, --kubeconfig=/etc/kubernetes/admin.conf, --namespace=kube-system, get, deployment/coredns, "--output=jsonpath={..limits.memory}"]
+      register: limit
+      changed_when: false
+      failed_when: limit.stdout != '512Mi'
 
 - name: Reconfigure it
   hosts: localhost
