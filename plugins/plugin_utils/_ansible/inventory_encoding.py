@@ -52,6 +52,9 @@ def _fault(path: Path) -> str:
     data = path.read_bytes()
     if not (data.startswith(BOM_UTF8) or why_not_utf8(data)):
         return ""
+    # Without a group it is no inventory, but perhaps a certificate beside one.
+    if not (path.suffix in (".ini", ".yml", ".yaml") or _is_yaml(data) or re.search(r"^\s*\[|^\$ANSIBLE_VAULT", decoded(data, "replace"), re.MULTILINE)):
+        return ""
     if data.startswith(UTF16_MARKS) or path.suffix in (".yml", ".yaml") or _is_yaml(data):
         return yaml_fault(data)
     # An INI file may have other bytes than UTF-8, and so may a program.

@@ -7,6 +7,7 @@ import pytest
 from ansible.parsing.dataloader import DataLoader
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import registries
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import inventory_encoding
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import age, kubeadm_patches
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import chart_source, manifest_source
 
@@ -103,3 +104,9 @@ def test_files_for_control_planes(tmp_path):
     assert "ca.pem has a byte-order mark" in warnings(content=f"\ufeff{PEM}") and "byte-order" not in warnings(content=PEM)
     with pytest.raises(Refused, match="ca.pem is saved as UTF-16; save it as UTF-8"):
         warnings(source=saved(tmp_path / "ca.pem", PEM, "utf-16-le"))
+
+
+@pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16"])
+def test_a_certificate_beside_the_inventory_is_not_refused(tmp_path, encoding):
+    (tmp_path / "ca.pem").write_text("-----BEGIN CERTIFICATE-----\nMIIB\n-----END CERTIFICATE-----\n", encoding=encoding)
+    assert inventory_encoding.problems([str(tmp_path)]) == []
