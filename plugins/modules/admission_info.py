@@ -32,6 +32,11 @@ options:
     type: list
     elements: str
     default: []
+  leaving:
+    description: The nodes that will be deleted.
+    type: list
+    elements: str
+    default: []
   objects:
     description: Which of kubeadm's objects will be written. V(endpoint) stands for those that name the endpoint, V(static-pods) for the mirror pods.
     type: list
@@ -89,6 +94,7 @@ def main() -> None:
             "nodes": {"type": "list", "elements": "str", "default": []},
             "drain": {"type": "bool", "default": False},
             "joining": {"type": "list", "elements": "str", "default": []},
+            "leaving": {"type": "list", "elements": "str", "default": []},
             "objects": {"type": "list", "elements": "str", "choices": kubeadm_objects.PARTS, "default": []},
             "health_check_image": {"type": "str", "default": ""},
         },
@@ -102,6 +108,7 @@ def main() -> None:
             *(write for part in given["objects"] for write in kubeadm_objects.of_part(api, part)),
             *(kubeadm_objects.maintenance(node, given["drain"]) for node in given["nodes"]),
             *kubeadm_objects.joins(given["joining"]),
+            *map(kubeadm_objects.removal, given["leaving"]),
         ]
         served = ServedWebhooks(api, read_webhooks(kubectl) if drained else [])
         module.exit_json(changed=False, obstacles=find_obstacles(api, served, lambda: all_nodes(kubectl), drained, writes))

@@ -250,7 +250,14 @@ class Drain:
                 f"{self.node}: no controller would recreate {', '.join(bare)}, so nothing is evicted. Delete what is not needed, or let a Deployment or "
                 "another workload have it"
             )
-        given_up = self._guard.check() if self._guard and pods else set()
+        try:
+            given_up = self._guard.check() if self._guard and pods else set()
+        except Refused:
+            if check_mode or CORDONED_BY not in annotations:
+                raise
+            # A webhook that an interrupted drain has evicted may have no other node.
+            self.patch({CORDONED_BY: None}, unschedulable=None)
+            return self.enter(drain, check_mode, evict_unmanaged)
         if not check_mode:
             marks = {MAINTENANCE: self.run, DAEMON_SETS: with_ready_daemon_sets(annotations.get(DAEMON_SETS, ""), present) or None}
             if drain:

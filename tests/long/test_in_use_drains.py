@@ -81,9 +81,9 @@ def healthy_workloads():
         thing("v1", "PersistentVolumeClaim", "apps/data", spec={**volume, "resources": {"requests": {"storage": "1Mi"}}}),
         *policy("controllers", "CREATE", "pods", "request.namespace != 'quota' || request.userInfo.username.endsWith('-controller')"),
         deployment("quota/web", 2),
-        deployment("secured/web"),
+        deployment("secured/web", volumes=[{"name": "unmounted", "secret": {"secretName": "absent"}}]),
         deployment("apps/osd", 2),
-        deployment("apps/account", serviceAccountName="account", volumes=[{"name": "settings", "configMap": {"name": "settings"}}]),
+        deployment("apps/account", serviceAccountName="account", containers=[{**CONTAINER, "envFrom": [{"configMapRef": {"name": "settings"}}]}]),
         deployment("apps/budgets", volumes=[{"name": "data", "persistentVolumeClaim": {"claimName": "data"}}]),
         thing("batch/v1", "Job", "apps/job", spec={"template": {"spec": {**ON_W1, "restartPolicy": "Never"}}}),
     ]
@@ -109,6 +109,7 @@ def damaged_workloads():
         *policy("jobs", "CREATE", "jobs", "request.namespace != 'kube-system'"),
         *policy("mirrors", "CREATE", "pods", "!request.userInfo.username.startsWith('system:node:')"),
         *policy("proxy", "UPDATE", "daemonsets", "request.name != 'kube-proxy'"),
+        *policy("nodes", "DELETE", "nodes", "false"),
         *policy("cordon", "UPDATE", "nodes", "!has(object.spec.unschedulable)"),
     )
 
@@ -157,6 +158,8 @@ def test_the_plan_finds_every_refusal_and_no_other(cluster):
                 "Node cp1.* rule cordon",
             )
             assert not refused.lines("^- .*(ledger|guard|coredns)")
+            asked = ("--module-name=quorum.kubeadm.admission_info", "--args=leaving=w1")
+            cluster.start_command("leaving", "ansible", "cp1", "-i", cluster.inventory.path, *asked).succeeds().says("rule nodes")
         assert pod_ids() == before
 
 

@@ -41,7 +41,7 @@ class DrainGuard:
         deadline = self._kubectl.deadline
         for _attempt in attempts(deadline.anew(min(PATIENCE, deadline.seconds / 2)), PAUSE, self._sleep):
             self._served = ServedWebhooks(self._api, read_webhooks(self._kubectl.at_least(ANSWER)))
-            found = find_obstacles(self._api, self._served, lambda: all_nodes(self._kubectl), [self._node])
+            found = find_obstacles(self._api, self._served, lambda: all_nodes(self._kubectl), [self._node], exhaustive=self._ignore)
             certain = [one for one in found if one["certain"]]
             if self._ignore or not certain:
                 self._given_up = {pod for one in certain for pod in one["pods"]}

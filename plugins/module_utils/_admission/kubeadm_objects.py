@@ -106,6 +106,11 @@ def maintenance(node: str, cordoned: bool) -> Write:
     return f"Node {node}", Request("UPDATE", "v1", "nodes", {"metadata": {"name": node}}, body=patch)
 
 
+def removal(node: str) -> Write:
+    """Return the deletion of a Node, which comes after its machine was reset."""
+    return f"the deletion of Node {node}", Request("DELETE", "v1", "nodes", {"metadata": {"name": node}})
+
+
 def joins(nodes: Sequence[str]) -> Iterator[Write]:
     """Yield the bootstrap token and the Nodes of hosts that join."""
     if nodes:

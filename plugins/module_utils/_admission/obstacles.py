@@ -109,7 +109,12 @@ def evicted_from(api: Api, node: str) -> list[KubernetesObject]:
 
 
 def find_obstacles(
-    api: Api, served: ServedWebhooks, read_nodes: Callable[[], Sequence[KubernetesObject]], drained: Iterable[str], writes: Sequence[Write] = ()
+    api: Api,
+    served: ServedWebhooks,
+    read_nodes: Callable[[], Sequence[KubernetesObject]],
+    drained: Iterable[str],
+    writes: Sequence[Write] = (),
+    exhaustive: bool = False,
 ) -> list[Obstacle]:
     """Try the writes, and the eviction and replacement of one pod of each workload on the drained nodes."""
     found: list[Obstacle] = []
@@ -130,7 +135,7 @@ def find_obstacles(
     with ThreadPoolExecutor(SIDE_BY_SIDE) as side_by_side:
         for answer in side_by_side.map(lambda question: question(), questions):
             found += answer
-            if sum("failed calling webhook" in one["problem"] for one in found) >= ENOUGH:
+            if not exhaustive and sum("failed calling webhook" in one["problem"] for one in found) >= ENOUGH:
                 side_by_side.shutdown(cancel_futures=True)
                 break
     return found

@@ -103,8 +103,10 @@ def replacement(api: Api, pod: KubernetesObject) -> Request | None:
 def required_objects(pod: KubernetesObject) -> Iterator[tuple[str, str]]:
     """Yield kind and name of the ConfigMaps and Secrets without which the kubelet does not start a pod."""
     spec = pod["spec"]
-    sources = [source for volume in spec.get("volumes", []) for source in volume.get("projected", {}).get("sources") or [volume]]
-    for container in (*spec.get("initContainers", []), *spec["containers"]):
+    containers = [*spec.get("initContainers", []), *spec["containers"]]
+    mounted = {mount["name"] for container in containers for mount in container.get("volumeMounts", [])}
+    sources = [source for one in spec.get("volumes", []) if one["name"] in mounted for source in one.get("projected", {}).get("sources") or [one]]
+    for container in containers:
         sources += [*container.get("envFrom", []), *(one.get("valueFrom", {}) for one in container.get("env", []))]
     for source in sources:
         for field, reference in source.items():

@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, TypedDict
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import OURS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubernetesObject
 
 CONFIGURATIONS = "mutatingwebhookconfigurations,validatingwebhookconfigurations"
@@ -34,7 +35,7 @@ class Webhook(TypedDict):
     namespace_selector: dict[str, Any]
     object_selector: dict[str, Any]
     conditional: bool
-    """Whether it has matchConditions, which only an API server can evaluate."""
+    """Whether its owner gave it matchConditions, which only an API server can evaluate."""
     endpoints: list[Endpoint]
     """Always empty for a URL, and for a Service of type ExternalName."""
 
@@ -69,7 +70,7 @@ def parse_webhooks(configurations: Iterable[KubernetesObject], slices: Sequence[
             rules=webhook.get("rules", []),
             namespace_selector=webhook.get("namespaceSelector", {}),
             object_selector=webhook.get("objectSelector", {}),
-            conditional=bool(webhook.get("matchConditions")),
+            conditional=any(not one["name"].startswith(OURS) for one in webhook.get("matchConditions", [])),
             endpoints=ready_endpoints(_service(webhook), slices),
         )
         for configuration in configurations

@@ -31,6 +31,7 @@ def questions(plan: Mapping[str, Any], hosts: Collection[str], objects: Sequence
         # A node that is removed loses its pods with or without a drain.
         "drain": plan["drains"] or bool(plan["leaving"]),
         "joining": [] if hosts else [plan["nodes"][host]["name"] for host in plan["joining"] if host in plan["nodes"]],
+        "leaving": [plan["visits"][host]["name"] for host in plan["leaving"]] if hosts else [node["name"] for node in plan["stale_nodes"]],
         "objects": list(objects) if any(visit["control_plane"] for visit in visits) else [],
         "health_check_image": _health_check_image(plan, hosts),
     }

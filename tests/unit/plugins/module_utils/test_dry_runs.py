@@ -87,7 +87,6 @@ def test_a_healthy_cluster_with_a_full_quota_has_no_obstacle_and_is_not_changed(
         ("Deployment secured/web", "violates PodSecurity"),
         ("Deployment quota/web", "exceeded quota"),
         ("Deployment apps/account", 'serviceaccount "account" not found'),
-        ("Deployment apps/account", "ConfigMap settings does not exist"),
         ("Namespace apps/apps", "no PriorityClass with name high"),
         ("PersistentVolumeClaim apps/data", "may delete the volume's data"),
         ("Deployment apps/budgets", "more than one PodDisruptionBudget"),
@@ -102,6 +101,23 @@ def test_a_healthy_cluster_with_a_full_quota_has_no_obstacle_and_is_not_changed(
 )
 def test_each_damage_is_found_once(subject, words):
     assert [one["certain"] for one in Cluster("damaged").obstacles() if one["subject"].startswith(subject) and words in one["problem"]] == [True]
+
+
+def test_a_deleted_config_map_counts_only_if_it_is_mounted():
+    cluster = Cluster("damaged")
+    assert "ConfigMap settings" not in str(cluster.obstacles())
+    (owner,) = [answer for key, (_status, answer) in cluster.answers.items() if "/replicasets/account-" in key]
+    owner["spec"]["template"]["spec"]["containers"][0]["volumeMounts"] = [{"name": "settings"}]
+    assert "ConfigMap settings does not exist" in str(cluster.obstacles())
+
+
+def test_the_search_ends_early_unless_all_pods_have_to_be_known():
+    cluster = Cluster("dead_webhook")
+    pod = cluster.pod("guard")
+    cluster.pods["w1"] += [{**pod, "metadata": {**pod["metadata"], "labels": {"number": str(number)}}} for number in range(30)]
+    cluster.pods["w1"].append(cluster.pod("ledger", "w2"))
+    assert len(cluster.obstacles()) == 24
+    assert "default/ledger-0" in cluster.guard(ignore=True).check()
 
 
 def test_a_dead_webhook_is_one_problem():
@@ -142,6 +158,7 @@ def test_a_replacement_has_its_claim_and_nothing_that_admission_has_added():
         ({"namespaceSelector": {}, "failurePolicy": "Ignore"}, []),
         ({"namespaceSelector": {}, "objectSelector": {"matchLabels": {"app": "other"}}}, []),
         ({"namespaceSelector": {}, "matchConditions": [{"name": "a", "expression": "true"}]}, [False]),
+        ({"namespaceSelector": {}, "matchConditions": [{"name": "quorum.kubeadm/recovery", "expression": "true"}]}, [True]),
         ({"namespaceSelector": {}, "rules": [{"apiGroups": ["*"], "operations": ["*"], "resources": ["*/*"]}]}, [True]),
         ({"namespaceSelector": {}, "rules": [{"apiGroups": ["cert-manager.io"], "operations": ["*"], "resources": ["*/*"]}]}, []),
     ],

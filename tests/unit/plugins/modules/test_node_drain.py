@@ -379,3 +379,15 @@ def test_the_finalizer_of_a_pod_that_stays_is_named():
     world.pods[-1]["metadata"].update(deletionTimestamp="2026-12-01T00:00:00Z", finalizers=["example.org/hold"])
     with pytest.raises(DrainError, match="is terminating, and has the finalizers example.org/hold"):
         world.drain().enter(True, False)
+
+
+def test_the_cordon_of_an_interrupted_drain_is_lifted_for_a_webhook_that_needs_the_node():
+    def check():
+        if world.node["spec"].get("unschedulable"):
+            raise DrainError("failed calling webhook")
+        return set()
+
+    world = World(allows=2)
+    world.drain("killed").cordon(world.node)
+    guarded(world, check=check, divide=lambda pods: (pods, {})).enter(True, False)
+    assert len(world.evicted) == 2 and world.ours["cordoned-by"] == "this"

@@ -16,7 +16,7 @@ def test_kubeadms_objects_are_tried_only_with_a_control_plane():
     made = plan(**asked("upgrade"))
     whole = questions(made, made["todo"], ["coredns"])
     assert whole["objects"] == ["coredns"] and whole["health_check_image"].startswith("registry.k8s.io/pause:")
-    assert questions(made, ["w1"], ["coredns"]) == {"nodes": ["w1"], "drain": True, "joining": [], "objects": [], "health_check_image": ""}
+    assert questions(made, ["w1"], ["coredns"]) == {"nodes": ["w1"], "drain": True, "joining": [], "leaving": [], "objects": [], "health_check_image": ""}
 
 
 def test_a_preflight_check_that_is_ignored_is_not_tried():
@@ -28,7 +28,8 @@ def test_a_preflight_check_that_is_ignored_is_not_tried():
 
 @pytest.mark.parametrize(("procedure", "tried"), [("reboot", False), ("remove_node", True)])
 def test_without_a_drain_only_a_removed_node_loses_its_pods(procedure, tried):
-    assert questions(plan(**asked(procedure, skip_drain="yes")), ["w1"], [])["drain"] is tried
+    found = questions(plan(**asked(procedure, skip_drain="yes")), ["w1"], [])
+    assert (found["drain"], found["leaving"]) == (tried, ["w1"] * tried)
 
 
 @pytest.mark.parametrize(("certain", "ignored", "continues", "refused"), [(1, 0, 0, 1), (0, 0, 0, 0), (1, 1, 0, 0), (1, 0, 1, 0)])
