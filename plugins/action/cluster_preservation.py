@@ -14,7 +14,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import dri
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.ansible_values import plain
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.drift import Seen
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.preservation import CHECKS, judge
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.preservation import CHECKS, STOPS, judge
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.secret_modules import hidden
 
 
@@ -31,5 +31,8 @@ class ActionModule(ControllerAction):
         if verdict.refusal:
             # Printed, since Ansible would show a failure's message as one line of JSON.
             Display().display("\n".join(verdict.refusal), color=constants.COLOR_ERROR)
-            return {"failed": True, "msg": "settings would be lost; see the messages above"}
+            why = "CoreDNS cannot be migrated" if verdict.refusal[0] == STOPS else "settings would be lost"
+            return {"failed": True, "msg": f"{why}; see the messages above"}
+        if verdict.kept:
+            Display().display("\n  ".join(["Plan: keep these edits in kube-system.", *verdict.kept]))
         return hidden({"changed": False, "documents": verdict.documents})

@@ -40,6 +40,15 @@ options:
     description: The name under which the API server notes which fields were set here.
     type: str
     default: quorum.kubeadm
+  edits:
+    description:
+      - What becomes of fields that someone else has set to another value. V(keep) and V(defer) leave them as they are, with a warning.
+      - If the objects bring another image, and an image, the rules of a role or the versions of a CustomResourceDefinition would have to stay, these two apply
+        nothing. V(keep) then fails, and V(defer) warns.
+    type: str
+    choices: [overwrite, keep, defer]
+    default: overwrite
+    version_added: 0.14.0
 """
 
 EXAMPLES = r"""
@@ -91,8 +100,11 @@ import os
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
+from ansible_collections.quorum.kubeadm.plugins.module_utils._edits.applied_edits import MixedVersions, without_edited
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.manifests import ManifestError, absent, apply, difference, flatten, workloads
+
+ADVICE = "Write the same into the manifest, or run site with -e discard_settings=yes to overwrite them."
 
 
 def main() -> None:
@@ -102,6 +114,7 @@ def main() -> None:
             "definitions": {"type": "list", "elements": "dict", "required": True},
             "kubeconfig": {"type": "path", "default": "/etc/kubernetes/admin.conf"},
             "field_manager": {"type": "str", "default": "quorum.kubeadm"},
+            "edits": {"type": "str", "choices": ["overwrite", "keep", "defer"], "default": "overwrite"},
             "timeout": {"type": "float", "default": 300},
         },
         supports_check_mode=True,
@@ -116,7 +129,16 @@ def main() -> None:
         if module.check_mode and not os.path.exists(parameters["kubeconfig"]):
             changes = absent(documents)
         else:
-            changes = apply(kubectl, documents, parameters["field_manager"], dry_run=module.check_mode)
+            applied, kept = without_edited(kubectl, documents, parameters["field_manager"]) if parameters["edits"] != "overwrite" else (documents, [])
+            for line in kept:
+                module.warn(f"{line}. The manifest differs there, and the cluster's values are kept. {ADVICE}")
+            changes = apply(kubectl, applied, parameters["field_manager"], dry_run=module.check_mode)
+    except MixedVersions as error:
+        message = f"Nothing of the manifest was applied: it has other images, and would undo edits. {error}. {ADVICE}"
+        if parameters["edits"] == "keep":
+            module.fail_json(msg=message, invocation=invocation)
+        module.warn(message)
+        changes = []
     except (KubectlError, ManifestError) as error:
         module.fail_json(msg=str(error), invocation=invocation)
     module.exit_json(

@@ -12,6 +12,7 @@ author: Quorum contributors (@quorum)
 description:
   - Finds the settings in containerd's configuration, the static pod manifests and the kubelet's files that a procedure would not write again.
   - Fails if there are any, and prints the inventory lines that keep them. If the procedure runs with C(discard_settings), they are discarded.
+  - Does the same for edits of CoreDNS and kube-proxy that cannot be kept, and fails before an upgrade if kubeadm cannot migrate the Corefile.
   - Always fails if containerd's directories or snapshotter would change while containers are running.
 extends_documentation_fragment:
   - quorum.kubeadm.attributes.reads

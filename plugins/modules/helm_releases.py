@@ -51,6 +51,11 @@ options:
     description: The variables C(http_proxy), C(https_proxy) and C(no_proxy) for downloads.
     type: dict
     default: {}
+  discard_edits:
+    description: Upgrade a release even if that undoes what someone has changed with C(kubectl) or C(helm upgrade).
+    type: bool
+    default: false
+    version_added: 0.14.0
   _request:
     description: Set by the action plugin.
     type: str
@@ -73,6 +78,7 @@ releases:
   description:
     - Each release with its C(name) and C(namespace), and the C(status), C(version) and C(unready) workloads that it had before.
     - C(action) is V(none), V(install), V(upgrade) or V(uninstall). C(reason) describes it, C(done) says whether it was done, and C(problem) why not.
+    - C(edits) lists what someone has changed in the cluster, and an upgrade would undo.
   returned: success
   type: list
   elements: dict
@@ -112,6 +118,8 @@ def work(module: AnsibleModule, request: Mapping[str, Any], releases: Sequence[r
             program.provide(source, request["proxy"], path)
         helm, changing = Helm(path, Path(home), cluster, request["proxy"]), [one for one in releases if one.action != "none"]
         reconcile.check(changing, helm, kubernetes, kubectl is not None)
+        if kubectl:
+            reconcile.check_edits(changing, kubectl, module.params["discard_edits"])
         if applies and kubectl and not any(one.problem for one in releases):
             reconcile.apply(changing, helm, kubectl, kubernetes)
 
@@ -126,6 +134,9 @@ def main() -> None:
         releases = [reconcile.inspect(Wanted(**one), kubectl) for one in request["releases"]]
         if module.params["stage"] != "inspect" and any(one.action != "none" for one in releases):
             work(module, request, releases, kubectl)
+        elif module.params["stage"] == "inspect" and kubectl:
+            for release in releases:
+                reconcile.find_edits(release, kubectl)
     except (Refused, KubectlError, NoControlPlane, OSError) as error:
         module.exit_json(changed=False, problem=str(error), releases=[])
     module.exit_json(changed=any(one.done for one in releases), releases=[one.result(request["diff"]) for one in releases])

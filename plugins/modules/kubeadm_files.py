@@ -44,6 +44,11 @@ options:
     description: Whether to return also what kubeadm would keep in the cluster. That is the same on each control plane; one is enough.
     type: bool
     default: false
+  addon_edits:
+    description: Whether to ask this control plane's API server for edits of the objects of CoreDNS and kube-proxy.
+    type: bool
+    default: false
+    version_added: 0.14.0
 seealso:
   - module: quorum.kubeadm.cluster_reconfiguration
   - module: quorum.kubeadm.cluster_info
@@ -92,6 +97,13 @@ served_names:
   type: list
   elements: str
   sample: [api.example.com, cp1, kubernetes, 10.96.0.1, 192.0.2.11]
+addon_edits:
+  description:
+    - C(objects) has, for each edited object, the edits that are C(kept), those C(overridden) by O(patches) with the C(patch) that keeps them, and an
+      C(image) from another repository. C(directives) are the plugins and options of the Corefile. Only C(problem) if the objects could not be compared.
+  returned: if O(addon_edits) is true
+  type: dict
+  version_added: 0.14.0
 shared:
   description:
     - What kubeadm would keep in the cluster - C(cluster), the ClusterConfiguration, and C(kubelet), the KubeletConfiguration without this node's patches,
@@ -104,6 +116,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._comparison.kubeadm
     ROOT,
     Answer,
     answer_for,
+    edits_for,
     look,
     names,
 )
@@ -119,11 +132,13 @@ def main() -> None:
             **NODE_ARGUMENTS,
             # A patch has the same two.
             "files": NODE_ARGUMENTS["patches"],
+            "addon_edits": {"type": "bool", "default": False},
             "shared": {"type": "bool", "default": False},
         },
         supports_check_mode=True,
     )
-    module.exit_json(changed=False, **answer_for(module.params))
+    edits = {"addon_edits": edits_for(module.params)} if module.params["addon_edits"] else {}
+    module.exit_json(changed=False, **answer_for(module.params), **edits)
 
 
 if __name__ == "__main__":

@@ -17,6 +17,7 @@ description:
     that was interrupted before that point is repeated, which kubeadm allows.
   - If the new static pods of a control plane do not start, the module restores the old manifests and waits for the old API server. It restores etcd's
     manifest only if the member does not answer, because etcd cannot be downgraded once all members run the new minor version.
+  - Keeps edits of the objects of CoreDNS and kube-proxy, except of their images and of fields that a kubeadm patch sets.
   - While etcd restarts, the kubelet uses the API server of another control plane, if there is one. The kubelet is restarted for that, before and after.
 extends_documentation_fragment: quorum.kubeadm.attributes.changes
 attributes:
@@ -109,7 +110,9 @@ from typing import Any, Callable, Mapping, NoReturn, Sequence, TypedDict
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
+from ansible_collections.quorum.kubeadm.plugins.module_utils._edits import addon_edits
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import authority, etcd, raft_log
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import ADDONS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet_server
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state import kept_files, old_manifests
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.installation import PAUSE_FLAG
@@ -269,7 +272,7 @@ def upgrade(params: Mapping[str, Any], check_mode: bool, runner: Runner, kubectl
     old = keep_old_manifests(root, version) if images else {}
     copies = set((root / KUBERNETES).glob(ETCD_COPIES))
     with kubelet_server.elsewhere(runner, root, when=bool(images)):
-        result = run_kubeadm(arguments, document, params, runner, root, old)
+        result = run_kubeadm(arguments, document, params, runner, root, old, kubectl if images else None)
     drop_pause_flag(root, version)
     # kubeadm has renewed the administrator's certificate.
     update_copies(root)
@@ -279,12 +282,26 @@ def upgrade(params: Mapping[str, Any], check_mode: bool, runner: Runner, kubectl
     return Outcome(changed=True, images=read_images(root), stdout=result.stdout, stderr=result.stderr, diff=diff)
 
 
+def run_keeping_edits(arguments: Sequence[str], params: Mapping[str, Any], runner: Runner, kubectl: Kubectl, root: Path) -> Result:
+    """kubeadm replaces the add-ons on whichever control plane is the last."""
+    given = params["configuration"]
+    with addon_edits.keeping(ADDONS, (given.get("patches") or {}).get("directory"), runner, kubectl, root) as patches:
+        fields = {**given, "patches": {"directory": patches}} if patches else given
+        return kubeadm(runner, arguments, [config.upgrade_configuration(params["mode"], params["version"], fields)])
+
+
 def run_kubeadm(
-    arguments: Sequence[str], document: config.Document, params: Mapping[str, Any], runner: Runner, root: Path, old: Mapping[str, str]
+    arguments: Sequence[str],
+    document: config.Document,
+    params: Mapping[str, Any],
+    runner: Runner,
+    root: Path,
+    old: Mapping[str, str],
+    kubectl: Kubectl | None = None,
 ) -> Result:
     """Let kubeadm upgrade the node, and wait until its API server is ready, where it has one; raise Stopped with the old manifests back."""
     try:
-        result = kubeadm(runner, arguments, [document])
+        result = run_keeping_edits(arguments, params, runner, kubectl, root) if kubectl else kubeadm(runner, arguments, [document])
     except KubeadmError as error:
         if read_images(root):
             stop(str(error), error.result, root, old, params)

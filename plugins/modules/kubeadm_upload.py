@@ -30,7 +30,8 @@ attributes:
 options:
   parts:
     description:
-      - What to write. V(coredns) and V(kube-proxy) are the addons, whose other changes by an administrator are lost thereby.
+      - What to write. V(coredns) and V(kube-proxy) are the addons. Edits of their objects are kept, except of images, of kube-proxy's
+        configuration and of fields that a kubeadm patch sets.
     type: list
     elements: str
     choices: [kubeadm-config, kubelet-config, kube-proxy, coredns]
@@ -59,16 +60,19 @@ restored:
 """
 
 import json
+from contextlib import nullcontext
 from pathlib import Path
 from typing import Any, Mapping, TypedDict
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster import daemon_rollout
+from ansible_collections.quorum.kubeadm.plugins.module_utils._edits import addon_edits
+from ansible_collections.quorum.kubeadm.plugins.module_utils._edits.kubeadm_objects import STEADY
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube import cluster_wait
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner, run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.config_files import SilentModule
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import ARGUMENTS, described, documents, own_version
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import ADDONS, ARGUMENTS, described, documents, own_version
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import KubeadmError, kubeadm
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError, KubernetesObject, Reference
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.reconfiguration import Failed
@@ -83,8 +87,6 @@ PHASES = {
 }
 IN_KUBE_SYSTEM = ("--namespace", "kube-system")
 DAEMON_SET = Reference("DaemonSet", "kube-system", KUBE_PROXY)
-# Seconds. kubeadm's kube-proxy has no readiness probe, so a pod that ends after a second would count as available, and the next node would follow.
-STEADY = 5
 
 
 class Outcome(TypedDict):
@@ -134,7 +136,8 @@ def roll_out(kubectl: Kubectl, restart: bool, old: list[KubernetesObject]) -> No
     restart: also where its DaemonSet is the same. old: its ConfigMap and its DaemonSet before this run wrote them, if it did.
     """
     down = daemon_rollout.nodes_down(kubectl.objects(*IN_KUBE_SYSTEM, "get", "pods", "--selector", "k8s-app=kube-proxy"), kubectl.objects("get", "nodes"))
-    kubectl("patch", *DAEMON_SET.arguments, "--type=merge", "--patch", json.dumps({"spec": {"minReadySeconds": STEADY}}))
+    if not any(one["spec"].get("minReadySeconds") for one in kubectl.objects("get", *DAEMON_SET.arguments)):
+        kubectl("patch", *DAEMON_SET.arguments, "--type=merge", "--patch", json.dumps({"spec": {"minReadySeconds": STEADY}}))
     if restart:
         kubectl("rollout", "restart", *DAEMON_SET.arguments)
     with daemon_rollout.passing_over(kubectl, DAEMON_SET, down):
@@ -152,29 +155,35 @@ def roll_out(kubectl: Kubectl, restart: bool, old: list[KubernetesObject]) -> No
     raise Failed(f"{why}\nThe old settings of kube-proxy are back, {came_of_it}", restored=not trouble)
 
 
+def write(part: str, version: str, params: Mapping[str, Any], runner: Runner, kubectl: Kubectl) -> None:
+    """Run kubeadm's phase for one part."""
+    given = (params["init_configuration"].get("patches") or {}).get("directory")
+    with addon_edits.keeping([part], given, runner, kubectl, ROOT) if part in ADDONS else nullcontext(given) as patches:
+        kubeadm(runner, ["init", "phase", *PHASES[part]], documents(described(params), version, patches))
+
+
 def upload(params: Mapping[str, Any], check_mode: bool, runner: Runner, kubectl: Kubectl) -> Outcome:
     """Write what is to be written."""
     parts = [part for part in PHASES if part in params["parts"]]
     if check_mode:
         stale = has_stale_pods(kubectl)
         return Outcome(changed=bool(parts) or stale, restarted=stale, diff=[{"prepared": f"{part} is written\n"} for part in parts])
+    resumed = addon_edits.put_back(kubectl, ROOT)
     before = kept(kubectl) if parts else {}
     old = kubectl.objects(*IN_KUBE_SYSTEM, "get", "configmaps/kube-proxy", "daemonsets/kube-proxy", "--ignore-not-found") if KUBE_PROXY in parts else []
-    node = described(params)
-    patches = (params["init_configuration"].get("patches") or {}).get("directory")
-    given = documents(node, own_version(runner), patches) if parts else []
+    version = own_version(runner) if parts else ""
     # First, since it may fail: the cluster then keeps all of its old documents.
     if KUBE_PROXY in parts:
-        kubeadm(runner, ["init", "phase", *PHASES[KUBE_PROXY]], given)
+        write(KUBE_PROXY, version, params, runner, kubectl)
     stale = has_stale_pods(kubectl)
     if stale or old:
         roll_out(kubectl, stale, old)
     for part in (one for one in parts if one != KUBE_PROXY):
-        kubeadm(runner, ["init", "phase", *PHASES[part]], given)
+        write(part, version, params, runner, kubectl)
     after = kept(kubectl) if parts else {}
     changed = [name for name, text in after.items() if text != before.get(name)]
     return Outcome(
-        changed=bool(changed) or stale,
+        changed=bool(changed) or stale or resumed,
         restarted=stale,
         diff=[{"before_header": name, "after_header": name, "before": before.get(name, ""), "after": after[name]} for name in changed],
     )

@@ -22,6 +22,7 @@ LAYERS = [
     "module_utils._kubeadm",
     "module_utils._software",
     "module_utils._kube",
+    "module_utils._edits",
     "module_utils._helm",
     "module_utils._etcd",
     "module_utils._cluster",

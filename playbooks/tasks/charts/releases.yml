@@ -9,6 +9,7 @@
     bundle: "{{ plan.charts.bundle }}"
     helm_version: "{{ plan.inputs.helm_version }}"
     helm_url: "{{ plan.inputs.helm_url }}"
+    discard_edits: "{{ plan.words.discard_settings | default(false, true) | bool }}"
     proxy:
       http_proxy: "{{ cluster_http_proxy | default('', true) }}"
       https_proxy: "{{ cluster_https_proxy | default(cluster_http_proxy, true) | default('', true) }}"

@@ -17,6 +17,7 @@
         patches: "{{ node.patches }}"
         control_plane: "{{ node.control_plane }}"
         etcd_only: "{{ node.runs_etcd and not node.control_plane }}"
+        addon_edits: "{{ preserved_before == 'upgrade' and node.control_plane }}"
       register: stored_files
 
 - name: Check that no setting is lost

@@ -12,3 +12,4 @@
     calico_image_registry: "{{ plan.inputs.calico_image_registry }}"
     calico_nodes: "{{ plan.present }}"
     calico_timeout: "{{ plan.inputs.pod_network_timeout }}"
+    calico_edits: "{{ 'overwrite' if plan.words.discard_settings | default(false, true) | bool else 'defer' if 'restore' in plan.words else 'keep' }}"

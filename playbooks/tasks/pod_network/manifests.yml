@@ -7,3 +7,4 @@
     manifests_workloads: "{{ plan.inputs.pod_network_workloads }}"
     manifests_nodes: "{{ plan.present }}"
     manifests_timeout: "{{ plan.inputs.pod_network_timeout }}"
+    manifests_edits: "{{ 'overwrite' if plan.words.discard_settings | default(false, true) | bool else 'defer' if 'restore' in plan.words else 'keep' }}"

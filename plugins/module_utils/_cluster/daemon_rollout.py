@@ -21,6 +21,8 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl impor
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.node_drain import is_ready
 
 PAUSE = 1.0
+# While maxUnavailable is raised, this annotation has its value from before, in JSON.
+BEFORE = "quorum.kubeadm/max-unavailable"
 
 
 def nodes_down(pods: Iterable[KubernetesObject], nodes: Iterable[KubernetesObject]) -> int:
@@ -29,21 +31,27 @@ def nodes_down(pods: Iterable[KubernetesObject], nodes: Iterable[KubernetesObjec
     return len(down & {pod.get("spec", {}).get("nodeName") for pod in pods if not is_ready(pod)})
 
 
-def _allow_unavailable(kubectl: Kubectl, target: Reference, pods: int) -> None:
-    kubectl("patch", *target.arguments, "--type=merge", "--patch", json.dumps({"spec": {"updateStrategy": {"rollingUpdate": {"maxUnavailable": pods}}}}))
+def _allow_unavailable(kubectl: Kubectl, target: Reference, pods: int | str, before: str | None) -> None:
+    patch = {"metadata": {"annotations": {BEFORE: before}}, "spec": {"updateStrategy": {"rollingUpdate": {"maxUnavailable": pods}}}}
+    kubectl("patch", *target.arguments, "--type=merge", "--patch", json.dumps(patch))
 
 
 @contextmanager
 def passing_over(kubectl: Kubectl, target: Reference, down: int) -> Iterator[None]:
-    """Let the rollout replace one pod at a time besides those that are down; afterwards maxUnavailable is 1 again, as kubeadm writes it."""
-    if down:
-        _allow_unavailable(kubectl, target, 1 + down)
+    """Let the rollout replace one pod at a time besides those that are down; afterwards maxUnavailable is what it was."""
+    (found,) = kubectl.objects("get", *target.arguments)
+    left = found["metadata"].get("annotations", {}).get(BEFORE)
+    before = json.loads(left) if left else found["spec"].get("updateStrategy", {}).get("rollingUpdate", {}).get("maxUnavailable", 1)
+    # 0 goes with maxSurge, beside which the API server accepts no other value.
+    raised = bool((down or left) and before)
+    if raised:
+        _allow_unavailable(kubectl, target, 1 + down, json.dumps(before))
     try:
         yield
     finally:
-        if down:
+        if raised:
             kubectl.deadline.renew()
-            _allow_unavailable(kubectl, target, 1)
+            _allow_unavailable(kubectl, target, before, None)
 
 
 def _is_done(daemon_set: KubernetesObject, down: int) -> bool:

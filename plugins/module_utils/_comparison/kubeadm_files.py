@@ -11,7 +11,11 @@ from tempfile import TemporaryDirectory
 from typing import Any, TypedDict
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner, run
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
+from ansible_collections.quorum.kubeadm.plugins.module_utils._edits import addon_edits
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import served_names
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import KubectlError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import (
     Described,
     Difference,
@@ -28,6 +32,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_ru
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import read_api_server
 
 ROOT = Path("/")
+API_SECONDS = 30
 
 
 class Answer(TypedDict):
@@ -67,6 +72,19 @@ def look(
     except KubeadmError as error:
         answer["problem"] = str(error)
     return answer
+
+
+def edits_for(params: Mapping[str, Any]) -> dict[str, Any]:
+    """Compare the add-ons in the cluster with what this control plane's kubeadm would write."""
+    with TemporaryDirectory() as patches:
+        for patch in params["patches"]:
+            Path(patches, Path(patch["path"]).name).write_text(patch["content"], encoding="utf-8")
+        try:
+            kubectl = local_kubectl(Deadline(API_SECONDS))
+            live = addon_edits.read(kubectl)
+            return addon_edits.report(live, addon_edits.find(live, Path(patches), run, kubectl, ROOT, earlier=True))
+        except (KubeadmError, KubectlError, NoControlPlane) as error:
+            return {"problem": str(error)}
 
 
 def answer_for(params: Mapping[str, Any]) -> Answer:

@@ -17,5 +17,6 @@ OPTIONS: dict[str, dict[str, Any]] = {
     "bundle": {"type": "str", "default": ""},
     "helm_version": {"type": "str", "default": VERSION},
     "helm_url": {"type": "str", "default": URL},
+    "discard_edits": {"type": "bool", "default": False},
     "proxy": {"type": "dict", "default": {}},
 }

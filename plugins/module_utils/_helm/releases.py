@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import base64
 import gzip
+import hashlib
 import json
 import re
 from collections.abc import Iterable, Iterator, Mapping
@@ -17,6 +18,8 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl impor
 
 # Labels of a release: `installed` or `adopted`, and the checksum of a chart from the controller.
 ORIGIN, DIGEST = "quorum.kubeadm/origin", "quorum.kubeadm/chart"
+# A checksum of the values that the collection gave. `helm upgrade` copies it to a revision with other values.
+VALUES = "quorum.kubeadm/values"
 REMOTE = "remote"
 SHOWN_VALUES = 5
 
@@ -111,6 +114,15 @@ def changed_values(before: Any, after: Any, path: str = "") -> Iterator[str]:
         yield path
 
 
+def values_digest(values: Mapping[str, Any]) -> str:
+    """Short, so that it cannot confirm a guessed secret."""
+    return hashlib.sha256(json.dumps(json.loads(json.dumps(values), parse_int=float), sort_keys=True).encode()).hexdigest()[:4]
+
+
+def has_edited_values(there: Revision) -> bool:
+    return there.labels.get(VALUES) not in (None, values_digest(there.values))
+
+
 def _check_step(wanted: Wanted, there: Revision) -> None:
     (major, minor), (new_major, new_minor) = (map(int, re.findall(r"\d+", version)[:2]) for version in (there.version, wanted.version))
     if major != new_major or abs(new_minor - minor) > wanted.step:
@@ -153,6 +165,7 @@ def decide(wanted: Wanted, there: Revision | None) -> tuple[str, str]:
     is_same = same_version(there.version, wanted.version)
     reasons = {
         "adopt it": ORIGIN not in there.labels,
+        "record the values that were set with `helm upgrade`": has_edited_values(there) and not paths,
         f"replace revision {there.number}, which is {there.status}": there.status != "deployed",
         f"change version {there.version} to {wanted.version}": not is_same,
         "apply the changed files of the chart": is_same and there.labels.get(DIGEST, wanted.digest) != wanted.digest,

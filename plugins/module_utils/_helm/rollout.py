@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-import json
 import re
 import tarfile
 import time
@@ -14,20 +13,22 @@ from collections.abc import Sequence
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._helm.client import Helm, longest
-from ansible_collections.quorum.kubeadm.plugins.module_utils._helm.releases import DIGEST, ORIGIN, Revision, Wanted, read_revisions, same_version
+from ansible_collections.quorum.kubeadm.plugins.module_utils._helm.releases import (
+    DIGEST,
+    ORIGIN,
+    VALUES,
+    Revision,
+    Wanted,
+    read_revisions,
+    same_version,
+    values_digest,
+)
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube import cluster_wait
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError, KubernetesObject, Reference, as_list
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError, Reference, as_list
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.manifests import objects_of
 
 WORKLOADS = ("DaemonSet", "Deployment", "StatefulSet")
 CRD = "CustomResourceDefinition"
-
-
-def objects_of(kubectl: Kubectl, manifest: str) -> list[KubernetesObject]:
-    """The objects of a manifest as they are written. An empty patch lets kubectl convert them without a server."""
-    if not re.search(r"(?m)^ *[^#\s-]", manifest):
-        return []
-    text = kubectl.within()("patch", "--local", "--filename=-", "--type=merge", "--patch={}", "--output=json", stdin=manifest)
-    return [json.loads(document) for document in re.split(r"(?m)^(?=\{)", text) if document.strip()]
 
 
 def own_crds(chart: str) -> str:
@@ -104,7 +105,8 @@ class Rollout:
             if cluster_wait.wait(self._kubectl.within(self._wanted.timeout), targets):
                 raise Refused(f"its rollout has made no progress for {self._wanted.timeout} seconds")
 
-    def apply(self, chart: str) -> None:
+    def apply(self, chart: str, overwrite: bool = False) -> None:
+        """`overwrite`: also fields that someone else has set."""
         before = self._settled()
         working = next((one for one in before if one.status == "deployed"), None)
         is_same = working and same_version(working.version, self._wanted.version) and working.labels.get(DIGEST, self._wanted.digest) == self._wanted.digest
@@ -114,6 +116,8 @@ class Rollout:
         was_deployed = bool(before) and (working is not None or len(before) < before[0].number)
         command, *options = ["upgrade", "--reset-values"] if was_deployed else ["install", "--replace", "--create-namespace"]
         labels = f"--labels={ORIGIN}={before[0].labels.get(ORIGIN, 'adopted') if before else 'installed'},{DIGEST}={self._wanted.digest}"
+        labels += f",{VALUES}={values_digest(self._wanted.values)}"
+        options += ["--server-side=true", "--force-conflicts"] if overwrite else []
         try:
             self._helm.on_release(command, self._wanted, chart, *options, f"--skip-crds={self._wanted.skip_crds}", labels, *self._wait)
             self._await_pod_network(is_new=working is None)

@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import json
 import re
 from typing import Any, Dict, Iterable, List, NamedTuple, Sequence
 
@@ -56,6 +57,14 @@ def flatten(documents: Iterable[Any], source: str = "the manifest") -> List[Kube
             raise ManifestError(f"{where} ({document.get('kind') or 'of no kind'}) lacks {' and '.join(missing)}")
         objects.append(document)
     return objects
+
+
+def objects_of(kubectl: Kubectl, manifest: str) -> list[KubernetesObject]:
+    """The objects of a manifest as they are written. An empty patch lets kubectl convert them without a server."""
+    if not re.search(r"(?m)^ *[^#\s-]", manifest):
+        return []
+    text = kubectl.within()("patch", "--local", "--filename=-", "--type=merge", "--patch={}", "--output=json", stdin=manifest)
+    return [json.loads(document) for document in re.split(r"(?m)^(?=\{)", text) if document.strip()]
 
 
 def workloads(documents: Iterable[KubernetesObject]) -> List[Dict[str, str]]:

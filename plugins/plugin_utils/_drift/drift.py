@@ -24,7 +24,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_re
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.installation import PAUSE_FLAG
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import aligned
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import as_address
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift import wording
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift import addon_settings, wording
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.wording import SERVED_NAME
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import kubeadm_patches
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.node_marks import CONTROL_PLANE_TAINT, is_passing
@@ -100,6 +100,7 @@ class Drift(NamedTuple):
     """Those of a procedure and of a subject together, in the inventory's order of hosts."""
     not_compared: dict[str, str]
     """Why hosts that belong to the cluster could not be compared, by host."""
+    addon_edits: addon_settings.Report = {}
 
     @property
     def rows(self) -> list[str]:
@@ -141,6 +142,7 @@ def compare(seen: Seen) -> Drift:
     return Drift(
         differences=sorted(found, key=lambda one: (PROCEDURES.index(one.procedure), one.subject)),
         not_compared={host: str(seen.files[host]["problem"]) for host in seen.members if host in seen.files and seen.files[host]["problem"]},
+        addon_edits=addon_settings.report_in(seen.files),
     )
 
 
@@ -151,8 +153,7 @@ def control_plane_version(answer: Mapping[str, Any]) -> str | None:
     """The version of the API server in its manifest, which is kubeadm's unless the manifest differs."""
     manifest = next((file["there"] for file in answer["files"] if file["path"] == f"{MANIFESTS}kube-apiserver.yaml"), None)
     tag = re.search(r"^\s+image: \S+:v(\d+\.\d+\.\d+)\S*$", manifest or "", re.MULTILINE)
-    version: str | None = tag.group(1) if tag else answer["kubeadm"]
-    return version
+    return tag.group(1) if tag else answer.get("kubeadm")
 
 
 def _versions(seen: Seen) -> Iterator[Difference]:

@@ -32,6 +32,10 @@ class Findings:
     """The content to add, by file of the inventory."""
     discardable: bool = False
     """Whether the user's consent removes a problem."""
+    kept: list[str] = field(default_factory=list)
+    """Edits in the cluster that the run keeps by itself."""
+    obstacles: list[str] = field(default_factory=list)
+    """Settings at which kubeadm would stop."""
 
     def add(self, host: str, problem: str, discardable: bool = True) -> None:
         """Note a problem of a host."""

@@ -20,8 +20,11 @@ class Verdict(NamedTuple):
     """The lines to print; none where the procedure may begin."""
     documents: dict[str, str]
     """The cluster's documents, `cluster` and `kubelet`, that an upgrade has to write first."""
+    kept: tuple[str, ...] = ()
+    """Edits in the cluster that the run keeps."""
 
 
+STOPS = "kubeadm would stop at CoreDNS; nothing on any host was changed."
 CHECKS = {name: row.losses for name, row in PROCEDURES.items() if row.losses}
 
 
@@ -29,9 +32,10 @@ def judge(procedure: str, seen: Seen) -> Verdict:
     """Check what one of CHECKS would lose."""
     findings = Findings()
     documents = CHECKS[procedure](seen, seen.plan["words"].get(DISCARD_SETTINGS) in YES, findings)
+    stops = [STOPS, *(f"- {one}" for one in findings.obstacles)] if findings.obstacles else []
     if not findings.problems:
-        return Verdict([], documents)
-    lines = ["This run would lose settings of the nodes; nothing on any host was changed.", *findings.rows]
+        return Verdict(stops, {} if stops else documents, tuple(findings.kept))
+    lines = [*stops, "This run would lose settings of the nodes; nothing on any host was changed.", *findings.rows]
     if findings.files:
         complete = "Each variable is complete, and replaces its present value."
         lines.append(f"To keep them, put these lines into the inventory and run the same command again. {complete}")

@@ -117,6 +117,7 @@ def shown(
     for release in found["releases"]:
         secret, problem = release["secret"], _masked(release["problem"], secrets)
         releases.append({**{key: value for key, value in release.items() if key != "secret"}, "problem": problem})
+        releases[-1]["edits"] = _masked(release.get("edits", []), secrets)
         problems += [f"{release['namespace']}/{release['name']}: {problem}"] if problem else []
         # A chart that cannot be rendered yet has no manifest.
         if secret.get("after") or release["action"] == "uninstall":

@@ -74,10 +74,10 @@ V1BETA4 = "kubeadm's v1beta4"
 
 # time.ParseDuration of Go.
 DURATION = Pattern(r"0|([0-9]+(\.[0-9]+)?(ns|us|µs|ms|s|m|h))+", 'write a duration in quotes, such as "30s" or "1h30m"')
-# The names of checks in cmd/kubeadm/app/preflight/checks.go, without those that end with a port or a path; kubeadm takes them in any case.
+# The names of checks in kubeadm's preflight/ and phases/upgrade/, without those that end with a port or a path; kubeadm takes them in any case.
 PREFLIGHT_CHECKS = (
     "all CRI ContainerRuntimeVersion Firewalld IsPrivilegedUser Hostname HTTPProxy HTTPProxyCIDR SystemVerification KubernetesVersion KubeletVersion Swap "
-    "ExternalEtcdVersion ImagePull NumCPU Mem Service-Kubelet CreateJob ControlPlaneNodesReady StaticPodManifest"
+    "ExternalEtcdVersion ImagePull NumCPU Mem Service-Kubelet CreateJob ControlPlaneNodesReady StaticPodManifest CoreDNSUnsupportedPlugins CoreDNSMigration"
 ).split()
 # The phases of `kubeadm init` and `kubeadm join`.
 PHASES = tables.in_any_minor(lambda release: release["phases"])

@@ -34,3 +34,6 @@ calico_kubeconfig: /etc/kubernetes/admin.conf
 
 # Seconds for applying the manifest, and for which the wait for Calico's workloads and the nodes may make no progress.
 calico_timeout: 300
+
+# What becomes of fields that someone else has set to another value; see the option `edits` of the module apply_manifests.
+calico_edits: overwrite

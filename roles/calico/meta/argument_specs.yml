@@ -57,6 +57,12 @@ argument_specs:
         description: Path of the kubeconfig on the target host.
         type: path
         default: /etc/kubernetes/admin.conf
+      calico_edits:
+        description: What becomes of fields that someone else has set to another value; see the option edits of the module apply_manifests.
+        type: str
+        choices: [overwrite, keep, defer]
+        default: overwrite
+        version_added: 0.14.0
       calico_timeout:
         description: Timeout in seconds for applying the manifest, and for a wait for Calico's workloads and the nodes that makes no progress.
         type: int

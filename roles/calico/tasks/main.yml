@@ -19,6 +19,7 @@
                                           kubernetes_version=calico_kubernetes_version) }}
     kubeconfig: "{{ calico_kubeconfig }}"
     timeout: "{{ calico_timeout }}"
+    edits: "{{ calico_edits }}"
   register: __calico_applied
 
 - name: Wait for Calico and the nodes

@@ -13,3 +13,6 @@ manifests_kubeconfig: /etc/kubernetes/admin.conf
 
 # Seconds for applying the manifests, and for which the wait for workloads and nodes may make no progress.
 manifests_timeout: 300
+
+# What becomes of fields that someone else has set to another value; see the option `edits` of the module apply_manifests.
+manifests_edits: overwrite

@@ -4,6 +4,7 @@
     definitions: "{{ lookup('quorum.kubeadm.manifest_documents', *manifests_sources) }}"
     kubeconfig: "{{ manifests_kubeconfig }}"
     timeout: "{{ manifests_timeout }}"
+    edits: "{{ manifests_edits }}"
   register: __manifests_applied
 
 - name: Wait for the workloads and the nodes

@@ -14,7 +14,7 @@ from typing import Any
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import MANIFESTS, STATIC_PODS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.settings_files import KUBESPRAY
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift import drift
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift import addon_settings, drift
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import Procedure
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Request
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.adopt import discovery, documents, endpoint, hand_edits, machines, software
@@ -81,6 +81,7 @@ def refine(facts: Facts, description: Description, seen: drift.Seen) -> None:
     for host, answer in seen.files.items():
         if answer["problem"]:
             description.note("unmanaged", "hand edits", f"are unknown, because kubeadm fails: {answer['problem']}", host)
+    hand_edits.describe_addons(addon_settings.report_in(seen.files), description)
     # What an only node has may be true of it alone, such as its providerID.
     if len(seen.files) > 1:
         _share(facts, description)

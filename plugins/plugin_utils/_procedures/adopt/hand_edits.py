@@ -11,11 +11,11 @@ from typing import Any
 
 import yaml
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_config import without_secrets
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_config import HIDDEN, without_secrets
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import FILE_FLAG
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import PKI
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.node_files import COMPONENTS, named_files, read_by_flags
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift import drift, kubeadm_settings
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift import addon_settings, drift, kubeadm_settings
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.inventory_lines import Findings
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.kubeadm_edits import KUBELET, SECTIONS, Edit, edits
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.kubeadm_settings import HostEdit
@@ -122,6 +122,20 @@ def describe(seen: drift.Seen, facts: Facts, description: Description) -> None:
     for host, texts in kept.items():
         for text in texts:
             description.note("described", "set on the node", text, host)
+
+
+def describe_addons(report: addon_settings.Report, description: Description) -> None:
+    """Name the edits of CoreDNS and kube-proxy, and write the patches for those that need one."""
+    objects = dict(report.get("objects", {}))
+    for name, one in objects.items():
+        if one["overridden"] and HIDDEN not in (text := yaml.safe_dump(one["patch"], sort_keys=False)):
+            description.patches[addon_settings.patch_name(name, description.patches)] = text
+            description.note("described", "add-on patch", f"{name} has {', '.join(one['overridden'])}")
+            objects[name] = {**one, "overridden": []}
+    for line in addon_settings.kept(report):
+        description.note("stays", "add-on edit", f"{line}; upgrade and reconfigure keep that")
+    for line in addon_settings.lost({**report, "objects": objects}):
+        description.note("unmanaged", "add-on edit", line)
 
 
 def named(facts: Facts, description: Description) -> dict[str, str]:

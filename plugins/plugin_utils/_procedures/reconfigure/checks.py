@@ -7,13 +7,15 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import ADDONS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift import kubeadm_settings
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.drift import Seen
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift import addon_settings, kubeadm_settings
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.drift import Seen, compare
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.inventory_lines import Findings
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model import upgrade
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.reconfigure.steps import reconfiguration
 
 
 def check_etcd_tag(situation: Situation) -> Iterator[Problem]:
@@ -31,6 +33,10 @@ def check_etcd_tag(situation: Situation) -> Iterator[Problem]:
 
 def losses(seen: Seen, discards: bool, findings: Findings) -> dict[str, str]:
     kubeadm_settings.refuse(seen.plan, [] if discards else kubeadm_settings.critical_losses(seen), findings)
+    report = addon_settings.report_in(seen.files)
+    written = [part for part in reconfiguration(compare(seen), seen.plan)["shared"] if part in ADDONS] if report else []
+    # The plan lists a change of an image.
+    addon_settings.check(seen.plan, report, written, discards, findings, images=False)
     return {}
 
 

@@ -5,9 +5,11 @@
 
 from __future__ import annotations
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift import containerd_settings, kubeadm_settings
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import ADDONS
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift import addon_settings, containerd_settings, kubeadm_settings
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.drift import Seen
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.inventory_lines import Findings
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade import corefile
 
 
 def losses(seen: Seen, discards: bool, findings: Findings) -> dict[str, str]:
@@ -16,4 +18,7 @@ def losses(seen: Seen, discards: bool, findings: Findings) -> dict[str, str]:
             containerd_settings.check(host, seen.plan, seen.found[host], discards, findings)
     if not discards:
         kubeadm_settings.check_compared(seen, findings)
+    report = addon_settings.report_in(seen.files)
+    addon_settings.check(seen.plan, report, list(ADDONS), discards, findings)
+    findings.obstacles += corefile.obstacles(seen, report)
     return kubeadm_settings.check_upgrade(seen, discards, findings)

@@ -9,6 +9,7 @@ from collections.abc import Iterable, Iterator
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.certificates import _certificates, _kubelets
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.charts import _charts
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.edits import _edits
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.endpoint import _backends, _balancer, _endpoint, _name, _proxies, _vip
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.etcd import _etcd, _room, _snapshots
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import BELOW, Check, Evidence, _judge
@@ -40,7 +41,7 @@ def verify(evidence: Evidence) -> list[Check]:
     judges = (
         *(_hosts, _nodes, _workers, _control_planes, _etcd, _room, _snapshots, _uploads, _proxies, _vip, _backends, _ports, _balancer, _name, _endpoint),
         *(_errors, _apis, _webhooks, _pods, _dual_stack, _left_behind),
-        *(_charts, _metrics, _tokens, _encryption, _drift, _daemons, _updates, _repository_keys, _kubelets, _certificates),
+        *(_charts, _metrics, _tokens, _encryption, _drift, _edits, _daemons, _updates, _repository_keys, _kubelets, _certificates),
     )
     return [check for judge in judges for check in judge(evidence)]
 

@@ -23,13 +23,18 @@ class Cluster:
 
     def __init__(self, available: int) -> None:
         self.available, self.allowed = available, [1]
+        self.daemon_set: dict[str, Any] = {"metadata": {}, "spec": {}}
+        self.asked: list[str] = []
         self.pod = next(pod for pod in objects("drain/pods.json") if pod["metadata"]["name"].startswith("kube-proxy"))
         self.pod["status"]["conditions"] = [{"type": "Ready", "status": "False"}]
 
     def run(self, argv: Sequence[str], _stdin: str | None, _seconds: float) -> Result:
         found: list[Any] = []
+        self.asked += argv
         if "patch" in argv and "maxUnavailable" in argv[-1]:
             self.allowed.append(json.loads(argv[-1])["spec"]["updateStrategy"]["rollingUpdate"]["maxUnavailable"])
+        elif "daemonset/kube-proxy" in argv:
+            found = [self.daemon_set]
         elif "nodes" in argv:
             found = [{"metadata": {"name": "w2"}, "status": {"conditions": [{"type": "Ready", "status": "Unknown"}]}}]
         elif "pods" in argv:
@@ -47,6 +52,16 @@ def test_the_rollout_passes_over_a_node_that_is_down() -> None:
     cluster = Cluster(available=5)
     cluster.roll_out()
     assert cluster.allowed == [1, 2, 1]
+
+
+@pytest.mark.parametrize(("now", "annotations"), [("10%", {}), (2, {"quorum.kubeadm/max-unavailable": '"10%"'})], ids=["first run", "after a kill"])
+def test_the_owners_pace_of_rollouts_stays(now: object, annotations: dict[str, str]) -> None:
+    cluster = Cluster(available=5)
+    spec = {"minReadySeconds": 30, "updateStrategy": {"rollingUpdate": {"maxUnavailable": now}}}
+    cluster.daemon_set = {"metadata": {"annotations": annotations}, "spec": spec}
+    cluster.roll_out()
+    assert list(map(str, cluster.allowed[1:])) == ["2", "10%"]
+    assert "minReadySeconds" not in "".join(cluster.asked)
 
 
 def test_a_pod_that_fails_on_another_node_still_stops_it() -> None:

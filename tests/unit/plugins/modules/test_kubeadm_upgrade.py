@@ -63,7 +63,8 @@ def control_plane(node: Node, monkeypatch: pytest.MonkeyPatch, elsewhere: list[b
 
 
 def upgrade(machine: Machine, check_mode: bool = False, **params: Any) -> kubeadm_upgrade.Outcome:
-    return kubeadm_upgrade.upgrade({**PARAMS, **params}, check_mode, machine, Kubectl("/nonexistent", Deadline(1)), machine.root)
+    without_addons = Kubectl("/nonexistent", Deadline(1), lambda *_call: Result(0, "", ""))
+    return kubeadm_upgrade.upgrade({**PARAMS, **params}, check_mode, machine, without_addons, machine.root)
 
 
 def test_a_control_plane_is_upgraded_once(machine: Machine) -> None:

@@ -24,6 +24,8 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl impor
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.reconfiguration import Change, Failed, Trial
 from ansible_collections.quorum.kubeadm.plugins.modules import kubeadm_reconfigure, kubeadm_upload, node_marks
 
+from ...machines import objects
+
 NODE = {
     "kind": "Node",
     "metadata": {"name": "w1", "labels": {"kubernetes.io/hostname": "w1", "example.org/old": "x", "example.org/kept": "y"}},
@@ -136,6 +138,7 @@ def pods(*started: str) -> list[dict[str, Any]]:
     return [{"kind": "Pod", "metadata": {"name": f"kube-proxy-{time}"}, "status": {"startTime": time}} for time in started]
 
 
+UNTOUCHED = next(one for one in objects("edits/untouched.json") if one["kind"] == "DaemonSet")
 PARAMETERS: dict[str, Any] = {
     "cluster_configuration": {"clusterName": "kubernetes", "kubernetesVersion": "v1.38.0"},
     "init_configuration": {"nodeRegistration": {"name": "cp1"}, "patches": {"directory": "/etc/kubernetes/quorum.kubeadm/patches"}},
@@ -172,7 +175,7 @@ def rollout(monkeypatch: pytest.MonkeyPatch, *reached: int | None) -> Iterator[o
 def test_a_kube_proxy_that_does_not_run_gets_its_old_settings(monkeypatch: pytest.MonkeyPatch, reached: tuple[int | None, ...], restored: bool) -> None:
     rollout(monkeypatch, *reached)
     daemon_set = {"kind": "DaemonSet", "metadata": {"name": "kube-proxy"}, "spec": {"template": {"spec": {}}}}
-    cluster = Cluster(**{"configmaps/kube-proxy": configmap("kube-proxy", "old"), "daemonsets/kube-proxy": daemon_set})
+    cluster = Cluster(**{"configmaps/kube-proxy": configmap("kube-proxy", "old"), "daemonsets/kube-proxy": daemon_set, "daemonset/kube-proxy": UNTOUCHED})
     with pytest.raises(Failed, match="The old settings of kube-proxy are back") as failed:
         kubeadm_upload.upload({**PARAMETERS, "parts": ["kubeadm-config", "kube-proxy"]}, False, cluster.run, cluster.kubectl())
     assert failed.value.restored is restored and "kubeadm init phase upload-config kubeadm" not in cluster.asked
@@ -183,9 +186,11 @@ def test_a_kube_proxy_that_does_not_run_gets_its_old_settings(monkeypatch: pytes
 def test_kube_proxy_is_restarted_where_it_is_older_than_its_configuration(monkeypatch: pytest.MonkeyPatch) -> None:
     waits = rollout(monkeypatch, None)
     cluster = Cluster(configmap=configmap("kube-proxy", "mode: nftables\n"), pods=pods("2026-11-28T16:00:01Z", "2026-11-28T15:59:59Z"))
+    cluster.objects["daemonset/kube-proxy"] = UNTOUCHED
     outcome = kubeadm_upload.upload({**PARAMETERS, "parts": []}, False, cluster.run, cluster.kubectl())
     assert (outcome["changed"], outcome["restarted"]) == (True, True)
-    assert cluster.asked[-2:] == ['patch daemonset/kube-proxy --type=merge --patch {"spec": {"minReadySeconds": 5}}', "rollout restart daemonset/kube-proxy"]
+    changes = [words for words in cluster.asked if not words.startswith("get ")]
+    assert changes == ['patch daemonset/kube-proxy --type=merge --patch {"spec": {"minReadySeconds": 5}}', "rollout restart daemonset/kube-proxy"]
     assert list(waits) == []
     cluster.objects["pods"] = pods("2026-11-28T16:00:01Z", "2026-11-28T16:00:02Z")
     assert not kubeadm_upload.upload({**PARAMETERS, "parts": []}, False, cluster.run, cluster.kubectl())["changed"]

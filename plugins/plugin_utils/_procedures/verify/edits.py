@@ -1,0 +1,22 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Name the owner's edits of add-ons and Helm releases. There is a line only if there are any."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift import addon_settings
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import BELOW, Check, Evidence
+
+NAME = "Edits in the cluster survive an upgrade"
+
+
+def _edits(evidence: Evidence) -> Iterator[Check]:
+    report, releases = evidence.drift.addon_edits, evidence.charts["releases"] if evidence.charts else []
+    lost = list(addon_settings.lost(report))
+    lost += [f"release {one['name']}: {edit}; write the same into its values" for one in releases for edit in one.get("edits", ())]
+    rows = [*lost, *(f"kept: {line}" for line in addon_settings.kept(report))]
+    if rows:
+        yield Check(NAME, True, "".join(f"{BELOW}{row}" for row in rows), warning=bool(lost))

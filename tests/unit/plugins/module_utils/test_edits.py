@@ -1,0 +1,154 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The owner's edits of objects. fixtures/edits has the add-ons of a cluster of 1.36 at each stage, up to an upgrade that kept nothing."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Sequence
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
+from ansible_collections.quorum.kubeadm.plugins.module_utils._edits import addon_edits, applied_edits, fields
+from ansible_collections.quorum.kubeadm.plugins.module_utils._edits.kubeadm_objects import DAEMON_SET, DEPLOYMENT, DNS_CONFIG, IMAGES, name_of, touched
+from ansible_collections.quorum.kubeadm.plugins.module_utils._helm import reconcile
+from ansible_collections.quorum.kubeadm.plugins.module_utils._helm.releases import VALUES, Revision, Wanted, values_digest
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError, as_list
+
+from ...machines import objects
+
+MEMORY = (*IMAGES[DEPLOYMENT][:-1], *fields.dotted("resources.limits.memory"))
+
+
+def stage(name: str) -> dict[str, Any]:
+    return {name_of(one): one for one in objects(f"edits/{name}.json")}
+
+
+def changed(document: Any, path: fields.FieldPath, value: Any, manager: str = "") -> Any:
+    """With a manager, that one owns this field and nobody any other."""
+    fields.put(document, [fields.Edit(path, value)])
+    tree: dict[str, Any] = {}
+    for step in reversed(path):
+        tree = {step: tree}
+    if manager:
+        document["metadata"]["managedFields"] = [{"manager": manager, "fieldsV1": tree}]
+    return document
+
+
+class Cluster:
+    """Answers with captured objects, and records patches."""
+
+    def __init__(self, name: str) -> None:
+        self.live, self.denies = stage(name), False
+        self.patches: dict[str, Any] = {}
+        self.kubectl = Kubectl("admin.conf", Deadline(1), self.ask)
+
+    def ask(self, argv: Sequence[str], stdin: str | None, _seconds: float) -> Result:
+        if "--local" in argv:
+            return Result(0, "\n".join(map(json.dumps, stage("rendered").values())), "")
+        if "--dry-run=server" in argv:
+            given = json.loads(stdin or "")
+            return Result(0, json.dumps(stage("untouched")[name_of(given.get("items", [given])[0])]), "")
+        if "patch" in argv:
+            self.patches[argv[4]] = json.loads(stdin or "")
+            return Result(int(self.denies), "", "denied")
+        return Result(0, as_list(list(self.live.values())), "")
+
+    @staticmethod
+    def kubeadm(argv: Sequence[str], stdin: str | None = None) -> Result:
+        return Result(0, "kind: List", "")
+
+    def report(self) -> dict[str, Any]:
+        return addon_edits.report(self.live, addon_edits.find(self.live, None, self.kubeadm, self.kubectl, Path("/nonexistent"), earlier=True))
+
+    def keeping(self, root: Path) -> Any:
+        return addon_edits.keeping(["coredns", "kube-proxy"], None, self.kubeadm, self.kubectl, root)
+
+
+@pytest.mark.parametrize("name", ["untouched", "restarted", "overwritten"])
+def test_a_restart_a_scale_and_an_upgrade_are_no_edits(name: str) -> None:
+    assert [value for one in Cluster(name).report()["objects"].values() for value in one.values() if value] == []
+
+
+def test_what_earlier_releases_left_on_kube_proxy_is_no_edit() -> None:
+    moved = (*fields.dotted("spec.template.metadata.annotations"), "f:quorum.kubeadm/endpoint-change")
+    for path, value in ((fields.dotted("spec.minReadySeconds"), 5), (fields.dotted("spec.updateStrategy.rollingUpdate.maxUnavailable"), 1), (moved, "a")):
+        assert touched(changed(stage("untouched")[DAEMON_SET], path, value, "kubectl-patch")) == []
+
+
+def test_edits_are_named_without_secrets() -> None:
+    report = Cluster("edited").report()
+    assert report["objects"][DEPLOYMENT]["kept"] == [
+        "containers[coredns].resources.requests.cpu (removed)",
+        "containers[coredns].resources.limits.memory: 512Mi",
+    ]
+    assert "env[TOKEN]" in str(report) and "not-to-be-shown" not in str(report)
+
+
+def test_an_addon_that_kubeadm_does_not_manage_has_no_edits() -> None:
+    cluster = Cluster("edited")
+    cluster.live[addon_edits.KUBEADM_CONFIG]["data"]["ClusterConfiguration"] = "dns:\n  disabled: true\n"
+    assert list(cluster.report()["objects"]) == [DAEMON_SET]
+
+
+def test_an_edit_does_not_hide_a_patch_of_the_inventory() -> None:
+    found = addon_edits.compare(stage("edited")[DEPLOYMENT], stage("rendered")[DEPLOYMENT], changed(stage("rendered")[DEPLOYMENT], MEMORY, "1Gi"))
+    assert found.patched == [fields.Edit(MEMORY, "512Mi")] and len(found.kept) == 1
+
+
+@pytest.mark.parametrize(("image", "is_named"), [("mirror:5000/coredns:v1.14.2", True), ("registry.k8s.io/coredns/coredns:v1.14.3", False)])
+def test_an_image_is_never_kept(image: str, is_named: bool) -> None:
+    cluster = Cluster("untouched")
+    changed(cluster.live[DEPLOYMENT], IMAGES[DEPLOYMENT], image, "kubectl-set")
+    found = cluster.report()["objects"][DEPLOYMENT]
+    assert (found["kept"], found["image"] == image) == ([], is_named)
+
+
+def test_a_run_that_was_killed_after_kubeadm_is_completed(tmp_path: Path) -> None:
+    cluster = Cluster("edited")
+    with pytest.raises(KeyboardInterrupt), cluster.keeping(tmp_path) as patches:
+        given = json.loads(Path(patches, "corednsdeployment~edits+json.json").read_text(encoding="utf-8"))
+        raise KeyboardInterrupt
+    assert given[1] == {"op": "replace", "path": "/spec/template/spec/containers/0/resources/limits/memory", "value": "512Mi"}
+    cluster.live, cluster.denies = stage("overwritten"), True
+    with pytest.raises(KubectlError, match="They are in .*edits.json"):
+        addon_edits.put_back(cluster.kubectl, tmp_path)
+    cluster.denies = False
+    changed(cluster.live[DEPLOYMENT], MEMORY, "1Gi", "kubectl-edit")
+    assert addon_edits.put_back(cluster.kubectl, tmp_path)
+    assert len(cluster.patches) == 5 and cluster.patches[DEPLOYMENT] == given[:1]
+    assert not addon_edits.put_back(cluster.kubectl, tmp_path)
+
+
+@pytest.mark.parametrize("migrated", [False, True])
+def test_a_corefile_is_put_back_unless_kubeadm_has_migrated_it(tmp_path: Path, migrated: bool) -> None:
+    cluster = Cluster("untouched")
+    changed(cluster.live[DNS_CONFIG], fields.dotted("data.Corefile"), "mine", "kubectl-edit")
+    with cluster.keeping(tmp_path):
+        cluster.live = stage("overwritten")
+        cluster.live[DNS_CONFIG]["data"].update({"Corefile-backup": "mine"} if migrated else {})
+    assert list(cluster.patches) == ([] if migrated else [DNS_CONFIG])
+
+
+def test_a_manifest_is_applied_without_the_edited_field() -> None:
+    (applied,), lines = applied_edits.without_edited(Cluster("edited").kubectl, [stage("rendered")[DEPLOYMENT]], "kubeadm")
+    assert fields.value_at(applied, MEMORY) is None and "memory: 512Mi" in lines[0]
+
+
+def test_a_new_version_does_not_get_an_old_role() -> None:
+    documents = [changed(stage("rendered")[DEPLOYMENT], IMAGES[DEPLOYMENT], "coredns:v2"), stage("rendered")["clusterrole/system:coredns"]]
+    with pytest.raises(applied_edits.MixedVersions, match="^ClusterRole system:coredns has rules$"):
+        applied_edits.without_edited(Cluster("edited").kubectl, documents, "kubeadm")
+
+
+@pytest.mark.parametrize(("name", "stored", "named"), [("untouched", 1.0, ""), ("edited", 1.0, "memory: 512Mi"), ("untouched", 3.0, "inventory in size")])
+def test_a_release_with_edits_is_refused(name: str, stored: float, named: str) -> None:
+    there = Revision(1, "deployed", "dns", "1.0.0", {"size": stored}, "kind: List", {VALUES: values_digest({"size": 1})}, 0)
+    release = reconcile.Release(Wanted("dns", "kube-system", values={"size": 2}), there)
+    reconcile.check_edits([release], Cluster(name).kubectl, discards=False)
+    assert named in release.problem if named else not release.problem

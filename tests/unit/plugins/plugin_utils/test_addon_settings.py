@@ -1,0 +1,84 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What the procedures make of edits of the add-ons, and of a Corefile. corefiles.json has the answers of kubeadm's migration library."""
+
+from __future__ import annotations
+
+import json
+from typing import Any
+
+import pytest
+import yaml
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._edits.addon_edits import directives
+from ansible_collections.quorum.kubeadm.plugins.module_utils._edits.kubeadm_objects import DEPLOYMENT
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.addon_settings import patch_name
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.preservation import Verdict, judge
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.adopt.facts import Description
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.adopt.hand_edits import describe_addons
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade import corefile
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.minors import MINORS
+
+from ...machines import FIXTURES
+from ..module_utils.test_edits import MEMORY, Cluster, changed
+from .test_kubeadm_settings import CONSENT, pasted, world
+
+BOTH = ["CoreDNSUnsupportedPlugins", "CoreDNSMigration"]
+
+
+def verdict(report: dict[str, Any], tag: str = "v1.14.2", ignored: Any = (), **of_plan: Any) -> Verdict:
+    upgrade = {"there": "1.36.5", "version": "1.37.2", "further": [], "nodes": {"cp1": {"mode": "apply"}}}
+    seen = world({}, {"group_vars/all": {"cluster_ignore_preflight_errors": list(ignored)}}, upgrade=upgrade, **of_plan)
+    files = {**seen.files, "cp1": {**seen.files["cp1"], "addon_edits": report}}
+    return judge("upgrade", seen._replace(files=files, cluster={**seen.cluster, "addons": {"coredns": f"coredns:{tag}"} if tag else {}}))
+
+
+def test_an_upgrade_names_what_it_keeps() -> None:
+    found = verdict(Cluster("edited").report())
+    assert found.refusal == [] and len(found.kept) == 5
+
+
+def test_a_patch_that_the_inventory_lacks_is_printed_and_adopted() -> None:
+    cluster, description = Cluster("untouched"), Description({})
+    changed(cluster.live[DEPLOYMENT], MEMORY, "1Gi")
+    patch = {"spec": {"template": {"spec": {"containers": [{"name": "coredns", "resources": {"limits": {"memory": "1Gi"}}}]}}}}
+    assert pasted(verdict(cluster.report()))[".patches/corednsdeployment_kept+strategic.yaml"] == patch
+    assert verdict(cluster.report(), words=CONSENT).refusal == []
+    describe_addons(cluster.report(), description)
+    assert list(map(yaml.safe_load, description.patches.values())) == [patch]
+
+
+def test_the_printed_patch_comes_last() -> None:
+    taken = ["corednsdeployment.yaml", "corednsdeploymentmine+json.yaml"]
+    assert patch_name(DEPLOYMENT, taken) > max(taken)
+
+
+def test_objects_that_could_not_be_read_are_not_taken_for_untouched() -> None:
+    assert "could not be compared" in verdict({"problem": "timeout"}).refusal[1]
+
+
+@pytest.mark.parametrize("case", json.loads((FIXTURES / "edits/corefiles.json").read_text(encoding="utf-8")))
+def test_a_corefile_is_read_as_kubeadm_reads_it(case: dict[str, Any]) -> None:
+    assert list(corefile.unsupported(directives(case["corefile"]))) == case["unsupported"]
+
+
+@pytest.mark.parametrize(
+    ("used", "tag", "is_edited", "ignored", "said"),
+    [
+        (["template"], "v1.14.2", False, ["Mem"], "cluster_ignore_preflight_errors: [Mem, CoreDNSUnsupportedPlugins]"),
+        (["template"], "v1.14.2", False, BOTH, ""),
+        (["template"], "v1.14.6", False, [], ""),
+        ([], "v1.15.0", True, BOTH, "cannot migrate CoreDNS 1.15.0 to 1.14.6"),
+        ([], "v1.14.9", False, [], ""),
+        (None, "", False, [], ", ".join(BOTH)),
+        (None, "", False, BOTH, ""),
+    ],
+)
+def test_what_would_stop_kubeadm_stops_the_plan(used: Any, tag: str, is_edited: bool, ignored: list[str], said: str) -> None:
+    refusal = verdict({"directives": used, "dns_image_edited": is_edited}, tag, ignored, words=CONSENT).refusal
+    assert said in refusal[1] if said else refusal == []
+
+
+def test_the_coredns_of_every_minor_is_known() -> None:
+    assert {corefile.release_of(f"1.{minor}.0") for minor in MINORS} <= set(corefile.RELEASES)
