@@ -11,7 +11,7 @@
     control_plane: "{{ __drift_node.control_plane }}"
     etcd_only: "{{ inventory_hostname in plan.etcd_hosts }}"
     shared: "{{ inventory_hostname == plan.primary }}"
-    addon_edits: "{{ inventory_hostname == plan.primary and found.node.api_ready | default(false) | bool }}"
+    addon_edits: "{{ inventory_hostname == plan.primary }}"
   vars:
     # Not `node`: a variable that an importing playbook has registered would take precedence.
     __drift_node: "{{ plan.nodes[inventory_hostname] | default(plan.etcd_hosts[inventory_hostname]) }}"

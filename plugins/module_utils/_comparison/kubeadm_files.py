@@ -76,6 +76,8 @@ def look(
 
 def edits_for(params: Mapping[str, Any]) -> dict[str, Any]:
     """Compare the add-ons in the cluster with what this control plane's kubeadm would write."""
+    if names(ROOT) is None:
+        return {"problem": "the API server does not answer"}
     with TemporaryDirectory() as patches:
         for patch in params["patches"]:
             Path(patches, Path(patch["path"]).name).write_text(patch["content"], encoding="utf-8")
