@@ -129,6 +129,7 @@ def report(live: Objects, found: Mapping[str, Edited]) -> dict[str, Any]:
                 "kept": [str(edit) for edit in one.kept],
                 "overridden": [str(edit) for edit in one.patched if _differs(edit, one.wanted)],
                 "patch": kubeadm_config.without_secrets(fields.strategic_patch(one.patched)),
+                "scheduling": [str(edit) for edit in one.kept if edit.path[:4] in known.SCHEDULING],
                 "image": one.image,
             }
             for name, one in found.items()
@@ -162,6 +163,14 @@ def _still_lost(edits: Iterable[Edit], live: KubernetesObject) -> list[Edit]:
     return [edit for edit in edits if edit.path not in again and edit != migrated]
 
 
+def _replace_waiting_pods(kubectl: Kubectl, account: str) -> None:
+    """A pod gets the imagePullSecrets of its ServiceAccount only when it is created."""
+    pods = kubectl.within().objects("get", "pods", "--namespace=kube-system", f"--field-selector=spec.serviceAccountName={account}")
+    names = [pod["metadata"]["name"] for pod in pods if pod["status"]["phase"] == "Pending" and not pod["spec"].get("imagePullSecrets")]
+    if names:
+        kubectl.within()("delete", "pods", *names, "--namespace=kube-system", "--ignore-not-found", "--wait=false")
+
+
 def put_back(kubectl: Kubectl, root: Path) -> bool:
     """Make the recorded edits again, also those of a run that was killed. Return whether there was a record."""
     record = root / RECORD
@@ -178,6 +187,8 @@ def put_back(kubectl: Kubectl, root: Path) -> bool:
             except KubectlError as error:
                 advice = f"They are in {record}. Run again, or make them yourself and delete that file."
                 raise KubectlError(f"The edits of {name} could not be put back after kubeadm: {error}\n{advice}") from None
+        if any(edit.path == fields.dotted("imagePullSecrets") for edit in edits):
+            _replace_waiting_pods(kubectl, name.partition("/")[2])
     shutil.rmtree(record.parent)
     return True
 

@@ -90,9 +90,11 @@ def without_edited(kubectl: Kubectl, documents: Sequence[KubernetesObject], mana
     applied = copy.deepcopy(list(documents))
     found = list(existing(kubectl, applied, manager, lambda other: other != manager))
     if any(_changes_version(one, manager) for one in found):
-        bound = [one._replace(edits=[edit for edit in one.edits if edit.path[-1] in VERSIONED]) for one in found]
+        bound = [one._replace(edits=[edit for edit in one.edits if edit.path[-1] in VERSIONED]) for one in found if ours(one.live, manager)]
         if any(one.edits for one in bound):
             raise MixedVersions("; ".join(str(one) for one in bound if one.edits))
+        # In objects that someone else has installed, these fields are those of the old version.
+        found = [one._replace(edits=[edit for edit in one.edits if edit.path[-1] not in VERSIONED]) for one in found]
     for one in found:
         fields.put(one.wanted, [Edit(path, None) for edit in one.edits for path in _written(edit.path)])
     return applied, [str(one) for one in found if one.edits]

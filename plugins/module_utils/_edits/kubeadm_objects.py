@@ -28,6 +28,7 @@ STEADY = 5
 
 _POD = dotted("spec.template.spec")
 _DNS, _PROXY = ((*_POD, "f:containers", item(name=name)) for name in OBJECTS)
+SCHEDULING = [(*_POD, f"f:{name}") for name in ("nodeSelector", "affinity", "tolerations")]
 IMAGES = {DEPLOYMENT: (*_DNS, "f:image"), DAEMON_SET: (*_PROXY, "f:image")}
 
 

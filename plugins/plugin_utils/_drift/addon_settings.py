@@ -10,11 +10,14 @@ import re
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._edits.kubeadm_objects import DEPLOYMENT, OBJECTS, PATCH_TARGETS, split_image
+from ansible_collections.quorum.kubeadm.plugins.module_utils._edits.kubeadm_objects import DAEMON_SET, DEPLOYMENT, OBJECTS, PATCH_TARGETS, split_image
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import abridged
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.inventory_lines import Findings, Template
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.upgrade import minor
 
 SHOWN = 8
+# The first minor whose kubeadm takes patches for kube-proxy.
+PROXY_PATCHES_SINCE = 37
 CLUSTER = "kube-system"
 Report = Mapping[str, Any]
 
@@ -62,6 +65,12 @@ def check(plan: Mapping[str, Any], report: Report, addons: list[str], discards: 
     directory = plan["inputs"]["kubeadm_patches"]
     taken = {os.path.basename(patch["path"]) for patch in plan["nodes"][plan["primary"]]["patches"]}
     for name, one in _objects(report, addons):
+        if name == DAEMON_SET and one["scheduling"] and minor(plan["nodes"][plan["primary"]]["version"]) < PROXY_PATCHES_SINCE:
+            findings.add(
+                CLUSTER,
+                f"{name} has {', '.join(one['scheduling'])}, and this kubeadm would start it on every node for a moment, where its rules would stay; "
+                "write proxy: {disabled: true} into cluster_kubeadm_config and run reconfigure first, which leaves kube-proxy to you",
+            )
         if one["overridden"]:
             if not directory:
                 findings.variables()["cluster_kubeadm_patches"] = Template("{{ inventory_dir }}/.patches")

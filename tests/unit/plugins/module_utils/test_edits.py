@@ -46,9 +46,14 @@ class Cluster:
     def __init__(self, name: str) -> None:
         self.live, self.denies = stage(name), False
         self.patches: dict[str, Any] = {}
+        self.pods: list[Any] = []
+        self.deleted: list[str] = []
         self.kubectl = Kubectl("admin.conf", Deadline(1), self.ask)
 
     def ask(self, argv: Sequence[str], stdin: str | None, _seconds: float) -> Result:
+        if "pods" in argv:
+            self.deleted += [word for word in argv[5:] if "delete" in argv and not word.startswith("--")]
+            return Result(0, as_list(self.pods), "")
         if "--local" in argv:
             return Result(0, "\n".join(map(json.dumps, stage("rendered").values())), "")
         if "--dry-run=server" in argv:
@@ -135,6 +140,15 @@ def test_a_corefile_is_put_back_unless_kubeadm_has_migrated_it(tmp_path: Path, m
     assert list(cluster.patches) == ([] if migrated else [DNS_CONFIG])
 
 
+def test_pods_that_wait_without_the_pull_secret_are_replaced(tmp_path: Path) -> None:
+    cluster = Cluster("edited")
+    pods = (("early", "Pending", []), ("late", "Pending", [{"name": "mirror"}]), ("serving", "Running", []))
+    with cluster.keeping(tmp_path):
+        cluster.live = stage("overwritten")
+        cluster.pods = [{"metadata": {"name": name}, "status": {"phase": phase}, "spec": {"imagePullSecrets": secrets}} for name, phase, secrets in pods]
+    assert cluster.deleted == ["early"]
+
+
 def test_a_manifest_is_applied_without_the_edited_field() -> None:
     (applied,), lines = applied_edits.without_edited(Cluster("edited").kubectl, [stage("rendered")[DEPLOYMENT]], "kubeadm")
     assert fields.value_at(applied, MEMORY) is None and "memory: 512Mi" in lines[0]
@@ -142,8 +156,12 @@ def test_a_manifest_is_applied_without_the_edited_field() -> None:
 
 def test_a_new_version_does_not_get_an_old_role() -> None:
     documents = [changed(stage("rendered")[DEPLOYMENT], IMAGES[DEPLOYMENT], "coredns:v2"), stage("rendered")["clusterrole/system:coredns"]]
+    cluster = Cluster("edited")
+    # Until the collection has applied an object, its rules are those of whatever version was installed.
+    assert applied_edits.without_edited(cluster.kubectl, documents, "kubeadm")[0][1] == documents[1]
+    cluster.live["clusterrole/system:coredns"]["metadata"]["managedFields"].append({"manager": "kubeadm", "operation": "Apply"})
     with pytest.raises(applied_edits.MixedVersions, match="^ClusterRole system:coredns has rules$"):
-        applied_edits.without_edited(Cluster("edited").kubectl, documents, "kubeadm")
+        applied_edits.without_edited(cluster.kubectl, documents, "kubeadm")
 
 
 @pytest.mark.parametrize(("name", "stored", "named"), [("untouched", 1.0, ""), ("edited", 1.0, "memory: 512Mi"), ("untouched", 3.0, "inventory in size")])

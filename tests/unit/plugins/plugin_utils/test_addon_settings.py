@@ -12,8 +12,10 @@ import pytest
 import yaml
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._edits.addon_edits import directives
-from ansible_collections.quorum.kubeadm.plugins.module_utils._edits.kubeadm_objects import DEPLOYMENT
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.addon_settings import patch_name
+from ansible_collections.quorum.kubeadm.plugins.module_utils._edits.fields import dotted
+from ansible_collections.quorum.kubeadm.plugins.module_utils._edits.kubeadm_objects import DAEMON_SET, DEPLOYMENT
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.addon_settings import check, patch_name
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.inventory_lines import Findings
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.preservation import Verdict, judge
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.adopt.facts import Description
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.adopt.hand_edits import describe_addons
@@ -47,6 +49,18 @@ def test_a_patch_that_the_inventory_lacks_is_printed_and_adopted() -> None:
     assert verdict(cluster.report(), words=CONSENT).refusal == []
     describe_addons(cluster.report(), description)
     assert list(map(yaml.safe_load, description.patches.values())) == [patch]
+
+
+@pytest.mark.parametrize(("version", "is_refused"), [("1.36.5", True), ("1.37.2", False)])
+def test_a_kube_proxy_that_is_kept_off_nodes_never_starts_there(version: str, is_refused: bool) -> None:
+    cluster, findings = Cluster("untouched"), Findings()
+    changed(cluster.live[DAEMON_SET], dotted("spec.template.spec.nodeSelector"), {"non-calico": "true"}, "kubectl-patch")
+    plan = world({}).plan
+    plan["nodes"][plan["primary"]]["version"] = version
+    check(plan, cluster.report(), ["kube-proxy"], False, findings)
+    assert ["proxy: {disabled: true}" in row for row in findings.rows] == [True] * is_refused
+    advised = world({}, {"group_vars/all": {"cluster_kubeadm_config": {"proxy": {"disabled": True}}}})
+    assert advised.plan["kubeadm"]["cluster_configuration"]["proxy"] == {"disabled": True}
 
 
 def test_the_printed_patch_comes_last() -> None:
