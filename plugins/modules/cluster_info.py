@@ -40,7 +40,7 @@ options:
     default: false
     version_added: 0.14.0
   timeout:
-    description: Seconds for each request. Lists are read in pages of 500 objects, so the size of the cluster does not matter.
+    description: Seconds for each request. Lists are read in pages, so the size of the cluster does not matter.
     default: 15
 """
 
@@ -210,6 +210,8 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl impor
 
 # Seconds for a page of pods, at least.
 PODS_TIMEOUT = 120
+# Each page costs the start of a kubectl.
+PODS_PAGE = 1500
 # Kept for importers.
 ROOT = cluster_reading.ROOT
 NODES = cluster_reading.NODES
@@ -219,7 +221,7 @@ calico_pools = cluster_reading.calico_pools
 
 def drain_facts(kubectl: Kubectl, obstacles_only: bool = False) -> DrainFacts:
     """Read what would stop the drain of a node."""
-    pods = kubectl.pages("/api/v1/pods", "status.phase!=Succeeded,status.phase!=Failed")
+    pods = kubectl.pages("/api/v1/pods", "status.phase!=Succeeded,status.phase!=Failed", PODS_PAGE)
     return read_drain_facts(all_nodes(kubectl), pods, kubectl.pages(BUDGETS), obstacles_only)
 
 
@@ -239,7 +241,8 @@ def main() -> None:
     try:
         answer["cluster"] = cluster(local_kubectl(Deadline(module.params["timeout"])))
         if module.params["drain_facts"]:
-            answer["cluster"]["drain_facts"] = drain_facts(local_kubectl(Deadline(max(PODS_TIMEOUT, module.params["timeout"]))), module.params["obstacles_only"])
+            patient = local_kubectl(Deadline(max(PODS_TIMEOUT, module.params["timeout"])))
+            answer["cluster"]["drain_facts"] = drain_facts(patient, module.params["obstacles_only"])
         if module.params["local_volumes"]:
             answer["cluster"]["local_volumes"] = read_local_volumes(local_kubectl(Deadline(module.params["timeout"])), answer["cluster"]["nodes"])
     except (KubectlError, NoControlPlane, OSError) as error:

@@ -152,11 +152,12 @@ class Kubectl:
         """The objects kubectl prints, one or many or none."""
         return parse_objects(self(*arguments, "--output=json", f"--request-timeout={ANSWER}s", stdin=stdin, passing=passing))
 
-    def pages(self, path: str, field_selector: str = "") -> Iterator[KubernetesObject]:
+    def pages(self, path: str, field_selector: str = "", size: int = PAGE) -> Iterator[KubernetesObject]:
         """The objects of a collection of any size. Each page has the whole length of the deadline, and only one is in memory."""
-        query = {"limit": str(PAGE), **({"fieldSelector": field_selector} if field_selector else {})}
+        query = {"limit": str(size), **({"fieldSelector": field_selector} if field_selector else {})}
         while True:
-            page = json.loads(self.within()("get", "--raw", f"{path}?{urlencode(query)}", f"--request-timeout={PAGE_ANSWER}s"))
+            # The API server is local or near, so compression would only cost time.
+            page = json.loads(self.within()("get", "--raw", f"{path}?{urlencode(query)}", f"--request-timeout={PAGE_ANSWER}s", "--disable-compression"))
             # A list of a built-in kind says once what all its items are.
             yield from ({"kind": page["kind"][: -len("List")], **item} for item in page["items"] or [])
             query["continue"] = page.get("metadata", {}).get("continue") or ""
