@@ -9,8 +9,9 @@ bugfixes:
   - >-
     rotate_encryption_key - **the old key could be removed while objects still needed it**, such as a Secret whose namespace had been removed by force, before
     Kubernetes 1.37. An API server that restarts then does not become ready. **If you have ever rotated a key or turned encryption off, check before the next
-    restart:** ``kubectl get secrets --all-namespaces`` must succeed, and ``rotate_encryption_key --check`` names the affected objects of a cluster that still
-    encrypts. Keep old keys and archives until then; "Objects whose key is gone" in docs/configuration/encryption.md has the repair. A key or provider is now
+    restart:** ``rotate_encryption_key --check`` names the affected objects, or, if encryption is off by now,
+    ``ansible cp1 --become -m quorum.kubeadm.stored_encryption``. A list of Secrets proves nothing, since it can come from the API server's cache.
+    Keep old keys and archives until then; "Objects whose key is gone" in docs/configuration/encryption.md has the repair. A key or provider is now
     removed only if etcd's own data show that nothing is stored with it, also by ``reconfigure`` and ``upgrade``.
   - rotate_encryption_key - it said that all snapshots contain the old key. Only archives do; keep the key as long as earlier scheduled snapshots.
   - >-
@@ -25,3 +26,4 @@ bugfixes:
     ``kubeadm init`` is reset, etcd's data and the keys are kept in ``/var/lib/quorum.kubeadm/replaced``.
   - snapshot - no longer deletes the archives of another cluster of the same name, nor the new archive if others have a later date.
   - remove_node, reset - the paths of ``cluster_files`` are deleted only on control planes, where they were written.
+  - snapshot - archives lacked your own EncryptionConfiguration if the API server mounts it at another path than the host has it.

@@ -11,7 +11,7 @@ version_added: 0.14.0
 author: Quorum contributors (@quorum)
 description:
   - Internal to this collection's playbooks and roles.
-positional: _input, files, own_files
+positional: _input, files, own_files, sources
 options:
   _input:
     description: How the control plane encrypts now, as M(quorum.kubeadm.node_info) returns it.
@@ -23,9 +23,15 @@ options:
     elements: dict
     required: true
   own_files:
-    description: The providers in each EncryptionConfiguration that the run writes, by its path.
-    type: dict
-    required: true
+    description: The entries of C(cluster_files), if the run writes them.
+    type: list
+    elements: dict
+    default: []
+  sources:
+    description: Pairs of each C(source) among them and its decrypted content.
+    type: list
+    elements: list
+    default: []
 """
 
 EXAMPLES = r"""
@@ -34,7 +40,7 @@ EXAMPLES = r"""
     layout: "{{ changed.layout | default(omit) }}"
     file: "{{ changed.file | default(omit) }}"
   vars:
-    changed: "{{ found.node.encryption | quorum.kubeadm.changed_encryption(kubeadm_files.files, plan.encryption.own_files) }}"
+    changed: "{{ found.node.encryption | quorum.kubeadm.changed_encryption(kubeadm_files.files) }}"
   when: changed | length > 0
 """
 
@@ -47,16 +53,36 @@ _value:
 from collections.abc import Callable, Iterable, Mapping
 from typing import Any
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import FILE, FILE_FLAG, EncryptionAtRest, Layout
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import API_SERVER_MANIFEST, flag
+import yaml
+from ansible.errors import AnsibleFilterError
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import FILE, EncryptionAtRest, Layout, file_on_host, layout, layout_in
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import API_SERVER_MANIFEST
 
 
-def changed_encryption(there: EncryptionAtRest, files: Iterable[Mapping[str, str]], own_files: Mapping[str, Layout]) -> dict[str, Any]:
-    path = next((flag(file["wanted"], FILE_FLAG) for file in files if file["path"] == f"/{API_SERVER_MANIFEST}"), there["flag"])
-    if path and path in own_files:
-        return {} if own_files[path] == there.get("own_layout") else {"layout": own_files[path]}
+def _layout(path: str, text: str) -> Layout:
+    try:
+        # Only PyYAML resolves merge keys.
+        found = layout_in(text) or layout(yaml.safe_load(text))
+    except (yaml.YAMLError, KeyError, TypeError, AttributeError):
+        found = {}
+    # Outside the handler: a parser's message quotes the keys.
+    if not found:
+        raise AnsibleFilterError(f"cluster_files: {path} is not a valid EncryptionConfiguration, so its keys cannot be checked against etcd; correct it")
+    return found
+
+
+def changed_encryption(
+    there: EncryptionAtRest, files: Iterable[Mapping[str, str]], own_files: Iterable[Mapping[str, str]] = (), sources: Iterable[tuple[str, str]] = ()
+) -> dict[str, Any]:
+    present = there.get("host_path", there["flag"])
+    path = next((file_on_host(file["wanted"]) for file in files if file["path"] == f"/{API_SERVER_MANIFEST}"), present)
+    for file in own_files:
+        if file["path"] == path:
+            wanted = _layout(file["path"], str(file["content"] if "content" in file else dict(sources)[file["source"]]))
+            return {} if wanted == there.get("own_layout") else {"layout": wanted}
     # Only rotate_encryption_key takes a key out of the collection's file.
-    if path in (there["flag"], FILE):
+    if path in (present, FILE):
         return {}
     return {"file": path} if path else {"layout": {}}
 

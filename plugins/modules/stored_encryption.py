@@ -70,6 +70,9 @@ def check(params: Mapping[str, Any], warn: Callable[[str], None], root: Path = P
         found = stored_objects.examine(*stored_objects.read_objects(root), before, after)
     except (EtcdError, OSError) as error:
         raise Refused(f"no key was removed, since etcd does not show which ones its objects need: {error}. Check etcd's health, and run again") from None
+    if there["flag"] and not before:
+        # Its present file is not understood, and may well have these keys.
+        found = found._replace(needed={**found.needed, **found.unreadable}, unreadable={})
     if found.unknown:
         warn(f"etcd has objects of other resources that are encrypted with {_named(found.unknown)}. This API server cannot read them. {RECOVERY}")
     if found.unreadable:

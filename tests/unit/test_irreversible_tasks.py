@@ -14,13 +14,13 @@ import yaml
 TASKS = Path(__file__).parents[2] / "playbooks/tasks"
 GUARD = "quorum.kubeadm.stored_encryption"
 WITHOUT_FLAG = {"files": [{"path": "/etc/kubernetes/manifests/kube-apiserver.yaml", "wanted": "command: [kube-apiserver]"}]}
-ENCRYPTS = {"node": {"encryption": {"flag": "/etc/own.yaml"}}}
+ENCRYPTS = {"node": {"state": "control_plane", "encryption": {"flag": "/etc/own.yaml"}}}
 
 
-def run(directory, tasks, groups):
+def run(directory, tasks, groups, *words):
     (directory / "play.yml").write_text(json.dumps([{"hosts": "all", "connection": "local", "gather_facts": False, "tasks": tasks}]))
     (directory / "hosts.yml").write_text(json.dumps({group: {"hosts": hosts} for group, hosts in groups.items()}))
-    done = subprocess.run(["ansible-playbook", "-i", "hosts.yml", "play.yml"], cwd=directory, input="", capture_output=True, text=True, check=False)
+    done = subprocess.run(["ansible-playbook", "-i", "hosts.yml", "play.yml", *words], cwd=directory, input="", capture_output=True, text=True, check=False)
     assert done.returncode == 0 and "ok=" in done.stdout, done.stdout + done.stderr
 
 
@@ -29,8 +29,8 @@ def test_etcd_is_asked_before_the_encryption_flag_is_dropped(tmp_path):
     for procedure, file in {"upgrade": "drift/preserve.yml", "reconfigure": "reconfigure/one_step.yml"}.items():
         (task,) = [task for play in yaml.safe_load((TASKS / file).read_text()) for task in play.get("tasks", []) if GUARD in task]
         tasks.append({"set_fact": task.pop(GUARD), **task, "register": "asked"})
-        tasks.append({"assert": {"that": f"asked.ansible_facts | default(none) == ({{'layout': {{}}}} if '{procedure}' in guarded else none)"}})
-    plain = {"preserved_before": "upgrade", "preserved": {"documents": {}}, "plan": {"encryption": {"own_files": {}}}, "guarded": []}
+        tasks.append({"assert": {"that": f"asked.ansible_facts | default(none) == ({{'layout': expected}} if '{procedure}' in guarded else none)"}})
+    plain = {"preserved_before": "upgrade", "preserved": {"documents": {}}, "expected": {}, "guarded": []}
     drops = {**plain, "found": ENCRYPTS, "stored_files": WITHOUT_FLAG, "kubeadm_files": WITHOUT_FLAG, "guarded": ["upgrade", "reconfigure"]}
     hosts = {
         "proxy": plain,
@@ -38,7 +38,13 @@ def test_etcd_is_asked_before_the_encryption_flag_is_dropped(tmp_path):
         "unchanged": {**drops, "stored_files": {"files": []}, "kubeadm_files": {"files": []}, "guarded": []},
         "uploaded_first": {**drops, "preserved": {"documents": {"cluster": "value: /etc/own.yaml"}}, "guarded": ["reconfigure"]},
     }
-    run(tmp_path, tasks, {"all": hosts})
+    (tmp_path / "password").write_text("test")
+    (tmp_path / "own.yaml").write_text("{kind: EncryptionConfiguration, resources: [{resources: [secrets], providers: [identity: {}]}]}")
+    subprocess.run(["ansible-vault", "encrypt", "--vault-id=password", "own.yaml"], cwd=tmp_path, input=b"", capture_output=True, check=True)
+    files = [{"path": "/etc/other", "content": ""}, {"path": "/etc/own.yaml", "source": "own.yaml"}]
+    expected = {"secrets": [{"kind": "identity", "name": "", "mark": ""}]}
+    hosts["vaulted"] = {**hosts["unchanged"], "cluster_files": files, "expected": expected, "guarded": ["reconfigure"]}
+    run(tmp_path, tasks, {"all": hosts}, "--vault-id=password")
 
 
 def test_cluster_files_are_deleted_only_where_they_were_written(tmp_path):

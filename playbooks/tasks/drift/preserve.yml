@@ -50,7 +50,7 @@
         layout: "{{ __encryption.layout | default(omit) }}"
         file: "{{ __encryption.file | default(omit) }}"
       vars:
-        __encryption: "{{ found.node.encryption | quorum.kubeadm.changed_encryption(stored_files.files, {}) }}"
+        __encryption: "{{ found.node.encryption | quorum.kubeadm.changed_encryption(stored_files.files) }}"
       # With discard_settings, kubeadm drops a flag that was set by hand, unless the upgrade first writes it into kubeadm-config.
       when:
         - preserved_before == 'upgrade' and stored_files.files is defined and __encryption | length > 0

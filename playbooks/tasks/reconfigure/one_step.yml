@@ -32,8 +32,12 @@
         layout: "{{ __encryption.layout | default(omit) }}"
         file: "{{ __encryption.file | default(omit) }}"
       vars:
-        __encryption: "{{ found.node.encryption | quorum.kubeadm.changed_encryption(kubeadm_files.files, plan.encryption.own_files) }}"
-      when: kubeadm_files.files is defined and __encryption | length > 0
+        # Past the plan, which neither holds a secret nor decrypts a file.
+        __own_files: "{{ cluster_files | default([], true) }}"
+        __sources: "{{ __own_files | selectattr('source', 'defined') | map(attribute='source') | list }}"
+        __texts: "{{ query('ansible.builtin.file', *__sources) }}"
+        __encryption: "{{ found.node.encryption | quorum.kubeadm.changed_encryption(kubeadm_files.files, __own_files, __sources | zip(__texts)) }}"
+      when: kubeadm_files.files is defined and found.node.state == 'control_plane' and __encryption | length > 0
 
 - name: Start the procedure
   ansible.builtin.import_playbook: ../../begin.yml

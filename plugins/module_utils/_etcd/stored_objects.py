@@ -12,7 +12,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files im
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import external
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import EtcdError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.key_values import Reader
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import IDENTITY, KMS, PLAIN, Layout, Provider
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import IDENTITY, KMS, PLAIN, Layout, Provider, readers
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import FILE_FLAGS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import API_SERVER_MANIFEST, flag
 
@@ -27,7 +27,27 @@ RENAMED = {
 }
 # The API server's own records, which are no resources: not even `*.*` encrypts them.
 INTERNAL = ("masterleases", "peerserverleases", "ranges")
-CORE = "configmaps events limitranges namespaces persistentvolumeclaims persistentvolumes pods podtemplates resourcequotas secrets serviceaccounts"
+# The keys of built-in resources lack the group. One that is missing here counts as a member of every group, which can only refuse too much.
+BUILT_IN = {
+    "": "configmaps events limitranges namespaces persistentvolumeclaims persistentvolumes pods podtemplates resourcequotas secrets serviceaccounts",
+    ".admissionregistration.k8s.io": "mutatingadmissionpolicies mutatingadmissionpolicybindings mutatingwebhookconfigurations "
+    "validatingadmissionpolicies validatingadmissionpolicybindings validatingwebhookconfigurations",
+    ".apps": "controllerrevisions daemonsets deployments replicasets statefulsets",
+    ".autoscaling": "horizontalpodautoscalers",
+    ".batch": "cronjobs jobs",
+    ".certificates.k8s.io": "certificatesigningrequests clustertrustbundles podcertificaterequests",
+    ".coordination.k8s.io": "leasecandidates leases",
+    ".discovery.k8s.io": "endpointslices",
+    ".flowcontrol.apiserver.k8s.io": "flowschemas prioritylevelconfigurations",
+    ".networking.k8s.io": "ingressclasses ipaddresses networkpolicies servicecidrs",
+    ".node.k8s.io": "runtimeclasses",
+    ".policy": "poddisruptionbudgets",
+    ".rbac.authorization.k8s.io": "clusterrolebindings clusterroles rolebindings roles",
+    ".resource.k8s.io": "deviceclasses devicetaintrules resourceclaims resourceclaimtemplates resourceslices",
+    ".scheduling.k8s.io": "priorityclasses",
+    ".storage.k8s.io": "csidrivers csinodes csistoragecapacities storageclasses volumeattachments volumeattributesclasses",
+}
+RESOURCES = {**RENAMED, **{name: name + group for group, names in BUILT_IN.items() for name in names.split()}}
 
 
 class Findings(NamedTuple):
@@ -63,21 +83,15 @@ def _stored_with(value: bytes) -> str:
 
 
 def _resources(path: str, value: bytes, groups: Iterable[str]) -> list[str]:
-    """The resources that a key may belong to. The keys of most built-in resources lack the group, which only a plain value shows."""
+    """The resources that a key may belong to. A plain value begins with its group."""
     first, second, *_rest = f"{path}/".split("/")
     if first in INTERNAL:
         return []
-    if known := RENAMED.get(first) or RENAMED.get(f"{first}/{second}"):
+    if known := RESOURCES.get(first) or RESOURCES.get(f"{first}/{second}"):
         return [known]
     if "." in first:
         return [f"{second}.{first}"]
-    if first in CORE.split():
-        return [first]
     return [f"{first}.{group}" for group in groups if group == "*" or value.startswith(ENCRYPTED) or f"{group}/".encode() in value[:100]]
-
-
-def _providers(resource: str, layout: Layout) -> list[Provider] | None:
-    return next((layout[name] for name in (resource, f"*.{resource.partition('.')[2]}", "*.*") if name in layout), None)
 
 
 def examine(prefix: str, objects: Iterable[tuple[str, bytes]], before: Layout, after: Layout) -> Findings:
@@ -91,11 +105,11 @@ def examine(prefix: str, objects: Iterable[tuple[str, bytes]], before: Layout, a
         is_cluster = is_cluster or key == f"{prefix}/namespaces/kube-system"
         resources = _resources(key[len(prefix) + 1 :], value, groups)
         # By the providers themselves, not their names: a key may keep its name and get another secret.
-        now, then = ([one for name in resources for one in _providers(name, layout) or [PLAIN] if _reads(one, value)] for layout in (before, after))
-        if any(one not in then for one in now) or (not now and any(_reads(one, value) for one in dropped)):
+        now, then = ([(name, one) for name in resources for one in readers(name, layout) or [PLAIN] if _reads(one, value)] for layout in (before, after))
+        if any(pair not in then for pair in now) or (not now and any(_reads(one, value) for one in dropped)):
             found.needed.setdefault(_stored_with(value), []).append(key)
         elif not then and value.startswith(ENCRYPTED):
-            is_ours = not before or any(_providers(name, before) for name in resources)
+            is_ours = not before or any(readers(name, before) for name in resources)
             (found.unreadable if is_ours else found.unknown).setdefault(_stored_with(value), []).append(key)
     if not is_cluster:
         raise EtcdError(f"the {count} keys below {prefix}/ do not include the namespace kube-system")

@@ -48,6 +48,8 @@ PLAIN = Provider(kind=IDENTITY, name="", mark="")
 class _OwnersFile(TypedDict, total=False):
     own_layout: Layout
     """What is in the file that the flag names, if that is the owner's and can be understood."""
+    host_path: str
+    """Where that file is on the host, if the API server mounts it at another path."""
 
 
 class EncryptionAtRest(_OwnersFile):
@@ -91,7 +93,9 @@ def _providers(kind: str, settings: Mapping[str, Any]) -> List[Provider]:
 
 
 def layout_in(text: str) -> Layout:
-    """Return the providers in a file of YAML or JSON; none if it is no EncryptionConfiguration."""
+    """Return the providers in a file of YAML or JSON; none if it is no EncryptionConfiguration, or has merge keys, which the parser leaves as they are."""
+    if "<<:" in text:
+        return {}
     try:
         (configuration,) = filter(None, map(yaml_parser.as_data, yaml_parser.parse(text)))
         return layout(configuration) if configuration["kind"] == "EncryptionConfiguration" else {}
@@ -99,17 +103,40 @@ def layout_in(text: str) -> Layout:
         return {}
 
 
+def readers(resource: str, described: Layout) -> List[Provider]:
+    """Return the providers of a resource, by its name or by a wildcard; `*.` is the core group."""
+    return next((described[name] for name in (resource, f"*.{resource.partition('.')[2]}", "*.*") if name in described), [])
+
+
+def file_on_host(manifest: str) -> Optional[str]:
+    """Return where the host has the file that an API server's flag names: a volume may be mounted at another path."""
+    named = flag(manifest, FILE_FLAG)
+    if not named:
+        return None
+    try:
+        spec = yaml_parser.as_data(yaml_parser.parse(manifest)[0])["spec"]
+        mounts = [one for one in spec["containers"][0]["volumeMounts"] if Path(named).is_relative_to(one["mountPath"])]
+        mount = max(mounts, key=lambda one: len(one["mountPath"]))
+        volume = {one["name"]: one for one in spec["volumes"]}[mount["name"]]
+        return str(Path(volume["hostPath"]["path"], mount.get("subPath", ""), Path(named).relative_to(mount["mountPath"])))
+    except (ValueError, LookupError, TypeError):
+        return named
+
+
 def read(root: Path) -> EncryptionAtRest:
     """Return what this node has."""
     manifest, file = root / API_SERVER_MANIFEST, root / FILE.lstrip("/")
-    named = flag(manifest.read_text(encoding="utf-8"), FILE_FLAG) if manifest.exists() else None
+    text = manifest.read_text(encoding="utf-8") if manifest.exists() else ""
+    named, on_host = flag(text, FILE_FLAG), file_on_host(text)
     try:
         found = layout(json.loads(file.read_text(encoding="utf-8"))) if file.exists() else None
     except (ValueError, KeyError, TypeError, AttributeError):
         # Somebody else has written it. No provider is one that anybody knows.
         found = {}
     encryption = EncryptionAtRest(flag=named, layout=found)
-    owners = root / (named or "").lstrip("/")
+    if on_host and on_host != named:
+        encryption["host_path"] = on_host
+    owners = root / (on_host or "").lstrip("/")
     if named != FILE and owners.is_file():
         encryption["own_layout"] = layout_in(owners.read_text(encoding="utf-8", errors="replace"))
     return encryption

@@ -9,7 +9,8 @@ from pathlib import Path
 from typing import Mapping
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state import kept_files
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import API_SERVER_MANIFEST, PKI, flag, located
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import file_on_host
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import API_SERVER_MANIFEST, PKI, located
 
 # What `kubeadm init phase upload-certs` hands to control planes that join (cmd/kubeadm/app/phases/copycerts/copycerts.go).
 SHARED = tuple(f"{PKI}/{name}" for name in ("ca.crt", "ca.key", "sa.key", "sa.pub", "front-proxy-ca.crt", "front-proxy-ca.key", "etcd/ca.crt", "etcd/ca.key"))
@@ -18,7 +19,7 @@ SHARED = tuple(f"{PKI}/{name}" for name in ("ca.crt", "ca.key", "sa.key", "sa.pu
 def encryption_file(root: Path) -> str | None:
     """Return the path of the file with the keys by which the API server encrypts what it writes to etcd; None without encryption at rest."""
     manifest = root / API_SERVER_MANIFEST
-    path = flag(manifest.read_text(encoding="utf-8"), "encryption-provider-config") if manifest.exists() else None
+    path = file_on_host(manifest.read_text(encoding="utf-8")) if manifest.exists() else None
     return path.lstrip("/") if path else None
 
 

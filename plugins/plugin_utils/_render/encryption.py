@@ -6,16 +6,14 @@
 All of it is without secrets: keys are known by name and mark. `files` adds the secrets, and is the only function here that has them.
 
 An API server cannot read what another one has written by a provider that it does not have. So a change has four steps, and each of them is complete on all
-control planes before the next one begins: all can read by the new provider; all write by it; all objects are written anew; the old provider goes, if etcd
-has nothing that needs it. A run that was killed anywhere is followed by one that begins with the first step, and finds most of it done.
+control planes before the next one begins: all can read by the new provider; all write by it; all objects are written anew; the old provider goes. A run that
+was killed anywhere is followed by one that begins with the first step, and finds most of it done.
 """
 
 from __future__ import annotations
 
-import contextlib
 import json
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from pathlib import Path
 from typing import Any, TypedDict
 
 import yaml
@@ -29,7 +27,6 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_a
     Provider,
     Secrets,
     layout,
-    layout_in,
     mark,
 )
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
@@ -53,8 +50,6 @@ class PlannedEncryption(TypedDict):
     """Nothing else is left; empty where encryption is not described."""
     unused: list[str]
     """The files of control planes that no API server is to read any more."""
-    own_files: dict[str, Layout]
-    """The EncryptionConfigurations among cluster_files, by path."""
 
 
 def is_described(inputs: ClusterInputs) -> bool:
@@ -141,16 +136,6 @@ def first_file(host: Host, situation: Situation) -> Layout:
     return old or {resource: [PLAIN] for resource in wanted}
 
 
-def own_files(situation: Situation) -> Iterator[tuple[str, Layout]]:
-    """The EncryptionConfigurations among cluster_files, each with its path on the nodes."""
-    for file in situation.inputs.files:
-        # check_files names a source that cannot be read.
-        with contextlib.suppress(OSError, UnicodeDecodeError):
-            described = layout_in(file["content"] if "content" in file else Path(file["source"]).expanduser().read_text(encoding="utf-8"))
-            if described:
-                yield file["path"], described
-
-
 def planned(situation: Situation) -> PlannedEncryption:
     """The steps from what there is to what is described."""
     wanted, members = described(situation.inputs), there(situation)
@@ -168,7 +153,6 @@ def planned(situation: Situation) -> PlannedEncryption:
         retired=[resource for resource in every if resource not in wanted],
         described=wanted,
         unused=[FILE] if members and not wanted else [],
-        own_files=dict(own_files(situation)),
     )
 
 

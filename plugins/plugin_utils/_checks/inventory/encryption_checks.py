@@ -5,7 +5,9 @@
 
 from __future__ import annotations
 
+import contextlib
 from collections.abc import Iterator
+from pathlib import Path
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import (
     FILE,
@@ -17,7 +19,9 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_a
     Layout,
     Provider,
     decoded,
+    layout_in,
     mark,
+    readers,
 )
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
@@ -107,22 +111,27 @@ def check_own_file(situation: Situation) -> Iterator[Problem]:
             )
 
 
-def _readers(resource: str, described: Layout) -> list[Provider]:
-    """The providers of a resource, by its name or by a wildcard; `*.` is the core group."""
-    return next((described[name] for name in (resource, f"*.{resource.partition('.')[2]}", "*.*") if name in described), [])
+def _described_files(situation: Situation) -> Iterator[tuple[str, Layout]]:
+    """The EncryptionConfigurations among cluster_files, each with its path on the nodes."""
+    for file in situation.inputs.files:
+        # check_files names a source that cannot be read.
+        with contextlib.suppress(OSError, UnicodeDecodeError):
+            described = layout_in(file["content"] if "content" in file else Path(file["source"]).expanduser().read_text(encoding="utf-8"))
+            if described:
+                yield file["path"], described
 
 
 def check_own_keys(situation: Situation) -> Iterator[Problem]:
     """An EncryptionConfiguration in cluster_files without the key that API servers encrypt with: the key was rotated on the nodes alone."""
     if situation.request.restoration or not (situation.request.procedure.applies_settings or situation.joining_as(control_plane=True)):
         return
-    for path, described in encryption.own_files(situation):
+    for path, described in _described_files(situation):
         lost = {
             (providers[0]["name"], host)
             for host, found in _in_use(situation).items()
-            if found["flag"] == path
+            if found.get("host_path", found["flag"]) == path
             for resource, providers in found.get("own_layout", {}).items()
-            if providers and providers[0]["kind"] != IDENTITY and providers[0] not in _readers(resource, described)
+            if providers and providers[0]["kind"] != IDENTITY and providers[0] not in readers(resource, described)
         }
         if lost:
             names, hosts = (listed(sorted(set(column))) for column in zip(*lost))

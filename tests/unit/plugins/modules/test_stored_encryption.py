@@ -8,9 +8,11 @@ from __future__ import annotations
 import json
 
 import pytest
+from ansible.errors import AnsibleFilterError
 from ansible_collections.quorum.kubeadm.plugins.filter.changed_encryption import changed_encryption
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import key_values, stored_objects
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state import encryption_at_rest, shared_keys
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import FILE, PLAIN
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import API_SERVER_MANIFEST
 from ansible_collections.quorum.kubeadm.plugins.modules import stored_encryption
@@ -21,6 +23,8 @@ OLD, NEW = ({"kind": "secretbox", "name": name, "mark": name} for name in ("key"
 KMS = {"kind": "kms", "name": "secrets@/run/kms.sock", "mark": ""}
 BY_OLD, BY_NEW, DEPLOYMENT = b"k8s:enc:secretbox:v1:key:\xff:x", b"k8s:enc:secretbox:v1:key2:\xff", b"k8s\0\n\x15\n\x07apps/v1\x12\nDeployment"
 BOTH = [NEW, OLD, PLAIN]
+SAME = {"path": "/own", "content": "{kind: EncryptionConfiguration, resources: [{resources: [secrets], providers: [identity: {}]}]}"}
+MERGED = {"path": "/own", "content": "{kind: EncryptionConfiguration, resources: [{resources: [pods], <<: {providers: [identity: {}]}}]}"}
 
 
 @pytest.mark.parametrize(
@@ -45,6 +49,9 @@ BOTH = [NEW, OLD, PLAIN]
         ("deployments/a/b", DEPLOYMENT, {}, {"*.apps": [NEW]}, "needed"),
         ("deployments/a/b", DEPLOYMENT, {}, {"*.batch": [NEW]}, None),
         ("ranges/servicenodeports", b"k8s\0", {"*.*": BOTH}, {"namespaces": [PLAIN], "*.*": [NEW]}, None),
+        ("jobs/a/b", BY_OLD, {"*.apps": BOTH, "*.batch": BOTH}, {"*.apps": BOTH}, "needed"),
+        ("deployments/a/b", BY_OLD, {"*.apps": BOTH, "*.batch": BOTH}, {"*.apps": BOTH}, None),
+        ("unheard-of/a", BY_OLD, {"*.apps": BOTH, "*.batch": BOTH}, {"*.apps": BOTH}, "needed"),
         ("unheard-of/a", BY_OLD, {"*.": BOTH}, {"*.": [NEW, PLAIN]}, "needed"),
     ],
 )
@@ -80,13 +87,24 @@ def test_every_etcd_of_the_api_server_is_read_and_an_empty_one_proves_nothing(tm
         (None, FILE, {}, {}),
         (FILE, FILE, {}, {}),
         (FILE, None, {}, {"layout": {}}),
-        ("/own", None, {"/own": {"secrets": BOTH}}, {"layout": {}}),
-        ("/own", "/own", {"/own": {"secrets": BOTH}}, {}),
-        ("/own", "/own", {"/own": {"secrets": [NEW]}}, {"layout": {"secrets": [NEW]}}),
+        ("/own", None, [SAME], {"layout": {}}),
+        ("/own", "/own", [SAME], {}),
+        ("/own", "/own", [MERGED], {"layout": {"pods": [PLAIN]}}),
+        (None, "/own", [MERGED], {"layout": {"pods": [PLAIN]}}),
         ("/own", "/other", {}, {"file": "/other"}),
     ],
 )
 def test_etcd_is_asked_when_the_providers_change(now, then, own_files, options):
     wanted = manifest(f"encryption-provider-config={then}") if then else manifest()
     files = [] if now == then else [{"path": f"/{API_SERVER_MANIFEST}", "wanted": wanted}]
-    assert changed_encryption({"flag": now, "own_layout": {"secrets": BOTH}}, files, own_files) == options
+    assert changed_encryption({"flag": now, "own_layout": {"secrets": [PLAIN]}}, files, own_files) == options
+
+
+def test_a_file_is_found_wherever_it_is_mounted_and_must_be_understood(tmp_path):
+    container = {"command": ["--encryption-provider-config=/keys/own"], "volumeMounts": [{"name": "keys", "mountPath": "/keys/"}]}
+    pod = json.dumps({"spec": {"containers": [container], "volumes": [{"name": "keys", "hostPath": {"path": "/"}}]}})
+    there = encryption_at_rest.read(lay_out(tmp_path, {API_SERVER_MANIFEST: pod, "own": SAME["content"]}))
+    assert (changed_encryption(there, [], [SAME]), changed_encryption(there, [], [MERGED])) == ({}, {"layout": {"pods": [PLAIN]}})
+    assert shared_keys.read(tmp_path) == {"/own": SAME["content"]}
+    with pytest.raises(AnsibleFilterError, match="/own is not a valid EncryptionConfiguration"):
+        changed_encryption(there, [], [{"path": "/own", "content": "{secret"}])
