@@ -156,7 +156,7 @@ dns_nodes:
   elements: str
   version_added: 0.6.0
 network_policies:
-  description: If a connection has failed, the NetworkPolicies that select the pods, each with its C(name) and C(types).
+  description: If a connection has failed, the NetworkPolicies that restrict the pods, each with its C(name) and C(types).
   returned: success
   type: list
   elements: dict

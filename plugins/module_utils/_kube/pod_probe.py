@@ -263,11 +263,18 @@ def _test(kubectl: Kubectl, place: Place, settings: Settings, found: Dict[str, A
         else:
             found["services"].append({"node": target.source.node, "family": names[target.address], **outcome})
     if any(error for _target, error in tried) and not found["error"]:
-        found["network_policies"] = [
-            {"name": one["metadata"]["name"], "types": one["spec"]["policyTypes"]}
-            for one in kubectl.within().objects("get", "networkpolicies.networking.k8s.io", f"--namespace={place.namespace}")
-            if selects(one["spec"].get("podSelector", {}), place.metadata("")["labels"])
-        ]
+        policies = kubectl.within().objects("get", "networkpolicies.networking.k8s.io", f"--namespace={place.namespace}")
+        found["network_policies"] = restrictions(policies, place.metadata("")["labels"])
+
+
+def restrictions(policies: Iterable[KubernetesObject], labels: Dict[str, str]) -> List[Dict[str, Any]]:
+    """The NetworkPolicies that may block pods with these labels, and in which directions. Policies add up, so one rule can open a direction for all."""
+    specs = {one["metadata"]["name"]: one["spec"] for one in policies if selects(one["spec"].get("podSelector", {}), labels)}
+    rules = [(direction, rule) for spec in specs.values() for direction in spec["policyTypes"] for rule in spec.get(direction.lower(), [])]
+    # Connections to the pods come only from their own namespace.
+    opened = {direction for direction, rule in rules if not rule or ("ports" not in rule and {"podSelector": {}} in rule.get("from", []))}
+    closed = {name: [direction for direction in spec["policyTypes"] if direction not in opened] for name, spec in specs.items()}
+    return [{"name": name, "types": types} for name, types in closed.items() if types]
 
 
 def _started(kubectl: Kubectl, place: Place, deadline: Deadline) -> List[Pod]:

@@ -67,7 +67,8 @@ def _connections(name: str, probe: Result, tried: Sequence[tuple[str, Result]], 
         return Check(name, None, f"could not run{_rows(denied, ADVICE)}" if denied else ABOVE)
     failed = _together((which, one["error"]) for which, one in ran if not one["ok"])
     policies = [one["name"] for one in probe.get("network_policies", ()) if to_probe or "Egress" in one["types"]]
-    if failed and policies:
+    # A policy treats all these pods alike.
+    if policies and not any(one["ok"] for _which, one in ran):
         cause = f"could not run freely, because the NetworkPolicy {_listed(policies)} in the namespace {probe['namespace']} applies to the pods"
         return Check(name, None, cause + _rows(*failed, ADVICE))
     rest = f"; {len(tried) - len(ran)} more could not be tried" if len(tried) > len(ran) else ""

@@ -124,6 +124,16 @@ def test_only_network_policies_that_select_the_pods_are_named(script):
     assert script.probe()["network_policies"] == [{"name": "all", "types": ["Egress"]}]
 
 
+@pytest.mark.parametrize(
+    ("ingress", "types"),
+    [([{}], ["Egress"]), ([{"from": [{"podSelector": {}}]}], ["Egress"]), ([{"ports": [{"port": 80}]}], ["Ingress", "Egress"])],
+)
+def test_a_direction_that_any_policy_opens_is_not_restricted(ingress, types):
+    specs = {"closed": {"policyTypes": ["Ingress", "Egress"]}, "open": {"policyTypes": ["Ingress"], "ingress": ingress}}
+    found = pod_probe.restrictions([{"metadata": {"name": name}, "spec": spec} for name, spec in specs.items()], {})
+    assert found[0] == {"name": "closed", "types": types} and len(found) == len(types)
+
+
 def test_pods_of_a_killed_probe_are_deleted_but_not_their_namespace(script):
     old = {"name": "quorum-verify-old", "namespace": "mine", "creationTimestamp": "2020-01-01T00:00:00Z"}
     script.answers["get namespaces,"] = listed({"metadata": old})

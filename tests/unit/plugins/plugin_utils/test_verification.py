@@ -702,3 +702,11 @@ def test_a_line_does_not_vouch_for_a_host_that_was_not_seen():
     assert details[NAMES[4]] == "cp1, cp2, each API server is ready; not checked: cp3"
     assert details[NAMES[8]].endswith("; cp3 could not be queried")
     assert details[NAMES[17]] == "no drift; not checked: cp3"
+
+
+def test_a_network_policy_does_not_excuse_what_works_on_other_nodes():
+    world = healthy()
+    world.pods.update(namespace="default", network_policies=[{"name": "closed", "types": ["Ingress", "Egress"]}])
+    for part in ("connections", "dns"):
+        world.pods[part][0].update(ok=False, error="TIMEOUT")
+    assert [check.name for check in world.verdict() if check.passed is False] == [NAMES[13], NAMES[15]]
