@@ -32,6 +32,11 @@ api_services:
   returned: success
   type: list
   elements: dict
+exempted:
+  description: The webhook configurations and policies that still have the match condition of M(quorum.kubeadm.recovery_exemptions).
+  returned: success
+  type: list
+  elements: str
 webhooks:
   description: >-
     Each webhook, with its C(name), the C(kind) and name of its C(configuration), whether it C(fails_closed), its C(service), and a C(state): V(ready),
@@ -47,6 +52,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import KubectlError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.probe_namespace import read_api_services
+from ansible_collections.quorum.kubeadm.plugins.module_utils._recovery.exemptions import set_condition
 
 
 def main() -> None:
@@ -54,7 +60,8 @@ def main() -> None:
     module = AnsibleModule(argument_spec={"timeout": {"type": "float", "default": 60}}, supports_check_mode=True)
     try:
         kubectl = local_kubectl(Deadline(module.params["timeout"]))
-        module.exit_json(changed=False, api_services=read_api_services(kubectl), webhooks=read_states(kubectl.within()))
+        exempted = set_condition(kubectl, "", check_mode=True).changed
+        module.exit_json(changed=False, api_services=read_api_services(kubectl), webhooks=read_states(kubectl.within()), exempted=exempted)
     except (KubectlError, NoControlPlane) as error:
         module.fail_json(msg=str(error))
 

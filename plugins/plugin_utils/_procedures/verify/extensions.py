@@ -34,6 +34,12 @@ def _apis(evidence: Evidence) -> Iterator[Check]:
     yield _judge(APIS, problems + effect, fine, unchecked="" if every else "the API server lists no APIService")
 
 
+def _exemptions(evidence: Evidence) -> Iterator[Check]:
+    if exempted := (evidence.extensions or {}).get("exempted"):
+        advice = "run it again; if it has nothing left to do, `ansible-playbook quorum.kubeadm.renew_certificates` ends the exemption"
+        yield Check("Admission rules apply to all requests", False, f"an unfinished restore or renewal is still exempt from {_listed(exempted)}: {advice}")
+
+
 def _why_down(webhook: Mapping[str, Any], evidence: Evidence) -> str:
     if webhook["state"] in STATES:
         return f"the Service {webhook['service']} {STATES[webhook['state']]}"

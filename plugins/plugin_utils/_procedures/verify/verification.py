@@ -13,7 +13,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.endpoint import _backends, _balancer, _endpoint, _name, _proxies, _vip
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.etcd import _etcd, _room, _snapshots
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import BELOW, Check, Evidence, _judge
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.extensions import _apis, _webhooks
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.extensions import _apis, _exemptions, _webhooks
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.monitoring import _metrics, _uploads
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.nodes import (
     _control_planes,
@@ -40,7 +40,7 @@ def verify(evidence: Evidence) -> list[Check]:
         return [Check("There is a cluster", False, "no host belongs to a cluster: run `ansible-playbook quorum.kubeadm.site`")]
     judges = (
         *(_hosts, _nodes, _workers, _control_planes, _etcd, _room, _snapshots, _uploads, _proxies, _vip, _backends, _ports, _balancer, _name, _endpoint),
-        *(_errors, _apis, _webhooks, _pods, _dual_stack, _left_behind),
+        *(_errors, _apis, _webhooks, _exemptions, _pods, _dual_stack, _left_behind),
         *(_charts, _metrics, _tokens, _encryption, _drift, _edits, _daemons, _updates, _repository_keys, _kubelets, _certificates),
     )
     return [check for judge in judges for check in judge(evidence)]

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import json
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 import yaml
@@ -16,6 +17,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._recovery import exemptions, finalizers
 from ansible_collections.quorum.kubeadm.plugins.modules import recovery_exemptions
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.extensions import _exemptions
 
 ROOT = Path(__file__).parents[4]
 RULES = [one for one in yaml.safe_load_all((ROOT / "tests/long/files/in_use/deny_everything.yaml").read_text()) if "Binding" not in one["kind"]]
@@ -110,3 +112,10 @@ def test_finalizers_return_to_the_nodes_that_have_joined():
     assert "cp3 has not joined again" in gone
     assert script.calls[2].endswith('{"finalizers": ["example.org/a", "example.org/b"]}}')
     assert "delete configmap" in script.calls[-1]
+
+
+def test_verify_fails_while_an_exemption_is_left():
+    (check,) = _exemptions(SimpleNamespace(extensions={"exempted": ["ValidatingAdmissionPolicy freeze"]}))
+    assert check.passed is False
+    assert "still exempt from ValidatingAdmissionPolicy freeze: run it again" in check.detail
+    assert not list(_exemptions(SimpleNamespace(extensions={"exempted": []})))
