@@ -72,7 +72,8 @@ def finish(kubectl: Kubectl, params: Mapping[str, Any], check_mode: bool) -> dic
     if outcome.errors:
         raise KubectlError("\n".join([*report, f"Remove the match condition {exemptions.CONDITION} from these with `kubectl edit`:", *outcome.errors]))
     if outcome.changed:
-        report.append(f"These apply to all requests again: {', '.join(outcome.changed)}. `ansible-playbook quorum.kubeadm.verify` names dead webhooks.")
+        names = ", ".join(sorted(outcome.changed))
+        report.append(f"These apply to all requests again: {names}. `ansible-playbook quorum.kubeadm.verify` names dead webhooks.")
     return {"changed": released or bool(report), "report": report}
 
 

@@ -22,7 +22,7 @@ pytestmark = in_use.NEEDS
 CONTAINERD = "/etc/containerd/config.toml"
 KUBELET_CLIENT = "/var/lib/kubelet/pki/kubelet-client-current.pem"
 FINALIZER = "example.org/uninstalled"
-NAMED = "ValidatingWebhookConfiguration everything.*ValidatingAdmissionPolicy freeze"
+NAMED = "ValidatingAdmissionPolicy freeze.*ValidatingWebhookConfiguration everything"
 
 
 @pytest.fixture(autouse=True)
@@ -38,12 +38,15 @@ def rules():
 @contextlib.contextmanager
 def broken_admission():
     with in_use.applied(in_use.case("broken_api.yaml")):
+        denying = in_use.case("deny_everything.yaml")
+        client.kubectl("apply", "--filename=-", stdin=denying)
         try:
-            with in_use.applied(in_use.case("deny_everything.yaml")):
-                before = rules()
-                yield
-                assert rules() == before
+            before = rules()
+            yield
+            assert rules() == before
         finally:
+            # Until the policies are gone, they deny the deletion of the webhooks.
+            wait_for("no rules", lambda: client.kubectl("delete", "--filename=-", "--ignore-not-found", stdin=denying), accept=lambda out: not out, seconds=60)
             for node in CONTROL_PLANES:
                 wait_for("admitted writes", lambda node=node: client.kubectl_at(node, "create", "configmap", "admitted", "--dry-run=server"), seconds=30)
 

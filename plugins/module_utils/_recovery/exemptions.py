@@ -3,8 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Exempt the requests of a recovery from admission webhooks and policies.
 
-Each of them gets one more match condition, which is also the only record: whoever finds it can remove it. The API server applies no admission rule to
-these objects themselves.
+Each of them gets one more match condition, which is also the only record: whoever finds it can remove it. No admission rule applies to a policy,
+but policies apply to webhook configurations. So policies get the condition first, and lose it last.
 """
 
 from __future__ import annotations
@@ -23,13 +23,18 @@ CONDITION = "quorum.kubeadm/recovery"
 # The annotation with a policy's own failurePolicy.
 FAILURE_POLICY = "quorum.kubeadm/failure-policy"
 API = "admissionregistration.k8s.io/v1"
-RESOURCES = ("mutatingwebhookconfigurations", "validatingwebhookconfigurations", "validatingadmissionpolicies")
+POLICIES = "validatingadmissionpolicies"
+WEBHOOKS = ("mutatingwebhookconfigurations", "validatingwebhookconfigurations")
 SYSTEM_NAMESPACES = ("kube-node-lease", "kube-public", "kube-system")
 # Seconds. An API server compiles changed policies once a second.
 TAKES_EFFECT = 2.0
 # A request has no field for an empty value.
 _NAMESPACE = "(has(request.namespace) ? request.namespace : '')"
-ALL_BUT_THE_LEASE = f"!(request.resource.resource == 'leases' && {_NAMESPACE} == 'kube-system' && has(request.name) && request.name == '{LEASE}')"
+_OWN_LEASE = f"request.resource.resource == 'leases' && {_NAMESPACE} == 'kube-system' && has(request.name) && request.name == '{LEASE}'"
+_ADMINISTRATORS = ["kubeadm:cluster-admins", "system:masters"]
+_REMOVAL = f"request.resource.resource in {json.dumps(WEBHOOKS)} && request.userInfo.groups.exists(one, one in {json.dumps(_ADMINISTRATORS)})"
+# Also false for the removal of the condition from webhooks.
+ALL_BUT_THE_LEASE = f"!(({_OWN_LEASE}) || ({_REMOVAL}))"
 
 
 class Outcome(NamedTuple):
@@ -53,7 +58,7 @@ def all_but_recovery(pod_network: Sequence[str]) -> str:
     """Return the CEL expression that is false for the requests that a recovery needs. Pods of applications are none of them, whoever creates them."""
     namespaces = sorted({*SYSTEM_NAMESPACES, *pod_network})
     accounts = [f"system:serviceaccounts:{namespace}" for namespace in sorted({"kube-system", *pod_network})]
-    groups = ["kubeadm:cluster-admins", "system:masters", "system:bootstrappers", *accounts]
+    groups = [*_ADMINISTRATORS, "system:bootstrappers", *accounts]
     user, member_of = "request.userInfo.username", "request.userInfo.groups"
     system = f"{user} in ['system:kube-controller-manager', 'system:kube-scheduler'] || {member_of}.exists(one, one in {json.dumps(groups)})"
     # Without its endpoints a healthy webhook would stay unreachable.
@@ -95,10 +100,10 @@ def _replace(kubectl: Kubectl, path: str, found: KubernetesObject, expression: s
     raise KubectlError(f"another client keeps changing {path}")
 
 
-def set_condition(kubectl: Kubectl, expression: str, check_mode: bool = False) -> Outcome:
+def set_condition(kubectl: Kubectl, expression: str, check_mode: bool = False, sleep: Callable[[float], None] = time.sleep) -> Outcome:
     """Give all webhooks and policies the condition, or remove it. One that cannot be changed does not hold up the others."""
     outcome = Outcome([], [])
-    for resource in RESOURCES:
+    for resource in (POLICIES, *WEBHOOKS) if expression else (*WEBHOOKS, POLICIES):
         for found in kubectl.pages(f"/apis/{API}/{resource}"):
             if with_condition(found, expression) == found:
                 continue
@@ -109,12 +114,14 @@ def set_condition(kubectl: Kubectl, expression: str, check_mode: bool = False) -
                 outcome.changed.append(f"{found['kind']} {name}")
             except KubectlError as error:
                 outcome.errors.append(f"{found['kind']} {name}: {error}")
+        if resource == POLICIES and outcome.changed and not check_mode:
+            sleep(TAKES_EFFECT)
     return outcome
 
 
 def exempt(kubectl: Kubectl, check_mode: bool = False, sleep: Callable[[float], None] = time.sleep) -> Outcome:
     """Exempt a recovery from all rules: it is too early to tell which webhooks will be reachable."""
-    outcome = set_condition(kubectl, all_but_recovery(pod_network_namespaces(kubectl.pages("/apis/apps/v1/daemonsets"))), check_mode)
+    outcome = set_condition(kubectl, all_but_recovery(pod_network_namespaces(kubectl.pages("/apis/apps/v1/daemonsets"))), check_mode, sleep)
     if outcome.changed and not check_mode:
         sleep(TAKES_EFFECT)
     return outcome
@@ -123,7 +130,7 @@ def exempt(kubectl: Kubectl, check_mode: bool = False, sleep: Callable[[float], 
 def warnings(exempted: Outcome) -> list[str]:
     """Return what the user is told of `exempt`."""
     notice = (
-        f"The requests of this recovery are exempt from {', '.join(exempted.changed)}, by the match condition {CONDITION}. It is removed at the end; if "
+        f"The requests of this recovery are exempt from {', '.join(sorted(exempted.changed))}, by the match condition {CONDITION}. It is removed at the end; if "
         "this run stops earlier, run the same command again."
     )
     return [*([notice] if exempted.changed else []), *(f"This recovery may be denied by {error}" for error in exempted.errors)]

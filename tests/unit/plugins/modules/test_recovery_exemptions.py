@@ -65,16 +65,24 @@ def test_the_pod_network_is_told_from_other_daemons_on_the_hosts_network():
 
 def test_a_concurrent_change_is_kept():
     newer = {**MUTATING, "metadata": {"name": "everything", "resourceVersion": "2"}}
-    script = Script(listing(MUTATING), "Error from server (Conflict): modified", newer, None, listing(), listing())
+    script = Script(listing(), listing(MUTATING), "Error from server (Conflict): modified", newer, None, listing())
     assert exemptions.set_condition(script.kubectl, "x") == (["MutatingWebhookConfiguration everything"], [])
     assert script.sent[-1] == exemptions.with_condition(newer, "x")
 
 
 def test_a_rule_that_cannot_be_changed_is_named_and_stops_nothing():
-    script = Script(listing(), listing(MUTATING), "must have at most 64 items", listing(), listing(FREEZE), None)
+    script = Script(listing(), listing(FREEZE), None, listing(MUTATING), "must have at most 64 items", listing())
     exempt, denied = exemptions.warnings(exemptions.exempt(script.kubectl, sleep=lambda _seconds: None))
     assert "exempt from ValidatingAdmissionPolicy freeze, by" in exempt
     assert "denied by MutatingWebhookConfiguration everything" in denied
+
+
+def test_policies_are_exempt_before_the_webhooks_that_they_may_protect_and_until_after_them():
+    script = Script(listing(FREEZE), None, *[listing()] * 5)
+    exemptions.set_condition(script.kubectl, "x", sleep=script.calls.append)
+    exemptions.set_condition(script.kubectl, "")
+    assert script.calls[2] == exemptions.TAKES_EFFECT
+    assert all(exemptions.POLICIES in script.calls[index] for index in (0, 1, -1))
 
 
 def test_only_the_lease_is_exempt_when_it_is_released():
