@@ -55,13 +55,16 @@ def set_finalizers(node, finalizers):
     client.kubectl("patch", "node", node, "--type=merge", "--patch", json.dumps({"metadata": {"finalizers": finalizers}}))
 
 
-def module(cluster, hosts, name, **arguments):
+def module(cluster, hosts, name, /, **arguments):
     words = (f"--module-name=quorum.kubeadm.{name}", f"--args={json.dumps(arguments)}")
     return cluster.start_command(name, "ansible", hosts, "-i", cluster.inventory.path, *words).succeeds()
 
 
 def expire_kubelet(node):
-    made = CP1.run("kubeadm", "kubeconfig", "user", f"--client-name=system:node:{node}", "--org=system:nodes", "--validity-period=1s")
+    # Without a version, kubeadm asks the internet for one.
+    config = client.get("configmap", "kubeadm-config", "--namespace=kube-system")["data"]["ClusterConfiguration"]
+    subject = (f"--client-name=system:node:{node}", "--org=system:nodes")
+    made = CP1.run("kubeadm", "kubeconfig", "user", *subject, "--validity-period=1s", "--config=/dev/stdin", stdin=config)
     user = yaml.safe_load(made)["users"][0]["user"]
     node.run("systemctl", "stop", "kubelet")
     node.write(KUBELET_CLIENT, "".join(base64.b64decode(user[f"client-{part}-data"]).decode() for part in ("certificate", "key")))
