@@ -130,7 +130,7 @@ def exempt(kubectl: Kubectl, check_mode: bool = False, sleep: Callable[[float], 
 def warnings(exempted: Outcome) -> list[str]:
     """Return what the user is told of `exempt`."""
     notice = (
-        f"The requests of this recovery are exempt from {', '.join(sorted(exempted.changed))}, by the match condition {CONDITION}. It is removed at the end; if "
-        "this run stops earlier, run the same command again."
+        f"The requests of this recovery are exempt from {', '.join(sorted(exempted.changed))}, by the match condition {CONDITION}. It is removed at the end; "
+        "if this run stops earlier, run the same command again."
     )
     return [*([notice] if exempted.changed else []), *(f"This recovery may be denied by {error}" for error in exempted.errors)]
