@@ -99,6 +99,7 @@
     - name: Read the settings again, with the files that flags name
       quorum.kubeadm.adoption_info:
         files: "{{ described.files }}"
+        edits: "{{ inventory_hostname == plan.primary }}"
       when: *of_the_cluster
       register: settings
 

@@ -24,6 +24,12 @@
         charts_stage: check
       run_once: true
 
+    - name: Check that the pod network's manifest undoes no edit
+      ansible.builtin.import_tasks: tasks/drift/pod_network.yml
+      vars:
+        __edits_stage: check
+      when: "'restore' not in plan.words and not plan.words.discard_settings | default(false, true) | bool"
+
     - name: Check that the API server admits the new nodes
       quorum.kubeadm.cluster_admission:
         procedure: "{{ procedure | default('site') }}"

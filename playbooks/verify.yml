@@ -111,12 +111,20 @@
       ignore_errors: true
       ignore_unreachable: true
 
+    - name: Inspect the edits of the pod network # noqa: ignore-errors
+      ansible.builtin.import_tasks: tasks/drift/pod_network.yml
+      vars:
+        __edits_stage: inspect
+      ignore_errors: true
+      ignore_unreachable: true
+
     - name: Evaluate the checks
       quorum.kubeadm.cluster_verdict:
         cluster: "{{ living.cluster | default(omit) }}"
         pods: "{{ pods }}"
         extensions: "{{ extensions }}"
         charts: "{{ __charts }}"
+        manifest: "{{ hostvars[plan.primary]['__' ~ plan.inputs.pod_network ~ '_compared'] | default({}) }}"
         balancer: "{{ balancer_test_result | default({}) }}"
       run_once: true
       register: verdict

@@ -9,7 +9,7 @@ bugfixes:
     ``CoreDNSUnsupportedPlugins`` and ``CoreDNSMigration``.
   - >-
     ``site`` keeps edited fields of a pod network that comes from a manifest, and refuses to upgrade a Helm release over edits made with ``kubectl`` or
-    ``helm upgrade``. ``-e discard_settings=yes`` overwrites them.
+    ``helm upgrade``. ``-e discard_settings=yes`` overwrites them. ``verify`` and ``adopt`` list them.
 minor_changes:
   - >-
     New options: ``edits`` of ``apply_manifests``, with ``calico_edits`` and ``manifests_edits`` in the roles, and ``discard_edits`` of ``helm_releases``.

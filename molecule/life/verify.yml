@@ -35,6 +35,11 @@
         argv: [kubectl, --kubeconfig=/etc/kubernetes/admin.conf, --namespace=kube-system, set, resources, deployment/coredns, --limits=memory=512Mi]
       changed_when: true
 
+    - name: Annotate CoreDNS's Service by hand
+      ansible.builtin.command:
+        argv: [kubectl, --kubeconfig=/etc/kubernetes/admin.conf, --namespace=kube-system, annotate, service/kube-dns, team=platform]
+      changed_when: true
+
 - name: Upgrade by a minor, while others use it
   hosts: localhost
   gather_facts: false
@@ -81,6 +86,13 @@
       register: limit
       changed_when: false
       failed_when: limit.stdout != '512Mi'
+
+    - name: Check that its Service has kept the annotation
+      ansible.builtin.command:
+        argv: [kubectl, --kubeconfig=/etc/kubernetes/admin.conf, --namespace=kube-system, get, service/kube-dns, "--output=jsonpath={..annotations.team}"]
+      register: annotation
+      changed_when: false
+      failed_when: annotation.stdout != 'platform'
 
 - name: Reconfigure it
   hosts: localhost

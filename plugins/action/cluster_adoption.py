@@ -150,6 +150,8 @@ class ActionModule(ControllerAction):
     def _write(self, dest: Any, task_vars: dict[str, Any]) -> dict[str, Any]:
         facts, description = _facts(task_vars), Description(**_first(task_vars, "described", "description"))
         hand_edits.describe_files(facts, description)
+        for result in _results(task_vars, "settings", "edits").values():
+            hand_edits.describe_applied(result["edits"], description)
         differences = drift.compare(_seen(steps.checked_plan(facts, description, _plan), facts, task_vars))
         directory, (files, secrets) = inventory_files.destination(dest), inventory_files.render(facts, description)
         if secrets and not vault.has_identity(self._loader):

@@ -38,6 +38,7 @@ class ActionModule(ControllerAction):
         "pods": {"type": "dict", "default": {}},
         "charts": {"type": "dict", "default": {}},
         "extensions": {"type": "dict", "default": {}},
+        "manifest": {"type": "dict", "default": {}},
         "balancer": {"type": "dict", "default": {}},
         "proxy_variable": {"type": "str", "default": "proxy"},
         "endpoint_variable": {"type": "str", "default": "endpoint"},
@@ -65,6 +66,7 @@ class ActionModule(ControllerAction):
                 pods=arguments["pods"] if "pods" in arguments["pods"] else None,
                 charts=arguments["charts"] if "releases" in arguments["charts"] else None,
                 extensions=arguments["extensions"] if "webhooks" in arguments["extensions"] else None,
+                manifest=arguments["manifest"],
                 errors={
                     subject: str(arguments[option].get("msg") or "no reason given")
                     for option, subject in SUBJECTS.items()

@@ -25,6 +25,11 @@ options:
     type: list
     elements: str
     default: []
+  edits:
+    description: Also ask the API server of this control plane for edits of the pod network and of Helm releases.
+    type: bool
+    default: false
+    version_added: 0.14.0
 """
 
 EXAMPLES = r"""
@@ -40,6 +45,11 @@ files:
   returned: success
   type: dict
   sample: {/etc/hosts: {content: "127.0.0.1 localhost\n", mode: "0644"}}
+edits:
+  description: Lines that name the edits, by their subject. Empty without O(edits).
+  returned: success
+  type: dict
+  version_added: 0.14.0
 ca_key:
   description: Whether the host has the key of the cluster CA.
   returned: success
@@ -50,17 +60,36 @@ from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
+from ansible_collections.quorum.kubeadm.plugins.module_utils._edits.applied_edits import without_manifest
+from ansible_collections.quorum.kubeadm.plugins.module_utils._helm.release_edits import of_all_releases
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import KubectlError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import certificates_dir
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.settings_files import read_files
 
 ROOT = Path("/")
+SECONDS = 30
+
+
+def read_edits() -> dict[str, list[str]]:
+    found: dict[str, list[str]] = {}
+    for subject, read in (("pod network edit", without_manifest), ("Helm edit", of_all_releases)):
+        lines = found[subject] = []
+        try:
+            lines.extend(read(local_kubectl(Deadline(SECONDS))))
+        except (KubectlError, NoControlPlane) as error:
+            lines.append(f"not all could be read: {error}")
+    return found
 
 
 def main() -> None:
     """Entry point."""
-    module = AnsibleModule(argument_spec={"files": {"type": "list", "elements": "str", "default": []}}, supports_check_mode=True)
+    options = {"files": {"type": "list", "elements": "str", "default": []}, "edits": {"type": "bool", "default": False}}
+    module = AnsibleModule(argument_spec=options, supports_check_mode=True)
     try:
-        module.exit_json(changed=False, files=read_files(ROOT, module.params["files"]), ca_key=(ROOT / certificates_dir(ROOT) / "ca.key").exists())
+        files, edits = read_files(ROOT, module.params["files"]), read_edits() if module.params["edits"] else {}
+        module.exit_json(changed=False, files=files, edits=edits, ca_key=(ROOT / certificates_dir(ROOT) / "ca.key").exists())
     except OSError as error:
         module.fail_json(msg=f"{error.filename} cannot be read: {error.strerror}")
 

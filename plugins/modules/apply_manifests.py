@@ -100,11 +100,9 @@ import os
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
-from ansible_collections.quorum.kubeadm.plugins.module_utils._edits.applied_edits import MixedVersions, without_edited
+from ansible_collections.quorum.kubeadm.plugins.module_utils._edits.applied_edits import ADVICE, MANAGER, MixedVersions, without_edited
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.manifests import ManifestError, absent, apply, difference, flatten, workloads
-
-ADVICE = "Write the same into the manifest, or run site with -e discard_settings=yes to overwrite them."
 
 
 def main() -> None:
@@ -113,7 +111,7 @@ def main() -> None:
         argument_spec={
             "definitions": {"type": "list", "elements": "dict", "required": True},
             "kubeconfig": {"type": "path", "default": "/etc/kubernetes/admin.conf"},
-            "field_manager": {"type": "str", "default": "quorum.kubeadm"},
+            "field_manager": {"type": "str", "default": MANAGER},
             "edits": {"type": "str", "choices": ["overwrite", "keep", "defer"], "default": "overwrite"},
             "timeout": {"type": "float", "default": 300},
         },

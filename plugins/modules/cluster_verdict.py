@@ -36,6 +36,11 @@ options:
     type: dict
     default: {}
     version_added: 0.14.0
+  manifest:
+    description: What M(quorum.kubeadm.manifest_edits_info) returned.
+    type: dict
+    default: {}
+    version_added: 0.14.0
   balancer:
     description: What M(quorum.kubeadm.balancer_verdict) returned, if the endpoint is a load balancer.
     type: dict

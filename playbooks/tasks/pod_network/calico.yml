@@ -1,7 +1,8 @@
 ---
-- name: Install Calico
+- name: Run the role for Calico
   ansible.builtin.include_role:
     name: quorum.kubeadm.calico
+    tasks_from: "{{ __pod_network_tasks | default('main') }}"
   vars:
     calico_version: "{{ plan.calico_version }}"
     calico_manifest: "{{ plan.calico_manifest }}"

@@ -1,7 +1,8 @@
 ---
-- name: Apply the pod network's manifests
+- name: Run the role for the pod network's manifests
   ansible.builtin.include_role:
     name: quorum.kubeadm.manifests
+    tasks_from: "{{ __pod_network_tasks | default('main') }}"
   vars:
     manifests_sources: "{{ plan.inputs.pod_network_manifests }}"
     manifests_workloads: "{{ plan.inputs.pod_network_workloads }}"

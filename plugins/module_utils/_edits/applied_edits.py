@@ -19,6 +19,8 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.manifests imp
 UNKNOWN_KIND = re.compile(r'no matches for kind "(\w+)" in version "([^"]+)"')
 # Fields that must fit the version of a program: its image, its permissions, the schemas of its resources.
 VERSIONED = ("f:image", "f:rules", "f:versions")
+MANAGER = "quorum.kubeadm"
+ADVICE = "Write the same into the manifest, or run site with -e discard_settings=yes to overwrite them."
 
 
 class MixedVersions(ManifestError):
@@ -35,6 +37,10 @@ class Existing(NamedTuple):
 
     def __str__(self) -> str:
         return f"{reference(self.live)} has {', '.join(map(str, self.edits))}"
+
+
+def is_person(manager: str) -> bool:
+    return manager.startswith(("kubectl", "k9s"))
 
 
 def _read(kubectl: Kubectl, documents: Sequence[KubernetesObject]) -> list[KubernetesObject]:
@@ -85,6 +91,12 @@ def _changes_version(one: Existing, manager: str) -> bool:
     return any(path not in edited and value_at(one.wanted, path) not in (None, value_at(one.live, path)) for path in images)
 
 
+def brings_other_images(kubectl: Kubectl, documents: Sequence[KubernetesObject], manager: str) -> bool:
+    """Reads only the workloads, which are a small part of a manifest."""
+    workloads = [one for one in documents if value_at(one, fields.dotted("spec.template.spec"))]
+    return any(_changes_version(one, manager) for one in existing(kubectl, workloads, manager, lambda other: other != manager))
+
+
 def without_edited(kubectl: Kubectl, documents: Sequence[KubernetesObject], manager: str) -> tuple[list[KubernetesObject], list[str]]:
     """The objects without the fields that others have changed, and a line for each such object. Raises MixedVersions."""
     applied = copy.deepcopy(list(documents))
@@ -98,3 +110,30 @@ def without_edited(kubectl: Kubectl, documents: Sequence[KubernetesObject], mana
     for one in found:
         fields.put(one.wanted, [Edit(path, None) for edit in one.edits for path in _written(edit.path)])
     return applied, [str(one) for one in found if one.edits]
+
+
+def named(live: KubernetesObject, edits: Sequence[Edit]) -> str:
+    """Without values, where no inventory says which are secrets."""
+    return f"{reference(live)} has {', '.join(edit.name for edit in edits)}"
+
+
+def _applied(kubectl: Kubectl, version: str, resource: str) -> Iterator[KubernetesObject]:
+    # Small pages, since one definition can have a megabyte.
+    found = kubectl.pages(f"/{'apis' if '/' in version else 'api'}/{version}/{resource}", size=50)
+    return ({**one, "apiVersion": version} for one in found if ours(one, MANAGER))
+
+
+def without_manifest(kubectl: Kubectl) -> Iterator[str]:
+    """What people have set in the objects of a pod network that the collection has applied."""
+    found = [*_applied(kubectl, "apps/v1", "daemonsets"), *_applied(kubectl, "apps/v1", "deployments")]
+    for namespace in sorted({one["metadata"]["namespace"] for one in found}):
+        found += _applied(kubectl, "v1", f"namespaces/{namespace}/configmaps")
+    if found:
+        found += _applied(kubectl, "rbac.authorization.k8s.io/v1", "clusterroles")
+        found += _applied(kubectl, "apiextensions.k8s.io/v1", "customresourcedefinitions")
+    for one in found:
+        # Whoever has created an object owns its defaults.
+        edits = fields.set_by(one, lambda manager: is_person(manager) and manager != "kubectl-create")
+        edits = [edit for edit in edits if not edit.path[-1].startswith(("f:kubectl.kubernetes.io/", "f:quorum.kubeadm/"))]
+        if edits:
+            yield named(one, edits)

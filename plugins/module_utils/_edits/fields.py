@@ -27,9 +27,13 @@ class Edit(NamedTuple):
     value: Any
     """None if the field was removed."""
 
-    def __str__(self) -> str:
+    @property
+    def name(self) -> str:
         steps = (f".{step[2:]}" if step.startswith("f:") else f"[{_item_name(step)}]" for step in self.path)
-        name = "".join(steps)[1:].removeprefix("spec.template.spec.")
+        return "".join(steps)[1:].removeprefix("spec.template.spec.")
+
+    def __str__(self) -> str:
+        name = self.name
         if self.value is None:
             return f"{name} (removed)"
         is_shown = HIDDEN.isdisjoint(self.path) and not isinstance(self.value, (dict, list)) and str(self.value).isprintable()

@@ -12,20 +12,17 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
-from ansible_collections.quorum.kubeadm.plugins.module_utils._edits.applied_edits import existing
+from ansible_collections.quorum.kubeadm.plugins.module_utils._helm import release_edits
 from ansible_collections.quorum.kubeadm.plugins.module_utils._helm.client import Helm
-from ansible_collections.quorum.kubeadm.plugins.module_utils._helm.releases import Revision, Wanted, changed_values, decide, has_edited_values, read_revisions
+from ansible_collections.quorum.kubeadm.plugins.module_utils._helm.releases import Revision, Wanted, decide, read_revisions
 from ansible_collections.quorum.kubeadm.plugins.module_utils._helm.rollout import Rollout, workloads
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube import cluster_wait
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.manifests import objects_of
 
 # Helm's errors: for what is wrong in any cluster, for what an earlier release may still change, and for an object of someone else.
 INVALID = re.compile(r"don't meet the specifications|requires kubeVersion|missing in charts/|parse error|not installable|Chart\.yaml")
 REJECTED = re.compile('execution error|executing "')
 FOREIGN = re.compile(r'(\w+ "[^"]+") in namespace "[^"]*" exists and cannot be imported')
-# The field managers of people.
-EDITORS = ("kubectl", "k9s")
 
 
 @dataclass
@@ -43,6 +40,7 @@ class Release:
     done: bool = False
     edits: list[str] = field(default_factory=list)
     """What the owner has changed, and an upgrade would undo."""
+    advice: list[str] = field(default_factory=list)
 
     def result(self, manifests: bool) -> dict[str, Any]:
         """`secret` is for the action plugin, which shows none of it as it is."""
@@ -52,7 +50,7 @@ class Release:
             "namespace": self.wanted.namespace,
             "status": there.status if there else "absent",
             "version": there.version if there else "",
-            **{name: getattr(self, name) for name in ("action", "reason", "problem", "unready", "done", "edits")},
+            **{name: getattr(self, name) for name in ("action", "reason", "problem", "unready", "done", "edits", "advice")},
             "secret": {
                 "values": there.values if there else {},
                 **({"before": there.manifest if there else "", "after": self.manifest} if manifests and self.action != "none" else {}),
@@ -114,20 +112,22 @@ def find_edits(release: Release, kubectl: Kubectl) -> None:
     wanted, there = release.wanted, release.there
     if there is None or wanted.state == "absent" or release.problem:
         return
-    paths = [path.removesuffix(" (removed)") for path in changed_values(there.values, wanted.values)]
-    if paths and has_edited_values(there):
+    paths = release_edits.undone_values(kubectl, wanted, there)
+    if paths:
         release.edits.append(f"`helm upgrade` has set its values, and `helm get values` differs from the inventory in {', '.join(paths)}")
-    # Controllers set their fields again by themselves.
-    objects = existing(kubectl, objects_of(kubectl, release.manifest or there.manifest), "helm", lambda name: name.startswith(EDITORS), wanted.namespace)
-    release.edits += [str(one) for one in objects if one.edits]
+    objects = release_edits.edited_objects(kubectl, release.manifest or there.manifest, wanted.namespace)
+    release.edits += map(str, objects)
+    release.advice += release_edits.advice(wanted, bool(paths), objects)
 
 
 def check_edits(releases: Sequence[Release], kubectl: Kubectl, discards: bool) -> None:
     for release in releases:
         find_edits(release, kubectl)
         if release.edits and not discards:
-            advice = "To keep them, write the same into the release's values; to lose them, run site with -e discard_settings=yes"
-            release.problem = f"an upgrade would undo edits: {'; '.join(release.edits)}. {advice}"
+            release.problem = f"an upgrade would undo edits: {'; '.join(release.edits)}"
+            release.advice.append("To discard the edits, add -e discard_settings=yes.")
+        else:
+            release.advice = []
 
 
 def apply(releases: Sequence[Release], helm: Helm, kubectl: Kubectl, kubernetes: str) -> None:

@@ -118,7 +118,8 @@ def shown(
         secret, problem = release["secret"], _masked(release["problem"], secrets)
         releases.append({**{key: value for key, value in release.items() if key != "secret"}, "problem": problem})
         releases[-1]["edits"] = _masked(release.get("edits", []), secrets)
-        problems += [f"{release['namespace']}/{release['name']}: {problem}"] if problem else []
+        # The advice has no values, and its commands must stay whole if a value equals a name.
+        problems += ["\n  ".join([f"{release['namespace']}/{release['name']}: {problem}", *release.get("advice", ())])] if problem else []
         # A chart that cannot be rendered yet has no manifest.
         if secret.get("after") or release["action"] == "uninstall":
             diffs += differences(release["name"], secret.get("before", ""), secret.get("after", ""), secrets)

@@ -9,14 +9,7 @@
 
 - name: Apply Calico's manifest
   quorum.kubeadm.apply_manifests:
-    definitions: >-
-      {{ lookup('quorum.kubeadm.manifest_documents', calico_manifest or __calico_upstream, dispensable=calico_installed)
-         | quorum.kubeadm.calico_manifest(pod_subnets=calico_pod_subnets,
-                                          encapsulation=calico_encapsulation,
-                                          backend=calico_backend,
-                                          image_registry=calico_image_registry,
-                                          address_detection=calico_address_detection,
-                                          kubernetes_version=calico_kubernetes_version) }}
+    definitions: "{{ __calico_definitions }}"
     kubeconfig: "{{ calico_kubeconfig }}"
     timeout: "{{ calico_timeout }}"
     edits: "{{ calico_edits }}"

@@ -6,7 +6,11 @@
   tasks:
     - name: Apply the release
       quorum.kubeadm.helm_releases:
-        releases: [{name: sample, namespace: kube-system, chart: "{{ playbook_dir }}/chart", values: "{{ chart_values }}"}]
+        releases:
+          - name: sample
+            namespace: "{{ chart_namespace | default('kube-system') }}"
+            chart: "{{ playbook_dir }}/chart"
+            values: "{{ chart_values }}"
         kubernetes_version: "{{ cluster_kubernetes_version }}"
         bundle: "{{ bundle }}"
         discard_edits: "{{ discard | default(omit) }}"

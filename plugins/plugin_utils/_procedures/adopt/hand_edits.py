@@ -138,6 +138,13 @@ def describe_addons(report: addon_settings.Report, description: Description) -> 
         description.note("unmanaged", "add-on edit", line)
 
 
+def describe_applied(edits: dict[str, list[str]], description: Description) -> None:
+    """Name the edits of the pod network and of Helm releases."""
+    for subject, lines in edits.items():
+        for line in lines:
+            description.note("stays", subject, line)
+
+
 def named(facts: Facts, description: Description) -> dict[str, str]:
     """The files on control planes that the described flags name, each with its flag."""
     situation = description.situation(facts)

@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import IGNORE_ADMISSION, TAKEOVER, WALKS, Procedure
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import DISCARD_SETTINGS, IGNORE_ADMISSION, TAKEOVER, WALKS, Procedure
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.change_endpoint import checks, plan, summary
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.change_endpoint.change import KEEP_OLD
 
@@ -14,7 +14,7 @@ CHANGE_ENDPOINT = Procedure(
     playbook="quorum.kubeadm.change_endpoint",
     aspects=WALKS | {"building"},
     walks=True,
-    words=(TAKEOVER, KEEP_OLD, IGNORE_ADMISSION),
+    words=(TAKEOVER, KEEP_OLD, DISCARD_SETTINGS, IGNORE_ADMISSION),
     switches=(KEEP_OLD,),
     writes=("/etc", "/var/lib"),
     changes_endpoint=True,

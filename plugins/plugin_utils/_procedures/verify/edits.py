@@ -1,7 +1,7 @@
 # Copyright: Quorum contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Name the owner's edits of add-ons and Helm releases. There is a line only if there are any."""
+"""Name the owner's edits of add-ons, the pod network and Helm releases. There is a line only if there are any."""
 
 from __future__ import annotations
 
@@ -16,7 +16,13 @@ NAME = "Edits in the cluster survive an upgrade"
 def _edits(evidence: Evidence) -> Iterator[Check]:
     report, releases = evidence.drift.addon_edits, evidence.charts["releases"] if evidence.charts else []
     lost = list(addon_settings.lost(report))
-    lost += [f"release {one['name']}: {edit}; write the same into its values" for one in releases for edit in one.get("edits", ())]
-    rows = [*lost, *(f"kept: {line}" for line in addon_settings.kept(report))]
+    for one in releases:
+        lost += [*(f"release {one['name']}: {edit}" for edit in one.get("edits", ())), *(f"  {line}" for line in one.get("advice", ()))]
+    manifest = evidence.manifest
+    if manifest.get("failed") or manifest.get("unreachable"):
+        lost.append(f"The pod network could not be compared with its manifest: {manifest.get('msg')}")
+    elif manifest.get("problem"):
+        lost.append(manifest["problem"])
+    rows = [*lost, *(f"kept: {line}" for line in [*addon_settings.kept(report), *manifest.get("kept", ())])]
     if rows:
         yield Check(NAME, True, "".join(f"{BELOW}{row}" for row in rows), warning=bool(lost))

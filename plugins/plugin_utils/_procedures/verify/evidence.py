@@ -64,6 +64,8 @@ class Evidence(NamedTuple):
     """What `api_extension_info` returned; None when it was not run."""
     errors: Mapping[str, str] = MappingProxyType({})
     """Why tasks that gather evidence have failed, by their subject."""
+    manifest: Mapping[str, Any] = MappingProxyType({})
+    """What `manifest_edits_info` returned of the pod network."""
 
     @property
     def nodes(self) -> Mapping[str, Mapping[str, Any]]:

@@ -5,6 +5,8 @@
 
 from __future__ import annotations
 
+import base64
+import gzip
 import json
 from collections.abc import Sequence
 from pathlib import Path
@@ -16,9 +18,10 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command impor
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._edits import addon_edits, applied_edits, fields
 from ansible_collections.quorum.kubeadm.plugins.module_utils._edits.kubeadm_objects import DAEMON_SET, DEPLOYMENT, DNS_CONFIG, IMAGES, name_of, touched
-from ansible_collections.quorum.kubeadm.plugins.module_utils._helm import reconcile
+from ansible_collections.quorum.kubeadm.plugins.module_utils._helm import reconcile, release_edits
 from ansible_collections.quorum.kubeadm.plugins.module_utils._helm.releases import VALUES, Revision, Wanted, values_digest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError, as_list
+from ansible_collections.quorum.kubeadm.plugins.modules import manifest_edits_info
 
 from ...machines import objects
 
@@ -47,6 +50,7 @@ class Cluster:
         self.live, self.denies = stage(name), False
         self.patches: dict[str, Any] = {}
         self.pods: list[Any] = []
+        self.secrets: list[Any] = []
         self.deleted: list[str] = []
         self.kubectl = Kubectl("admin.conf", Deadline(1), self.ask)
 
@@ -54,6 +58,11 @@ class Cluster:
         if "pods" in argv:
             self.deleted += [word for word in argv[5:] if "delete" in argv and not word.startswith("--")]
             return Result(0, as_list(self.pods), "")
+        if "secrets" in argv:
+            return Result(0, as_list(self.secrets), "")
+        if "--raw" in argv:
+            items = [one for one in self.live.values() if f"/{one['kind'].lower()}s?" in argv[5]]
+            return Result(0, json.dumps({"kind": "List", "items": items}), "")
         if "--local" in argv:
             return Result(0, "\n".join(map(json.dumps, stage("rendered").values())), "")
         if "--dry-run=server" in argv:
@@ -170,3 +179,45 @@ def test_a_release_with_edits_is_refused(name: str, stored: float, named: str) -
     release = reconcile.Release(Wanted("dns", "kube-system", values={"size": 2}), there)
     reconcile.check_edits([release], Cluster(name).kubectl, discards=False)
     assert named in release.problem if named else not release.problem
+
+
+def stored_release(values: Any) -> dict[str, Any]:
+    release = {"version": 1, "info": {"status": "deployed"}, "chart": {"metadata": {"name": "dns", "version": "1"}}, "config": values, "manifest": "kind: List"}
+    metadata = {"namespace": "kube-system", "labels": {"name": "dns"}, "creationTimestamp": "2026-01-01T00:00:00Z"}
+    return {"metadata": metadata, "data": {"release": base64.b64encode(base64.b64encode(gzip.compress(json.dumps(release).encode()))).decode()}}
+
+
+@pytest.mark.parametrize(("wanted", "undone"), [({"a": {"b": 2}, "ab": 5}, []), ({"a": {"b": 1}, "ab": 5}, ["a.b"]), ({}, ["a"])])
+def test_only_values_that_were_set_by_hand_are_protected(wanted: Any, undone: list[str]) -> None:
+    cluster, given = Cluster("untouched"), {"a": {"b": 1}, "ab": 1}
+    cluster.secrets = [stored_release(given)]
+    there = Revision(2, "deployed", "dns", "1", {**given, "a": {"b": 2}}, "", {VALUES: values_digest(given)}, 0)
+    assert release_edits.undone_values(cluster.kubectl, Wanted("dns", "kube-system", values=wanted), there) == undone
+
+
+def as_applied(name: str) -> Cluster:
+    """As if the collection had applied kubeadm's objects."""
+    cluster = Cluster(name)
+    for entry in (entry for one in cluster.live.values() for entry in one["metadata"].get("managedFields", ()) if entry["manager"] == "kubeadm"):
+        entry.update(manager=applied_edits.MANAGER, operation="Apply")
+    return cluster
+
+
+def test_edits_are_named_without_an_inventory() -> None:
+    cluster, line = as_applied("edited"), "Deployment kube-system/coredns has spec.replicas, containers[coredns].resources.limits.memory"
+    cluster.secrets = [stored_release({})]
+    assert f"kube-system/dns: {line}" in list(release_edits.of_all_releases(cluster.kubectl))
+    assert line in applied_edits.without_manifest(cluster.kubectl)
+    assert not list(applied_edits.without_manifest(Cluster("edited").kubectl))
+    assert "restartedAt" not in str(list(applied_edits.without_manifest(as_applied("restarted").kubectl)))
+
+
+def test_only_other_images_make_the_check_of_a_manifest_fail(monkeypatch: pytest.MonkeyPatch) -> None:
+    cluster, documents = as_applied("edited"), [stage("rendered")[name] for name in (DEPLOYMENT, "clusterrole/system:coredns")]
+    cluster.live["clusterrole/system:coredns"]["metadata"]["managedFields"].append({"manager": applied_edits.MANAGER, "operation": "Apply"})
+    monkeypatch.setattr(manifest_edits_info, "local_kubectl", lambda _deadline: cluster.kubectl)
+    assert manifest_edits_info.compare(documents, "check") == {"kept": [], "problem": "", "same_images": True}
+    assert len(manifest_edits_info.compare(documents, "inspect")["kept"]) == 2
+    changed(documents[0], IMAGES[DEPLOYMENT], "coredns:v2")
+    assert manifest_edits_info.compare(documents, "check")["failed"]
+    assert "system:coredns has rules" in manifest_edits_info.compare(documents, "inspect")["problem"]

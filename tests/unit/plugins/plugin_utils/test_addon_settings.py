@@ -14,17 +14,23 @@ import yaml
 from ansible_collections.quorum.kubeadm.plugins.module_utils._edits.addon_edits import directives
 from ansible_collections.quorum.kubeadm.plugins.module_utils._edits.fields import dotted
 from ansible_collections.quorum.kubeadm.plugins.module_utils._edits.kubeadm_objects import DAEMON_SET, DEPLOYMENT
+from ansible_collections.quorum.kubeadm.plugins.module_utils._helm import reconcile
+from ansible_collections.quorum.kubeadm.plugins.module_utils._helm.releases import VALUES, Revision, Wanted
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.addon_settings import check, patch_name
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.inventory_lines import Findings
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.preservation import Verdict, judge
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.adopt.facts import Description
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.adopt.hand_edits import describe_addons
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade import corefile
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.edits import _edits
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import Evidence
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.release_output import shown
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.minors import MINORS
 
 from ...machines import FIXTURES
 from ..module_utils.test_edits import MEMORY, Cluster, changed
 from .test_kubeadm_settings import CONSENT, pasted, world
+from .test_verification import healthy
 
 BOTH = ["CoreDNSUnsupportedPlugins", "CoreDNSMigration"]
 
@@ -96,3 +102,18 @@ def test_what_would_stop_kubeadm_stops_the_plan(used: Any, tag: str, is_edited: 
 
 def test_the_coredns_of_every_minor_is_known() -> None:
     assert {corefile.release_of(f"1.{minor}.0") for minor in MINORS} <= set(corefile.RELEASES)
+
+
+def test_the_refusal_of_a_release_has_whole_commands_and_no_value() -> None:
+    there = Revision(2, "deployed", "dns", "1", {"login": "not-to-be-shown", "watch": "kube-system"}, "kind: List", {VALUES: "other"}, 0)
+    release = reconcile.Release(Wanted("dns", "kube-system", pod_network=True), there)
+    reconcile.check_edits([release], Cluster("edited").kubectl, discards=False)
+    (text,) = shown([{}], {"releases": [release.result(False)]}, {})[2]
+    assert "get values dns --namespace=kube-system --output=yaml\n" in text and "get deployment.apps/coredns --namespace=kube-system" in text
+    assert "cluster_pod_network_values" in text and "not-to-be-shown" not in text
+
+
+@pytest.mark.parametrize(("manifest", "warns"), [({"kept": ["said"]}, False), ({"problem": "said"}, True), ({"failed": True, "msg": "said"}, True)])
+def test_verify_lists_the_edits_of_a_manifest(manifest: dict[str, Any], warns: bool) -> None:
+    (line,) = _edits(Evidence(**healthy()._asdict(), manifest=manifest))
+    assert line.passed and line.warning is warns and line.detail.endswith("said")
