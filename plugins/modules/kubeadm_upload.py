@@ -148,7 +148,9 @@ def roll_out(kubectl: Kubectl, restart: bool, old: list[KubernetesObject]) -> No
         raise Failed(f"{why}\nAn earlier run has written these settings of kube-proxy: correct cluster_kube_proxy_config, and run again.", restored=False)
     for one in old:
         path, value = ("/data", one["data"]) if "data" in one else ("/spec/template", one["spec"]["template"])
-        kubectl(*IN_KUBE_SYSTEM, "patch", one["kind"], KUBE_PROXY, "--type=json", "--patch", json.dumps([{"op": "replace", "path": path, "value": value}]))
+        patch = json.dumps([{"op": "replace", "path": path, "value": value}])
+        # Under kubectl's own name, the fields would count as the owner's edits from now on.
+        kubectl(*IN_KUBE_SYSTEM, "patch", one["kind"], KUBE_PROXY, "--type=json", "--field-manager=kubeadm", "--patch", patch)
     with daemon_rollout.passing_over(kubectl, DAEMON_SET, down):
         trouble = why_stalled(kubectl, down)
     came_of_it = f"but it does not run with them either. {trouble}" if trouble else "and it runs with them on every node."
