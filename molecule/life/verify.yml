@@ -238,6 +238,8 @@
         age: reconfigured
         expect:
           - output is not search('✗')
+          - output is search('✓ Pods reach pods on other nodes')
+          - output is search('✓ No admission webhook is down')
           - output is search('✓ Pods and Services have both IP families')
           - output is search('198.18.78.10 and fd00:198:18:78::10 are on')
 

@@ -44,4 +44,4 @@ class ActionModule(HostAction):
         if problems:
             Display().display(f"{RefusedPlan(problems, procedure)}\n{admission.WAY_OUT}", color=constants.COLOR_ERROR)
             return {**result, "failed": True, "msg": f"{len(problems)} problem{'s' if len(problems) > 1 else ''}; see the messages above"}
-        return {**result, "warnings": warnings}
+        return {**result, "obstacles": told["obstacles"], "warnings": warnings}

@@ -44,4 +44,9 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+obstacles:
+  description: What M(quorum.kubeadm.admission_info) has found, and the run goes on in spite of.
+  returned: when dry runs were made
+  type: list
+  elements: dict
 """

@@ -24,17 +24,26 @@ ELSEWHERE = {
     "age-keygen": ("run on the controller", "remote-backups.md", "upload_checks.py", "download.py"),
     "ausearch": ("part of every system with SELinux", "verify/endpoint.py"),
     "curl": ("run on a client", "operations/proxies.md"),
-    "etcdctl": ("of an external etcd", "etcd_defragment/plan.py", "etcd_defragment/procedure.py", "snapshot/procedure.py"),
+    "etcdctl": ("of an external etcd", "etcd_defragment/plan.py", "etcd_defragment/procedure.py", "snapshot/procedure.py", "_etcd/external.py"),
     "etcdutl": ("says which format a snapshot has", "etcd_snapshots/README.md"),
     "ethtool": ("the message says to install it", "verify/pods.py"),
-    "helm": ("run by the user's own Helm, with a kubeconfig", "configuration/charts.md", "install/offline.md", "_helm/releases.py", "chart_source.py"),
+    "helm": (
+        "run by the user's own Helm, with a kubeconfig",
+        "configuration/charts.md",
+        "install/offline.md",
+        "_helm/releases.py",
+        "chart_source.py",
+        "manual-changes.md",
+        "_helm/reconcile.py",
+        "_helm/release_edits.py",
+    ),
     "lsattr": ("part of every system whose files can be immutable", "machine_checks.py", "member_checks.py"),
     "needs-restarting": ("run only where it is installed", ".md"),
     "openssl": ("run on the controller", "value_checks.py"),
     "ufw": ("named only where it is the firewall", ""),
 }
 # Words that begin quoted output or configuration.
-NO_COMMANDS = "alarm bootstrap by control deb endpoint hairpin inet interval member not option reboot reconfigure show upgrade"
+NO_COMMANDS = "alarm bootstrap by control deb endpoint hairpin inet interval member not object option reboot reconfigure show site upgrade"
 QUOTED = re.compile(r"(?<![\w`])`([a-z][a-z0-9-]+) [^`\n]+`")
 # In an indented block, an option tells a command from output.
 INDENTED = re.compile(r"^ {4,}([a-z][a-z0-9-]+)(?: [a-z]+)* -{1,2}[a-z]", re.MULTILINE)
