@@ -110,7 +110,7 @@ def main() -> None:
             *kubeadm_objects.joins(given["joining"]),
             *map(kubeadm_objects.removal, given["leaving"]),
         ]
-        served = ServedWebhooks(api, read_webhooks(kubectl) if drained else [])
+        served = ServedWebhooks(api, read_webhooks(kubectl))
         module.exit_json(changed=False, obstacles=find_obstacles(api, served, lambda: all_nodes(kubectl), drained, writes))
     except (Refused, KubectlError, NoControlPlane, OSError) as error:
         module.fail_json(msg=str(error))

@@ -138,6 +138,8 @@ def find_obstacles(
             if not exhaustive and sum("failed calling webhook" in one["problem"] for one in found) >= ENOUGH:
                 side_by_side.shutdown(cancel_futures=True)
                 break
+    for one in found:
+        one["advice"] += "".join(f" ({name})" for name in served.configurations(one["problem"]))
     return found
 
 

@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Mapping
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._admission.dry_run import Api, Request, path_of
@@ -29,8 +29,8 @@ def _covers(rule: Mapping[str, Any], request: Request) -> bool:
 class ServedWebhooks:
     """The webhooks that fail closed and that pods serve. Pods are named as namespace/name."""
 
-    def __init__(self, api: Api, webhooks: Iterable[Webhook]) -> None:
-        self._api = api
+    def __init__(self, api: Api, webhooks: Sequence[Webhook]) -> None:
+        self._api, self._all = api, webhooks
         self._read: dict[str, KubernetesObject] = {}
         self.webhooks = [one for one in webhooks if one["fails_closed"] and one["endpoints"] and all(endpoint["pod"] for endpoint in one["endpoints"])]
         # Read now: the pod may be gone when it is needed.
@@ -50,6 +50,10 @@ class ServedWebhooks:
     def pods(self) -> dict[str, str]:
         """The node of each pod that serves."""
         return {endpoint["pod"]: endpoint["node"] for one in self.webhooks for endpoint in one["endpoints"]}
+
+    def configurations(self, message: str) -> list[str]:
+        """Return the configurations of any webhook in a message: the API server names only the webhook."""
+        return [f"{one['kind']} {one['configuration']}" for one in self._all if f'webhook "{one["name"]}"' in message]
 
     def intercepts(self, webhook: Webhook, request: Request) -> bool:
         """Tell whether the rules and selectors of a webhook match a request."""

@@ -10,6 +10,7 @@ from collections.abc import Iterable
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import ports
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import url_host
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import aligned
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.volume_checks import only_on
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.etcd.topology import tolerated_failures
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.leaving import known_members
@@ -73,6 +74,7 @@ def closing(situation: Situation) -> list[str]:
     # Their next run closes them.
     open_to = [host.host for host in situation.hosts.values() if not host.in_run and inputs.firewall != "none"]
     members = [host for host in leaving if host.etcd_only]
+    volumes = list(only_on(situation, leaving).values())
     said = [
         ("delete from the inventory", described, f"{_listed(described)}, or the next `ansible-playbook quorum.kubeadm.site` lets {them} join again"),
         ("update the API servers", members, "with `ansible-playbook quorum.kubeadm.reconfigure`, unless a new member gets the same address"),
@@ -80,6 +82,7 @@ def closing(situation: Situation) -> list[str]:
         ("close the firewalls", open_to, f"of {', '.join(open_to)}, which this run excluded, by `ansible-playbook quorum.kubeadm.site`"),
         ("update proxies and firewalls", situation.with_old_endpoint, "by `ansible-playbook quorum.kubeadm.change_endpoint`, and then `site`"),
         (f"kept on {_listed(cleaned)}", cleaned, kept),
+        ("local volumes", volumes, f"{', '.join(volumes)}: the files stay on the machine, and the pods are Pending until you delete the claims"),
         ("keep switched off", dead, f"{_listed(dead)}, which was not cleaned. {CLEAN_LATER}"),
     ]
     return [f"Done: {_listed(leaving)} left the cluster {inputs.name}.", *aligned(([label], text) for label, concerned, text in said if concerned)]

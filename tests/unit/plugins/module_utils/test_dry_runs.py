@@ -121,9 +121,12 @@ def test_the_search_ends_early_unless_all_pods_have_to_be_known():
 
 
 def test_a_dead_webhook_is_one_problem():
-    ((subjects, problem, advice),) = grouped(Cluster("dead_webhook").obstacles())
+    cluster = Cluster("dead_webhook")
+    cluster.webhooks[0]["name"] = "pods.policy.example.org"
+    ((subjects, problem, advice),) = grouped(cluster.obstacles())
     assert subjects == "Deployment guard/guard, StatefulSet default/ledger"
-    assert problem.endswith('service "policy" not found') and advice.startswith("repair the webhook")
+    assert problem.endswith('service "policy" not found')
+    assert advice == "repair the webhook, or delete its configuration if it is a leftover (ValidatingWebhookConfiguration guard)"
 
 
 @pytest.mark.parametrize(

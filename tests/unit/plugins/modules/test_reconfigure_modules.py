@@ -179,7 +179,7 @@ def test_a_kube_proxy_that_does_not_run_gets_its_old_settings(monkeypatch: pytes
     with pytest.raises(Failed, match="The old settings of kube-proxy are back") as failed:
         kubeadm_upload.upload({**PARAMETERS, "parts": ["kubeadm-config", "kube-proxy"]}, False, cluster.run, cluster.kubectl())
     assert failed.value.restored is restored and "kubeadm init phase upload-config kubeadm" not in cluster.asked
-    put_back = [json.loads(words.partition("--patch ")[2])[0]["value"] for words in cluster.asked if "--type=json" in words]
+    put_back = [json.loads(words.partition("--patch ")[2])[0]["value"] for words in cluster.asked if "--type=json --field-manager=kubeadm" in words]
     assert put_back == [{"config.conf": "old"}, {"spec": {}}]
 
 

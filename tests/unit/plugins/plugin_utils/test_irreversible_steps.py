@@ -70,6 +70,7 @@ def test_a_node_with_a_local_volume_leaves_only_with_consent(state):
     (problem,) = refused("w3", **state)
     assert problem.startswith("w3: ") and NAMED in problem and "-e abandon_local_volumes=yes" in problem
     assert NAMED in " ".join(removing("w3", words={"remove": "w3", **CONSENT}, **state)["warnings"])
+    assert NAMED in " ".join(removing("w3", words={"remove": "w3", **CONSENT}, **state)["closing"])
 
 
 def test_a_volume_that_another_node_has_too_is_no_obstacle():
