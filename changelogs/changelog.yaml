@@ -251,6 +251,175 @@ releases:
       name: host_module
       namespace: ''
     release_date: '2026-12-28'
+  0.14.0:
+    changes:
+      bugfixes:
+      - A drain no longer evicts pods that cannot come back, for example because of
+        a dead webhook, a new policy, or a deleted ConfigMap or claim.
+      - A node with two of Rook's OSDs is no longer refused by ``upgrade`` and ``reboot``,
+        and ``skip_drain`` is not advised for such pods.
+      - Archives can be uploaded to and restored from a bucket whose default encryption
+        is KMS.
+      - Flannel no longer takes the virtual IP as the tunnel address of a node with
+        DHCP, and needs no IPv6 default route in a dual-stack cluster. The next ``site``
+        restarts its pods. If you set ``flannel.args``, add the flags in ``docs/configuration/pod-network.md``.
+      - If the repository of an unmaintained minor version has an expired key, the
+        same key is taken from a later version's. An installed key is no longer replaced
+        by a copy that expires sooner.
+      - The example of AWS's cloud controller manager has the instance tag, the tolerations
+        and the image version that it needs.
+      - The login of a chart on Docker Hub is used.
+      - The plan reports an unreachable host also under a strategy that replaces module
+        execution, such as Mitogen.
+      - '``reconfigure`` and ``change_endpoint`` keep kube-proxy''s ``minReadySeconds``
+        and ``maxUnavailable``.'
+      - '``site`` keeps edited fields of a pod network that comes from a manifest,
+        and refuses to upgrade a Helm release over edits made with ``kubectl`` or
+        ``helm upgrade``. ``-e discard_settings=yes`` overwrites them. ``verify``
+        and ``adopt`` list them.'
+      - '``upgrade`` and ``reconfigure`` keep edits of the objects of CoreDNS and
+        kube-proxy, such as a memory limit, which they used to reset without a word.
+        ``adopt`` and ``verify`` name them. ``kubectl -n kube-system rollout history
+        deployment/coredns --revision=NUMBER`` shows what earlier runs have replaced.'
+      - '``upgrade`` finds a Corefile or a CoreDNS that kubeadm cannot migrate before
+        it changes anything. ``cluster_ignore_preflight_errors`` accepts ``CoreDNSUnsupportedPlugins``
+        and ``CoreDNSMigration``.'
+      - adopt - ``cluster_calico_image_registry`` was too short or missing. In an
+        inventory that ``adopt`` has written, check that it has all of calico-node's
+        image before ``/node:``.
+      - drill, measured - show why the clients' account could not be created, which
+        ``no_log`` had hidden.
+      - haproxy - a control plane that is starved of processor time keeps its connections.
+        Its etcd member or API server was taken for stopped after a few seconds without
+        an answer. Run ``site`` to update the health reporters and the proxies.
+      - haproxy - a failing check of a KMS plugin or of ``--etcd-servers-overrides``
+        closes the connections of an API server only after 30 seconds, since these
+        checks also time out under load.
+      - metrics - ``QuorumEtcdNoLeader`` no longer fires for a healthy external etcd
+        without a usable JSON gateway.
+      - remove_node - refuses the host whose own address or name is the endpoint;
+        run ``change_endpoint`` first. Other procedures that visit this host announce
+        the downtime.
+      - remove_node, reset - the paths of ``cluster_files`` are deleted only on control
+        planes, where they were written.
+      - restore - settings made by hand in containerd's ``config.toml`` no longer
+        refuse the run; containerd is left as it is on such hosts.
+      - restore, remove_node, site - a finalizer on a Node no longer ends the run
+        with a timeout. ``restore`` puts it back on the Node that joins again. When
+        a node is removed or replaced, finalizers are removed after 60 seconds, and
+        named.
+      - restore, renew_certificates - a dead or unreachable admission webhook, or
+        a policy that denies, no longer stops a restore or the renewal of expired
+        certificates. Their requests are exempt by a temporary match condition, and
+        the run names the rules. If a restore has stopped on such an error, run it
+        again.
+      - rotate_encryption_key - **the old key could be removed while objects still
+        needed it**, such as a Secret whose namespace had been removed by force, before
+        Kubernetes 1.37. An API server that restarts then does not become ready. **If
+        you have ever rotated a key or turned encryption off, check before the next
+        restart:** ``rotate_encryption_key --check`` names the affected objects, or,
+        if encryption is off by now, ``ansible cp1 --become -m quorum.kubeadm.stored_encryption``.
+        A list of Secrets proves nothing, since it can come from the API server's
+        cache. Keep old keys and archives until then; "Objects whose key is gone"
+        in docs/configuration/encryption.md has the repair. A key or provider is now
+        removed only if etcd's own data show that nothing is stored with it, also
+        by ``reconfigure`` and ``upgrade``.
+      - rotate_encryption_key - it said that all snapshots contain the old key. Only
+        archives do; keep the key as long as earlier scheduled snapshots.
+      - site - a new cluster could be initialised into another cluster's external
+        etcd if etcd's JSON gateway was off or refused the request. ``kubectl get
+        nodes`` then shows the nodes of both. etcd is now also read by gRPC, and one
+        that cannot be read is refused.
+      - site - an only control plane whose etcd manifest had been moved away was taken
+        for an interrupted join, and reset. That is refused. When an unfinished ``kubeadm
+        init`` is reset, etcd's data and the keys are kept in ``/var/lib/quorum.kubeadm/replaced``.
+      - snapshot - archives lacked your own EncryptionConfiguration if the API server
+        mounts it at another path than the host has it.
+      - snapshot - no longer deletes the archives of another cluster of the same name,
+        nor the new archive if others have a later date.
+      - terminal callback - a warning no longer repeats the name of its host.
+      - verify - a check that had nothing to look at no longer passes. A cluster without
+        workers, or with one node, has no line about workers or about connections
+        between nodes.
+      - verify - pods that are not admitted, a denied ``exec`` and a NetworkPolicy
+        are no longer reported as faults of the pod network. Those lines say that
+        they could not run, and do not fail the run.
+      - verify, drill - results are reported even if the cleanup fails, and those
+        of ``verify`` even if the Helm releases cannot be inspected.
+      - verify, drill, measured - use an existing namespace if a temporary one is
+        not admitted, or if an unavailable API would block its deletion.
+      minor_changes:
+      - Every plan names copies among a member's static pod manifests, such as ``kube-scheduler.yaml.bak``.
+        ``upgrade`` and ``reconfigure`` refuse a node whose kubelet runs a copy in
+        place of kubeadm's file.
+      - Inventory files that Ansible misreads because of a byte-order mark or UTF-16
+        are named. Manifests, kubeadm patches, ``.helmignore`` and age identities
+        are read in these encodings, and the CA of a mirror, chart or bucket may have
+        the mark.
+      - 'New options: ``edits`` of ``apply_manifests``, with ``calico_edits`` and
+        ``manifests_edits`` in the roles, and ``discard_edits`` of ``helm_releases``.'
+      - Procedures try their evictions, the replacements of the evicted pods, and
+        kubeadm's objects by dry runs before any change, and quote what the API server
+        refuses. ``-e ignore_admission=yes`` goes on regardless.
+      - The new inputs ``cluster_probe_namespace`` and ``cluster_probe_labels`` get
+        the pods of ``verify``, the measuring clients and the drill past admission
+        policies. The roles ``measured`` and ``drill`` and the module ``pod_probe``
+        have matching options.
+      - cluster_info - with the new option ``obstacles_only``, the facts about drains
+        no longer grow with the number of pods. Plans of large clusters are faster.
+      - drill - the new overload fault ``control_plane_starved`` limits the processor
+        time of a whole control plane, etcd included.
+      - node_drain - keeps the last ready pod of a webhook that has to admit its own
+        pods until another one is ready, and quotes the Event of a pod that stays
+        down.
+      - remove_node, site - removing a node that has local PersistentVolumes, or giving
+        its name to a new machine, now needs ``-e abandon_local_volumes=yes``. The
+        refusal names the volumes and their claims, and so does ``reset``. If you
+        removed such a node earlier, its pods are Pending and ``kubectl describe pv``
+        still names it; the files stay on its disk.
+      - rotate_encryption_key - objects that a webhook, a policy or a missing namespace
+        keeps from being rewritten are named before any change.
+      - verify - new lines name unavailable APIServices and admission webhooks that
+        are down. They fail the run, except for a webhook that fails open.
+      release_summary: Procedures hold on clusters with applications, volumes, webhooks
+        and policies. **If you have ever rotated an encryption key, run the check
+        that is described under Bugfixes before an API server restarts.**
+    fragments:
+    - admission.yml
+    - edits.yml
+    - irreversible-steps.yml
+    - probes.yml
+    - recovery.yml
+    - starved.yml
+    - summary.yml
+    - upstream-mismatches.yml
+    modules:
+    - description: Find by dry runs what the API server would refuse during a procedure
+      name: admission_info
+      namespace: ''
+    - description: Read the state of a cluster's APIServices and admission webhooks
+      name: api_extension_info
+      namespace: ''
+    - description: Refuse a run whose requests the API server would refuse
+      name: cluster_admission
+      namespace: ''
+    - description: Compare a manifest with the edits in the cluster
+      name: manifest_edits_info
+      namespace: ''
+    - description: Exempt the recovery of a cluster from admission webhooks and policies
+      name: recovery_exemptions
+      namespace: ''
+    - description: Check in etcd that no object needs an encryption key that is about
+        to be removed
+      name: stored_encryption
+      namespace: ''
+    plugins:
+      filter:
+      - description: Find the encryption providers that an API server gets with new
+          files
+        name: changed_encryption
+        namespace: null
+    release_date: '2026-12-29'
   0.2.0:
     changes:
       breaking_changes:
