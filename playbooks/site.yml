@@ -32,10 +32,10 @@
 
     - name: Check that the API server admits the new nodes
       quorum.kubeadm.cluster_admission:
-        procedure: "{{ procedure | default('site') }}"
+        procedure: site
       delegate_to: "{{ plan.primary }}"
       run_once: true
-      when: plan.joining | length > 0 and not plan.initialise and living.cluster.reachable | default(false)
+      when: plan.joining | length > 0 and not plan.initialise and 'restore' not in plan.words and living.cluster.reachable | default(false)
 
     - name: Evaluate the roles for the workers
       quorum.kubeadm.worker_expectations:

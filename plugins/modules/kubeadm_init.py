@@ -253,7 +253,9 @@ def set_orphaned_key_aside(root: Path) -> None:
         key.rename(root / KUBERNETES / f"ca.key.{time.strftime('%Y%m%dT%H%M%S')}.orphaned")
 
 
-def make_authority(params: Mapping[str, Any], check_mode: bool, runner: Runner, root: Path = ROOT, *, warn: Callable[[str], None] = lambda _text: None) -> Outcome:
+def make_authority(
+    params: Mapping[str, Any], check_mode: bool, runner: Runner, root: Path = ROOT, *, warn: Callable[[str], None] = lambda _text: None
+) -> Outcome:
     """Make the cluster's CA when there is none."""
     wanted = documents(params)
     traces, state = read_traces(root), actual_membership(root)["state"]
