@@ -34,6 +34,7 @@
         # The API server was ready a moment ago: if it does not answer now, it is restarting.
         timeout: 240
         drain_facts: "{{ found.drains }}"
+        drained_nodes: "{{ ansible_play_hosts | quorum.kubeadm.node_names(hostvars, elsewhere.results) if found.drains else [] }}"
         obstacles_only: true
       delegate_to: "{{ serving | first | default(inventory_hostname) }}"
       run_once: true

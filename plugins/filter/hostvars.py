@@ -9,6 +9,7 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import MAINTENANCE
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import MEMBER_STATES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.stored_results import stored, stored_once
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.visits import failures
 
@@ -19,6 +20,13 @@ def serving(
     """The hosts of which the registered result of node_info says api_ready."""
     results = {host: stored(hostvars, host, facts_variable) or {} for host in hosts} | {str(result["item"]): result for result in elsewhere}
     return [host for host, result in results.items() if result.get("node", {}).get("api_ready", False)]
+
+
+def node_names(hosts: Iterable[str], hostvars: Mapping[str, Mapping[str, Any]], elsewhere: Iterable[Mapping[str, Any]] = ()) -> list[str]:
+    """The Nodes of the hosts that are members; none if one of them does not know its name."""
+    found = [result.get("node", {}) for result in (*(stored(hostvars, host, "found") or {} for host in hosts), *elsewhere)]
+    names = [node["node_name"] for node in found if node.get("node_name") or node.get("state") in MEMBER_STATES]
+    return names if all(names) else []
 
 
 def _plan(hostvars: Mapping[str, Mapping[str, Any]]) -> Mapping[str, Any]:
@@ -81,6 +89,7 @@ class FilterModule:
         return {
             "failed_visits": failed_visits,
             "hosts_in_scope": hosts_in_scope,
+            "node_names": node_names,
             "planned_hosts": planned_hosts,
             "serving": serving,
             "standing": standing,

@@ -34,6 +34,12 @@ options:
     type: bool
     default: false
     version_added: 0.14.0
+  drained_nodes:
+    description: The only nodes that RV(cluster.drain_facts) has to cover; all by default. If they are a small part of the cluster, only their pods are read.
+    type: list
+    elements: str
+    default: []
+    version_added: 0.14.0
   obstacles_only:
     description: Whether RV(cluster.drain_facts) leaves out the pods that their budget lets go. Otherwise it grows with the number of pods.
     type: bool
@@ -196,7 +202,7 @@ cluster:
       type: bool
 """
 
-from typing import Any
+from typing import Any, Sequence
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
@@ -212,6 +218,8 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl impor
 PODS_TIMEOUT = 120
 # Each page costs the start of a kubectl.
 PODS_PAGE = 1500
+# Up to this share of the nodes, the pods of each are listed separately.
+FEW = 0.1
 # Kept for importers.
 ROOT = cluster_reading.ROOT
 NODES = cluster_reading.NODES
@@ -219,10 +227,12 @@ etcd_members = cluster_reading.etcd_members
 calico_pools = cluster_reading.calico_pools
 
 
-def drain_facts(kubectl: Kubectl, obstacles_only: bool = False) -> DrainFacts:
+def drain_facts(kubectl: Kubectl, obstacles_only: bool = False, drained: Sequence[str] = ()) -> DrainFacts:
     """Read what would stop the drain of a node."""
-    pods = kubectl.pages("/api/v1/pods", "status.phase!=Succeeded,status.phase!=Failed", PODS_PAGE)
-    return read_drain_facts(all_nodes(kubectl), pods, kubectl.pages(BUDGETS), obstacles_only)
+    nodes, active = all_nodes(kubectl), "status.phase!=Succeeded,status.phase!=Failed"
+    selectors = [f"spec.nodeName={name},{active}" for name in dict.fromkeys(drained)] if 0 < len(drained) <= len(nodes) * FEW else [active]
+    pods = (pod for selector in selectors for pod in kubectl.pages("/api/v1/pods", selector, PODS_PAGE))
+    return read_drain_facts(nodes, pods, kubectl.pages(BUDGETS), obstacles_only)
 
 
 def main() -> None:
@@ -232,6 +242,7 @@ def main() -> None:
             "must_answer": {"type": "bool", "default": True},
             "drain_facts": {"type": "bool", "default": False},
             "local_volumes": {"type": "bool", "default": False},
+            "drained_nodes": {"type": "list", "elements": "str", "default": []},
             "obstacles_only": {"type": "bool", "default": False},
             "timeout": {"type": "float", "default": 15},
         },
@@ -242,7 +253,7 @@ def main() -> None:
         answer["cluster"] = cluster(local_kubectl(Deadline(module.params["timeout"])))
         if module.params["drain_facts"]:
             patient = local_kubectl(Deadline(max(PODS_TIMEOUT, module.params["timeout"])))
-            answer["cluster"]["drain_facts"] = drain_facts(patient, module.params["obstacles_only"])
+            answer["cluster"]["drain_facts"] = drain_facts(patient, module.params["obstacles_only"], module.params["drained_nodes"])
         if module.params["local_volumes"]:
             answer["cluster"]["local_volumes"] = read_local_volumes(local_kubectl(Deadline(module.params["timeout"])), answer["cluster"]["nodes"])
     except (KubectlError, NoControlPlane, OSError) as error:
