@@ -419,6 +419,9 @@ releases:
           files
         name: changed_encryption
         namespace: null
+      - description: Return the names of the Nodes of hosts
+        name: node_names
+        namespace: null
     release_date: '2026-12-29'
   0.2.0:
     changes:
