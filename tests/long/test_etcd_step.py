@@ -11,14 +11,14 @@ import pytest
 from harness import client, wording
 from harness.checks import assert_upgraded, assert_version
 from harness.commands import report
-from harness.inventory import PREVIOUS_VERSION
+from harness.inventory import PREVIOUS_ETCD, PREVIOUS_VERSION
 from harness.kills import kill_everything
 from harness.machines import CONTROL_PLANES, W1
 
 DEFAULTS = {"cluster_kubernetes_version": PREVIOUS_VERSION}
 NODES = (*CONTROL_PLANES, W1)
 # That of kubeadm 1.36, and the later one in its bundle.
-OLD, RAISED = "3.6.8-0", "3.6.14-0"
+OLD, RAISED = "3.6.8-0", PREVIOUS_ETCD["imageTag"]
 
 
 def tags():

@@ -6,11 +6,13 @@
 from __future__ import annotations
 
 import contextlib
+import json
 import shutil
+import tarfile
 
 import yaml
 
-from .commands import ROOT
+from .commands import ROOT, STATE
 from .machines import ETCD_HOSTS, NODES
 
 
@@ -18,11 +20,20 @@ def load(path):
     return yaml.safe_load(path.read_text())
 
 
+def image_tag(archive):
+    with tarfile.open(archive) as image:
+        return json.load(image.extractfile("index.json"))["manifests"][0]["annotations"]["io.containerd.image.name"].rpartition(":")[2]
+
+
 LAB = ROOT / "inventories/lab"
 VERSION = load(LAB / "group_vars/all/cluster.yml")["cluster_kubernetes_version"]
 # The inputs of a cluster of the minor before, which can be upgraded to the lab's own inputs.
 PREVIOUS = load(ROOT / "molecule/life/inputs/built.yml")
 PREVIOUS_VERSION = PREVIOUS["cluster_kubernetes_version"]
+PREVIOUS_ETCD = PREVIOUS["cluster_kubeadm_config"]["etcd"]["local"]
+# A bundle of one's own may have another patch release.
+with contextlib.suppress(OSError, KeyError):
+    PREVIOUS_ETCD["imageTag"] = image_tag(STATE / "bundles" / PREVIOUS_VERSION / "images/etcd-later.tar")
 
 
 class Inventory:
