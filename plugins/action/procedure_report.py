@@ -54,10 +54,11 @@ class ActionModule(ControllerAction):
         if self._task.check_mode:
             return {"changed": False, "skipped": True, "msg": "nothing was done in check mode"}
         records = records_of(arguments["measured"])
-        found = costs(visits_of(arguments["visited"], task_vars["hostvars"]), records, arguments["clients"])
+        visits = visits_of(arguments["visited"], task_vars["hostvars"])
+        found = costs(visits, records, arguments["clients"])
         shown = lines(found)
         bad = bool(found["lost_writes"] or any(one["failed"] for one in found["visits"]))
-        for line in (*shown[:-1], *failure_reasons(records)):
+        for line in (*shown[:-1], *failure_reasons(records, visits)):
             Display().display(line, color=constants.COLOR_ERROR if line.startswith("✗") else None)
         Display().display(shown[-1], color=constants.COLOR_ERROR if bad else constants.COLOR_OK)
         warnings = [*found["doubts"], *(f"{client} was to measure, and did not" for client in found["silent"])]

@@ -50,6 +50,23 @@ options:
       is an IP address where there are some.
     type: dict
     default: {}
+  api_servers:
+    description: >-
+      The address of each API server, by its host's name in the inventory. With each read through the endpoint, a control request goes directly to one of
+      them, which must have a certificate of the cluster's CA for the name C(kubernetes).
+    type: dict
+    default: {}
+    version_added: 0.15.0
+  api_server_port:
+    description: The port of O(api_servers).
+    type: int
+    default: 6443
+    version_added: 0.15.0
+  keep_connections:
+    description: Whether to keep one connection through the endpoint open to each API server, and record whether it is closed before that server stops.
+    type: bool
+    default: false
+    version_added: 0.15.0
   readyz:
     description: What it asks an API server for, beside its object.
     type: str
@@ -128,12 +145,12 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_backgr
 
 JOB = (
     *("address", "port", "server_name", "ca_certificate", "token", "namespace", "labels", "object", "hosts", "readyz"),
-    *("rate", "write_rate", "service_port", "timeout", "watch_keepalive", "seconds"),
+    *("rate", "write_rate", "service_port", "timeout", "watch_keepalive", "seconds", "api_servers", "api_server_port", "keep_connections"),
 )
-# Its object made, the endpoint calm, and what may be in flight.
-START = drill_client.PATIENCE + drill_client.CALM_WITHIN + 5.0
+# Old objects listed and deleted, its own made, the endpoint calm, and what may be in flight.
+START = 3 * drill_client.PATIENCE + drill_client.CALM_WITHIN + 5.0
 # Requests in flight, then the object read back and deleted.
-END = 45.0
+END = 90.0
 LONGEST = 43200
 
 
@@ -152,6 +169,9 @@ def main() -> None:
             "restart": {"type": "bool", "default": False},
             "object": {"type": "str", "default": "probe"},
             "hosts": {"type": "dict", "default": {}},
+            "api_servers": {"type": "dict", "default": {}},
+            "api_server_port": {"type": "int", "default": 6443},
+            "keep_connections": {"type": "bool", "default": False},
             "readyz": {"type": "str", "default": "/readyz"},
             "rate": {"type": "int", "default": 20},
             "write_rate": {"type": "float", "default": 2},

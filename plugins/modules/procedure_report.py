@@ -81,6 +81,9 @@ cost:
         Each visit with its C(hosts), how long it C(took), why it C(failed) (empty where it did not), C(requests), how many of them were C(lost) and
         C(lost_twice), the C(slowest), how long C(writes_paused), for how long an acknowledged write was there before a C(watch_stalled) no longer, and
         C(service_requests), C(service_lost) and C(service_lost_twice), the same of a Service.
+        Since 0.15.0, what was only late while the control requests or the client were late too is not lost, but C(excused), C(service_excused) or
+        C(writes_excused). C(writes_failed) are the other unacknowledged writes, and C(controls) the control requests that succeeded. Of the connections
+        that were kept open, C(undrained) were still open when their API server began to stop, and C(kept_closed) were closed before.
       type: list
       elements: dict
     total:
@@ -96,6 +99,11 @@ cost:
       description: The hosts that measured.
       type: list
       elements: str
+    unchecked:
+      description: The hosts whose writes were not read back.
+      type: list
+      elements: str
+      version_added: 0.15.0
     silent:
       description: The hosts that were to measure, and did not.
       type: list

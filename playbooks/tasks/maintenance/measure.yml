@@ -17,4 +17,8 @@
     # Only the failing check `shutdown` tells a load balancer that an API server will stop, and that server answers all other requests meanwhile. Our own
     # proxies are told before, so no request may get that far.
     measured_readyz: "{{ plan.endpoint.balanced | ternary('/readyz?exclude=shutdown', '/readyz') }}"
+    __measure_control_planes: "{{ plan.nodes | dict2items | selectattr('value.control_plane') }}"
+    measured_api_servers: "{{ dict(__measure_control_planes | map(attribute='key') | zip(__measure_control_planes | map(attribute='value.address'))) }}"
+    # Only our own proxies are drained, and only if there is another API server. An endpoint that is being replaced may be someone else's.
+    measured_keep_connections: "{{ plan.proxies | length > 0 and plan.backends | length > 1 and not plan.change_endpoint }}"
   when: plan.inputs.measure and plan.clients | length > 0

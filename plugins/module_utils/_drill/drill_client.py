@@ -8,7 +8,10 @@ alone. It writes one JSON list a line, the first member of which says what it is
 
     ["b", t]                begun: its object is made, and all that follows is measured; again, where it was started anew
     ["r", start, end, why]  a new TLS connection and what was read over it; why it failed, or null; where it did, it was repeated once after
-                            RETRY_AFTER, and a fifth member says why that failed too, or null
+                            RETRY_AFTER, and a fifth member says why that failed too, or null; with control requests, two more say how many
+                            seconds after start the repetition began and ended
+    ["d", start, end, why, host]  a control request, sent directly to the API server of that host
+    ["s", t, stopping]      a connection that was kept open has ended: its API server said that it is stopping, or it was closed before that
     ["p", start, end, why]  a new connection to a Service on this node's port, and what was read over it; repeated as above
     ["w", start, end, why, n]  write number n
     ["o", t]                the watch is open
@@ -28,8 +31,10 @@ from __future__ import annotations
 import asyncio
 import contextlib
 import ipaddress
+import itertools
 import json
 import os
+import re
 import signal
 import socket
 import ssl
@@ -56,6 +61,15 @@ RENEW = 1.0
 # Seconds that client-go waits before it repeats a request that met a broken connection (rest/with_retry.go: its Retry-After is "1").
 RETRY_AFTER = 1.0
 LOOK = 0.02
+# Every API server's certificate has this name, also while the endpoint gets another one.
+API_SERVER_NAME = "kubernetes"
+# Only an answer tells a slow server from one that cannot be reached, so a control request waits long for it.
+CONTROL_TIMEOUT = 60.0
+# Seconds between two requests on a kept connection. An API server says for five seconds that it is stopping.
+KEPT_PAUSE = 1.0
+KEPT_PATH = "/readyz?exclude=etcd&exclude=etcd-readiness&exclude=informer-sync"
+
+Streams = tuple[asyncio.StreamReader, asyncio.StreamWriter]
 
 
 class Refused(Exception):
@@ -90,6 +104,13 @@ def why(error: BaseException, doing: str, timeout: float) -> str:
     if isinstance(error, ConnectionResetError):
         return f"{doing}: reset"
     return f"{doing}: {str(error) or type(error).__name__}"[:200]
+
+
+def refusal(status: int, content: bytes) -> Refused:
+    """An error in few words. /readyz lists all its checks, and those that failed may be the last."""
+    text = content.decode("utf-8", "replace").strip()
+    failed = re.findall(r"^\[-\](\S+) failed", text, re.MULTILINE)
+    return Refused(f"{status} failed checks: {', '.join(failed)}" if failed else f"{status} {text[:120]}")
 
 
 def neighbours(dump: bytes) -> Iterator[tuple[str, str]]:
@@ -169,6 +190,96 @@ def _ends(part: bytes) -> bool:
     return False
 
 
+class Controls:
+    """Control requests: with each read through the endpoint, one directly to an API server.
+
+    Handshakes are what costs, so the servers are asked in turn over connections that stay open. While a read is overdue all are asked, and the one whose
+    turn it is over a new connection. No server has more than one request at a time.
+    """
+
+    def __init__(self, client: Client, servers: Mapping[str, str]) -> None:
+        self._client, self._servers = client, servers
+        self._turns = itertools.cycle(servers)
+        self._open: dict[str, Streams] = {}
+        self._asking: dict[str, asyncio.Task[None]] = {}
+
+    def send(self, path: str, overdue: bool) -> None:
+        """Begin the requests that are due, for /readyz and the object at `path`."""
+        turn = next(self._turns, None)
+        for host in self._servers:
+            if (overdue or host == turn) and (host not in self._asking or self._asking[host].done()):
+                if overdue and host == turn:
+                    self._close(host)
+                self._asking[host] = asyncio.ensure_future(self._measure(host, path))
+
+    async def _ask(self, host: str, path: str) -> None:
+        client = self._client
+        if host not in self._open:
+            self._open[host] = await client.connect(self._servers[host], client.job["api_server_port"], API_SERVER_NAME)
+        # The object is read from etcd, for which writes and some requests for /readyz wait: most of the latter get a cached result.
+        for one in (client.job["readyz"], path):
+            await client.get(self._open[host], one)
+
+    async def _measure(self, host: str, path: str) -> None:
+        start, failed = self._client.now(), None
+        try:
+            await asyncio.wait_for(self._ask(host, path), CONTROL_TIMEOUT)
+        except FAILURES as error:
+            failed = why(error, "control", CONTROL_TIMEOUT)
+        self._client.record("d", start, self._client.now(), failed, host)
+        if failed:
+            self._close(host)
+            await asyncio.sleep(RETRY_AFTER)
+
+    def _close(self, host: str) -> None:
+        if host in self._open:
+            self._open.pop(host)[1].transport.abort()
+
+    async def end(self) -> None:
+        """Give up what is unanswered."""
+        await cancel(self._asking.values())
+        for host in self._servers:
+            self._close(host)
+
+
+class KeptConnections:
+    """The latest connection through the endpoint to each API server, kept open as a kubelet or a controller keeps its own.
+
+    Health checks turn new connections away from a server that stops, so those hardly show whether it was drained. One that is kept does.
+    """
+
+    def __init__(self, client: Client) -> None:
+        self._client = client
+        self._held: dict[bytes, asyncio.Task[None]] = {}
+
+    def keep(self, streams: Streams, certificate: bytes) -> None:
+        """Take a connection over, in the place of the last one to the server with that certificate."""
+        if certificate in self._held:
+            self._held[certificate].cancel()
+        self._held[certificate] = asyncio.ensure_future(self._hold(streams))
+        self._held[certificate].add_done_callback(lambda _task: streams[1].transport.abort())
+
+    async def _hold(self, streams: Streams) -> None:
+        stopping = False
+        with contextlib.suppress(*FAILURES):
+            while not stopping:
+                await asyncio.sleep(KEPT_PAUSE)
+                try:
+                    await self._client.get(streams, KEPT_PATH)
+                except Refused as error:
+                    stopping = "shutdown" in str(error).partition("failed checks: ")[2].split(", ")
+        self._client.record("s", self._client.now(), stopping)
+
+    async def end(self) -> None:
+        """Close them."""
+        await cancel(self._held.values())
+
+
+async def cancel(tasks: Iterable[asyncio.Task[None]]) -> None:
+    """End tasks, and wait until they have."""
+    await asyncio.gather(*(task for task in tasks if task.cancel()), return_exceptions=True)
+
+
 class Client:
     """Everything that runs side by side in one drill's client."""
 
@@ -186,6 +297,9 @@ class Client:
         self._full_at = 0
         self._read_object = self._write_object = ""
         self._version = "0"
+        self._controls = Controls(self, job.get("api_servers") or {})
+        self._kept = KeptConnections(self)
+        self._reading_since: list[float] = []
 
     def now(self) -> float:
         return round(self._epoch + time.monotonic(), 4)
@@ -193,16 +307,20 @@ class Client:
     def record(self, *values: Any) -> None:
         self._file.write(json.dumps(values, separators=(",", ":")) + "\n")
 
+    async def connect(self, address: str, port: int, name: str) -> Streams:
+        """A new TLS connection to a server that has a certificate of the cluster's CA for that name."""
+        return await asyncio.open_connection(address, port, ssl=self._context, server_hostname=name, limit=LINE)
+
     @contextlib.asynccontextmanager
-    async def connection(self) -> AsyncIterator[tuple[asyncio.StreamReader, asyncio.StreamWriter]]:
-        """A new TLS connection, verified; shut without ado."""
-        reader, writer = await asyncio.open_connection(
-            self.job["address"], self.job["port"], ssl=self._context, server_hostname=self.job["server_name"], limit=LINE
-        )
-        try:
+    async def connection(self, keep: bool = False) -> AsyncIterator[tuple[asyncio.StreamReader, asyncio.StreamWriter]]:
+        """A new TLS connection, verified; shut without ado, unless it is to be kept and nothing has failed."""
+        reader, writer = await self.connect(self.job["address"], self.job["port"], self.job["server_name"])
+        with contextlib.ExitStack() as closing:
+            closing.callback(writer.transport.abort)
             yield reader, writer
-        finally:
-            writer.transport.abort()
+            if keep and not writer.is_closing():
+                self._kept.keep((reader, writer), writer.get_extra_info("ssl_object").getpeercert(binary_form=True))
+                closing.pop_all()
 
     async def ask(self, streams: tuple[asyncio.StreamReader, asyncio.StreamWriter], method: str, path: str, body: Any = None) -> Answer:
         """Send a request and read the head of the answer."""
@@ -237,8 +355,12 @@ class Client:
         else:
             content = await reader.readexactly(min(answer.length, LIMIT))
         if not 200 <= answer.status < 300:
-            raise Refused(f"{answer.status} {content.decode('utf-8', 'replace').strip()[:120]}")
+            raise refusal(answer.status, content)
         return content
+
+    async def get(self, streams: Streams, path: str) -> None:
+        """Read something over an open connection."""
+        await self.body(streams[0], await self.ask(streams, "GET", path))
 
     async def once(self, method: str, path: str, body: Any = None) -> bytes:
         """One request over a connection of its own."""
@@ -254,7 +376,10 @@ class Client:
         else:
             end = self.now()
             await asyncio.sleep(RETRY_AFTER)
-            self.record(kind, start, end, failed, await once())
+            again = self.now()
+            repeated = await once()
+            times = [round(moment - start, 4) for moment in (again, self.now())] if self.job.get("api_servers") else []
+            self.record(kind, start, end, failed, repeated, *times)
 
     async def _ask_service_once(self) -> str | None:
         """A new connection to a Service by this node's own address, plain HTTP."""
@@ -289,16 +414,20 @@ class Client:
 
         async def steps() -> None:
             nonlocal doing
-            async with self.connection() as streams:
+            async with self.connection(keep=bool(self.job.get("keep_connections"))) as streams:
                 # The object as the API server's cache has it: whether etcd has a leader is what the writes measure. But no cache that is older than
                 # the object: with 0 there, the first read of one drill in two hundred found none.
                 for doing, path in (("readyz", self.job["readyz"]), ("object", f"{self._read_object}?resourceVersion={self._version}")):
-                    await self.body(streams[0], await self.ask(streams, "GET", path))
+                    await self.get(streams, path)
 
+        start = self.now()
+        self._reading_since.append(start)
         try:
             await asyncio.wait_for(steps(), self.timeout)
         except FAILURES as error:
             return why(error, doing, self.timeout)
+        finally:
+            self._reading_since.remove(start)
         return None
 
     async def write(self, number: int) -> None:
@@ -318,6 +447,7 @@ class Client:
         elif what == "service":
             await self.measure("p", self._ask_service_once)
         else:
+            self._controls.send(self._read_object, overdue=any(self.now() - start > QUICK for start in self._reading_since))
             # A new connection, and over it /readyz and the object.
             await self.measure("r", self._read_once)
 
@@ -394,12 +524,20 @@ class Client:
     async def insist(self, method: str, path: str, body: Any = None) -> bytes:
         """A request that is not measured, tried until it succeeds or patience ends."""
         end = time.monotonic() + PATIENCE
+        timeout = self.timeout
         while True:
             try:
-                return await asyncio.wait_for(self.once(method, path, body), self.timeout)
+                return await asyncio.wait_for(self.once(method, path, body), timeout)
             except FAILURES as error:
+                # An attempt whose answer came too late has had its effect all the same.
+                if method == "DELETE" and str(error).startswith("404 "):
+                    return b""
+                if method == "POST" and str(error).startswith("409 "):
+                    return await self.insist("GET", f"{path}/{body['metadata']['name']}")
                 if time.monotonic() >= end:
-                    raise Refused(why(error, f"{method} {path}", self.timeout)) from None
+                    raise Refused(why(error, f"{method} {path}", timeout)) from None
+                if isinstance(error, asyncio.TimeoutError):
+                    timeout = max(self.timeout, min(2 * timeout, end - time.monotonic()))
             await asyncio.sleep(0.2)
 
     async def make_object(self) -> None:
@@ -458,16 +596,18 @@ class Client:
         self.record("b", self.now())
         rates = {"read": self.job["rate"], "write": self.job["write_rate"], **({"service": self.job["rate"]} if self.job["service_port"] else {})}
         await asyncio.gather(*(self.every(float(rate), what) for what, rate in rates.items()))
-        for task in beside:
-            task.cancel()
-        await asyncio.gather(*beside, return_exceptions=True)
+        await cancel(beside)
+        await self._kept.end()
+        kept = None
         try:
             kept = await self.objects()
             self.record("k", sorted(int(key[1:]) for data in kept.values() for key in data if key.startswith("n")))
             await self.remove(kept)
         except Refused as error:
-            self.record("k", None)
+            if kept is None:
+                self.record("k", None)
             self.record("x", self.now(), str(error))
+        await self._controls.end()
 
 
 def main(job: Mapping[str, Any]) -> None:

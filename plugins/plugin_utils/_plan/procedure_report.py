@@ -14,6 +14,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Literal, NamedTuple, TypedDict
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_analysis import STARVED, Record, lost_writes, requests_of, watch_stalled
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.late_requests import Judged, judged
 
 # Beyond that, clocks differ: a module that reads its host's clock starts so late at the most.
 STARTS_WITHIN = 2.0
@@ -38,7 +39,7 @@ class Cost(TypedDict):
     failed: str
     requests: int
     lost: int
-    """Requests without an answer, or with an error."""
+    """Requests without an answer, or with an error, except those that are `excused`."""
     lost_twice: int
     """Those of them that failed again when they were repeated after a second, as client-go does."""
     slowest: float
@@ -51,6 +52,18 @@ class Cost(TypedDict):
     """Requests to a Service of pods that were moved away from node to node; 0: none was asked."""
     service_lost: int
     service_lost_twice: int
+    excused: int
+    """Requests that were only late, while the control requests or the client itself were late too."""
+    service_excused: int
+    writes_failed: int
+    """Writes that were not acknowledged, except those that are excused. None is repeated."""
+    writes_excused: int
+    controls: int
+    """Control requests that succeeded."""
+    kept_closed: int
+    """Connections that were kept open, and were closed before their API server began to stop."""
+    undrained: int
+    """Those that were still open then."""
 
 
 class Costs(TypedDict):
@@ -61,6 +74,8 @@ class Costs(TypedDict):
     writes: int
     lost_writes: int
     """Acknowledged writes that were not there at the end."""
+    unchecked: list[str]
+    """The hosts whose writes were not read back, so that a lost one would not be known."""
     clients: list[str]
     """The hosts that measured."""
     silent: list[str]
@@ -106,7 +121,7 @@ def shifted(records: Iterable[Record], seconds: float) -> list[Record]:
     """Records as a clock shows them that is so many seconds behind the client's."""
 
     def moved(one: Record) -> Record:
-        times = {"r": (1, 2), "p": (1, 2), "w": (1, 2), "k": ()}.get(one[0], (1,))
+        times = {"r": (1, 2), "p": (1, 2), "w": (1, 2), "d": (1, 2), "k": ()}.get(one[0], (1,))
         return [value - seconds if place in times else value for place, value in enumerate(one)]
 
     return [moved(one) for one in records] if abs(seconds) > STARTS_WITHIN else list(records)
@@ -124,14 +139,25 @@ def merged(visits: Iterable[Visit]) -> list[Visit]:
     return together
 
 
-def cost(hosts: Sequence[str], spans: Sequence[tuple[float, float]], segments: Sequence[Segment], failed: str = "") -> Cost:
+def _failures(records: Iterable[Sequence[Record]], visits: Iterable[Visit]) -> list[Judged]:
+    away = {host: (visit.began, visit.ended) for visit in visits for host in visit.hosts}
+    return [failure for own in records for failure in judged(own, away)]
+
+
+def cost(
+    hosts: Sequence[str], spans: Sequence[tuple[float, float]], segments: Sequence[Segment], failed: str = "", failures: Sequence[Judged] | None = None
+) -> Cost:
     """What was lost by requests that were begun in some spans of time, by writes that paused in them, and by a watch that told late of writes in them."""
 
     def inside(when: float) -> bool:
         return any(began <= when < ended for began, ended in spans)
 
     requests, service = ([request for segment in segments for request in requests_of(segment.records, kind) if inside(request.start)] for kind in KINDS)
-    failures, unserved = ([request for request in those if request.failed is not None] for those in (requests, service))
+    if failures is None:
+        failures = _failures((segment.records for segment in segments), ())
+    # By kind, and by the number of attempts that count.
+    counted = Counter((one.kind, len(one.errors)) for one in failures if inside(one.start))
+    stopping = Counter(one[2] for segment in segments for one in segment.records if one[0] == "s" and inside(one[1]))
     pauses = (pause for segment in segments for pause in segment.pauses())
     stalls = (
         watch_stalled([one for one in segment.records if one[0] == "v" or (one[0] == "w" and inside(one[2]))], segment.end) for segment in segments
@@ -141,14 +167,21 @@ def cost(hosts: Sequence[str], spans: Sequence[tuple[float, float]], segments: S
         took=round(sum(ended - began for began, ended in spans), 1),
         failed=failed,
         requests=len(requests),
-        lost=len(failures),
-        lost_twice=sum(request.repeated is not None for request in failures),
+        lost=counted["r", 1] + counted["r", 2],
+        lost_twice=counted["r", 2],
         slowest=round(max((request.end - request.start for request in requests if request.failed is None), default=0.0), 3),
         writes_paused=round(max((end - begin for begin, end in pauses if any(begin < ended and began < end for began, ended in spans)), default=0.0), 3),
         watch_stalled=round(max([0.0, *stalls]), 3),
         service_requests=len(service),
-        service_lost=len(unserved),
-        service_lost_twice=sum(request.repeated is not None for request in unserved),
+        service_lost=counted["p", 1] + counted["p", 2],
+        service_lost_twice=counted["p", 2],
+        excused=counted["r", 0],
+        service_excused=counted["p", 0],
+        writes_failed=counted["w", 1],
+        writes_excused=counted["w", 0],
+        controls=sum(one[0] == "d" and one[3] is None and inside(one[1]) for segment in segments for one in segment.records),
+        kept_closed=stopping[False],
+        undrained=stopping[True],
     )
 
 
@@ -160,23 +193,31 @@ def costs(visits: Iterable[Visit], records: Mapping[str, Sequence[Record]], clie
     segments = [segment for client, lines in records.items() for segment in segments_of(client, lines)]
     # A run that walks twice has the facts of its first walk still where the second one did not come.
     begun = min((float(segment.records[0][1]) for segment in segments), default=EVER[0])
+    visits = list(visits)
     walk = merged(visit for visit in visits if visit.ended >= begun)
     measured = [client for client, lines in records.items() if any(one[0] == "r" for one in lines)]
     edges = [EVER[0], *(moment for visit in walk for moment in (visit.began, visit.ended)), EVER[1]]
-    outside = cost([OUTSIDE], list(zip(edges[::2], edges[1::2])), segments)
-    rows = [cost(visit.hosts, [(visit.began, visit.ended)], segments, visit.failed) for visit in walk]
-    total = cost([], [EVER], segments)
+    failures = _failures(records.values(), visits)
+    outside = cost([OUTSIDE], list(zip(edges[::2], edges[1::2])), segments, failures=failures)
+    rows = [cost(visit.hosts, [(visit.began, visit.ended)], segments, visit.failed, failures) for visit in walk]
+    total = cost([], [EVER], segments, failures=failures)
     total["took"] = round(walk[-1].ended - walk[0].began, 1) if walk else 0.0
     outside["took"] = round(_measured(segments) - sum(row["took"] for row in rows), 1)
     return Costs(
-        visits=[*rows, *([outside] if outside["lost"] or outside["service_lost"] else [])],
+        visits=[*rows, *([outside] if outside["lost"] or outside["service_lost"] or outside["excused"] or outside["undrained"] else [])],
         total=total,
         writes=sum(one[0] == "w" and one[3] is None for segment in segments for one in segment.records),
         lost_writes=sum(len(lost_writes(lines)) for lines in records.values()),
+        unchecked=[client for client in measured if not _read_back(records[client])],
         clients=measured,
         silent=[client for client in clients if client not in measured],
         doubts=[doubt for client, lines in records.items() for doubt in doubts(client, lines)],
     )
+
+
+def _read_back(records: Sequence[Record]) -> bool:
+    """Whether a client has read its objects since its last start."""
+    return next((one[0] == "k" and one[1] is not None for one in reversed(records) if one[0] in "bk"), False)
 
 
 def _measured(segments: Sequence[Segment]) -> float:
@@ -196,15 +237,16 @@ def doubts(client: str, records: Sequence[Record]) -> Iterator[str]:
         yield f"the client on {client} did not end in order, and nobody knows what became of its last writes"
 
 
-def failure_reasons(records: Mapping[str, Sequence[Record]]) -> list[str]:
+def failure_reasons(records: Mapping[str, Sequence[Record]], visits: Iterable[Visit] = ()) -> list[str]:
     """A line with the most common errors of API requests; none if no request has failed."""
-    errors = Counter(" ".join(one.failed.split()) for own in records.values() for one in requests_of(own, "r") if one.failed is not None)
+    errors = Counter(" ".join(one.errors[0].split()) for one in _failures(records.values(), visits) if one.kind == "r" and one.errors)
     return [f"Failed requests: {'; '.join(f'{count} × {error}' for error, count in errors.most_common(3))}"] if errors else []
 
 
 def lines(found: Costs) -> list[str]:
     """The costs as they are printed: a table, a row for each visit, and the totals in one sentence."""
-    heads = ("", "node", "took", "requests", "failed", "failed twice", "slowest", "writes paused", "watch stalled", "service failed", "failed twice")
+    late = ("only late",) if found["total"]["excused"] else ()
+    heads = ("", "node", "took", "requests", "failed", "failed twice", *late, "slowest", "writes paused", "watch stalled", "service failed", "failed twice")
 
     def cells(one: Cost) -> tuple[str, ...]:
         took = f"{one['took']:.0f} s"
@@ -212,7 +254,7 @@ def lines(found: Costs) -> list[str]:
         if not found["clients"]:
             return (mark, ", ".join(one["hosts"]), took)
         durations = (f"{one['slowest']:.2f} s", f"{one['writes_paused']:.2f} s", f"{one['watch_stalled']:.2f} s")
-        counts = (str(one["requests"]), str(one["lost"]), str(one["lost_twice"]))
+        counts = (str(one["requests"]), str(one["lost"]), str(one["lost_twice"]), *([str(one["excused"])] if late else []))
         service = (str(one["service_lost"]), str(one["service_lost_twice"])) if found["total"]["service_requests"] else ()
         return (mark, ", ".join(one["hosts"]), took, *counts, *durations, *service)
 
@@ -221,7 +263,26 @@ def lines(found: Costs) -> list[str]:
     body = [heads[:columns], *rows] if rows else []
     widths = [max(len(row[column]) for row in body) for column in range(columns)]
     table = ["  ".join(cell.ljust(width) if place < 2 else cell.rjust(width) for place, (cell, width) in enumerate(zip(row, widths))).rstrip() for row in body]
-    return [*table, summary(found)]
+    return [*table, *_remarks(found), summary(found)]
+
+
+def _remarks(found: Costs) -> Iterator[str]:
+    """What the totals leave out."""
+    total = found["total"]
+    if total["controls"] or total["excused"] or total["writes_excused"] or total["service_excused"]:
+        service = f", {total['service_excused']} requests to the Service" if total["service_requests"] else ""
+        yield (
+            f"Only late, while the cluster or the client was slow too: {total['excused']} requests, {total['writes_excused']} writes{service}. "
+            f"Counted as failed: {total['lost']} requests, {total['writes_failed']} writes."
+        )
+    if total["lost"] and not total["controls"]:
+        yield "No API server answered a direct request, so it is not known whether the cluster itself was slow."
+    if total["kept_closed"] or total["undrained"]:
+        during = [host for one in found["visits"] if one["undrained"] for host in one["hosts"]]
+        where = f" ({', '.join(during)})" if during else ""
+        yield f"{total['undrained']} connections were still open when their API server began to stop{where}; {total['kept_closed']} were closed before."
+    if found["unchecked"]:
+        yield f"The writes from {' and '.join(found['unchecked'])} were not read back: a lost one would not be known."
 
 
 def summary(found: Costs) -> str:

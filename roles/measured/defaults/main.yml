@@ -9,6 +9,8 @@ measured_endpoint_port: 16443
 measured_rate: 5
 measured_write_rate: 2
 measured_readyz: /readyz
+measured_api_servers: {}
+measured_keep_connections: false
 measured_service_port: 0
 measured_restart: false
 measured_namespace: ""

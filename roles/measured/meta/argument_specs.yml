@@ -37,6 +37,16 @@ argument_specs:
         description: Writes per second from each probe.
         type: int
         default: 2
+      measured_api_servers:
+        description: The address of each API server, by inventory name, for control requests to its port 6443. They tell a slow cluster from a slow endpoint.
+        type: dict
+        default: {}
+        version_added: 0.15.0
+      measured_keep_connections:
+        description: Whether each probe keeps a connection through the endpoint open to each API server, to see whether it is closed before that server stops.
+        type: bool
+        default: false
+        version_added: 0.15.0
       measured_readyz:
         description: The path that each request reads first. A request counts as lost if it fails.
         type: str
@@ -96,6 +106,16 @@ argument_specs:
         description: Writes per second from each probe.
         type: int
         default: 2
+      measured_api_servers:
+        description: The address of each API server, by inventory name, for control requests to its port 6443. They tell a slow cluster from a slow endpoint.
+        type: dict
+        default: {}
+        version_added: 0.15.0
+      measured_keep_connections:
+        description: Whether each probe keeps a connection through the endpoint open to each API server, to see whether it is closed before that server stops.
+        type: bool
+        default: false
+        version_added: 0.15.0
       measured_readyz:
         description: The path that each request reads first. A request counts as lost if it fails.
         type: str

@@ -37,6 +37,8 @@
         object: "{{ inventory_hostname | lower | regex_replace('[_:]+', '-') }}"
         rate: "{{ measured_rate }}"
         write_rate: "{{ measured_write_rate }}"
+        api_servers: "{{ measured_api_servers }}"
+        keep_connections: "{{ measured_keep_connections }}"
         readyz: "{{ measured_readyz }}"
         service_port: "{{ measured_service_port }}"
         seconds: "{{ measured_longest }}"

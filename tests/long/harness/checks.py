@@ -71,10 +71,25 @@ def assert_upgraded(cluster, nodes=NODES):
     assert_converged(cluster, nodes)
 
 
-def assert_no_request_lost(run):
-    """Of the clients that have used the cluster during a procedure. One of two steps has two sums."""
-    report(*run.lines(f"^ +node  |^[✓✗]  |{wording.FAILED_TWICE}"))
-    assert set(re.findall(rf"^(\d+) {wording.FAILED_TWICE}", run.output, re.MULTILINE)) == {"0"}
+def assert_no_request_lost(run, drained=False):
+    """Of the clients that have used the cluster during a procedure, however slow the machine. One of two steps has two sums.
+
+    A request may fail once: those in flight are reset when the VIP moves. `drained`: the clients must have seen HAProxy close their connections.
+    """
+    report(*run.lines(f"^ +node  |^[✓✗]  |^Failed requests|{wording.ONLY_LATE}|{wording.UNDRAINED}|{wording.FAILED_TWICE}"))
+    output = run.output
+    sums = re.findall(rf"^(\d+) {wording.FAILED_TWICE}, (\d+) once, of (\d+); ([^;]*);", output, re.MULTILINE)
+    assert sums, f"{run} has measured nothing"
+    for twice, _once, _sent, writes in sums:
+        assert twice == "0", f"{run}: {twice} {wording.FAILED_TWICE}"
+        assert writes.startswith(wording.NO_WRITE_LOST), f"{run}: {writes}"
+    assert not run.lines(wording.NOT_READ_BACK), f"{run}: writes {wording.NOT_READ_BACK}"
+    kept = re.findall(rf"^(\d+) {wording.UNDRAINED}", output, re.MULTILINE)
+    assert set(kept) <= {"0"}, f"{run}: {' and '.join(kept)} {wording.UNDRAINED}"
+    assert kept or not drained, f"{run}: no client saw its connection closed"
+    sent = sum(int(one[2]) for one in sums)
+    answered = sent - sum(int(one[1]) for one in sums) - sum(map(int, re.findall(rf"^{wording.ONLY_LATE}: (\d+)", output, re.MULTILINE)))
+    assert answered >= max(20, sent / 2), f"{run}: only {answered} of {sent} requests were answered at the first attempt"
     return run
 
 

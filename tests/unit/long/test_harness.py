@@ -26,7 +26,7 @@ PLAY RECAP *********************************************************************
 cp1                        : ok=6    changed={}    unreachable=0    failed=0    skipped=2    rescued=0    ignored=0
 w1                         : ok=1    changed=0    unreachable=0    failed=0    skipped=1    rescued=0    ignored=0
 """
-COST = "{} requests failed twice, 1 once, of 2009; no acknowledged write is lost of 800\n"
+COST = "{} requests failed twice, 2 once, of 4821; no acknowledged write is lost of 1928; writes paused for 9.74 s at most\n"
 
 
 @pytest.fixture(name="start")
@@ -121,6 +121,24 @@ def test_no_request_is_lost_only_where_every_sum_says_so(printed):
     for output in (COST.format(0) + COST.format(10), "nothing was measured"):
         with pytest.raises(AssertionError):
             checks.assert_no_request_lost(printed(output))
+
+
+@pytest.mark.parametrize(
+    ("good", "bad", "message"),
+    [
+        ("0 connections", "1 connections", "still open"),
+        ("0 connections", "", "no client saw"),
+        (": 300", ": 3000", "only 1819 of 4821"),
+        (wording.NO_WRITE_LOST, "1 acknowledged writes are LOST", "LOST"),
+        (wording.NO_WRITE_LOST, "no write was acknowledged", "no write"),
+        ("at most", wording.NOT_READ_BACK, "not read back"),
+    ],
+)
+def test_a_slow_run_passes_but_none_that_proves_nothing(printed, good, bad, message):
+    output = f"{wording.ONLY_LATE}: 300 requests\n0 {wording.UNDRAINED}\n{COST.format(0)}"
+    checks.assert_no_request_lost(printed(output), drained=True)
+    with pytest.raises(AssertionError, match=message):
+        checks.assert_no_request_lost(printed(output.replace(good, bad)), drained=True)
 
 
 @pytest.mark.parametrize(

@@ -10,6 +10,7 @@ import contextlib
 import datetime
 import io
 import ipaddress
+import itertools
 import json
 import selectors
 import socket
@@ -24,12 +25,28 @@ import pytest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill import drill_client
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_analysis import analyse
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_client import Answer, Client, neighbours, read_head, why
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure_report import Cost, costs
 from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
 from cryptography.x509.oid import NameOID
 
 NAME = "api.example.org"
+JOB: dict[str, Any] = {
+    "address": "127.0.0.1",
+    "server_name": NAME,
+    "token": "whisper",
+    "namespace": "quorum-drill",
+    "object": "w1",
+    "hosts": {"127.0.0.1": "w1"},
+    "after": 0,
+    "service_port": 0,
+    "readyz": "/readyz",
+    "rate": 20,
+    "write_rate": 10,
+    "timeout": 0.5,
+    "watch_keepalive": 1,
+}
 
 
 class Clock(selectors.DefaultSelector):
@@ -69,9 +86,13 @@ def at_once(monkeypatch: pytest.MonkeyPatch) -> None:
 
 @pytest.fixture(scope="module")
 def certificate(tmp_path_factory: pytest.TempPathFactory) -> tuple[Path, str]:
+    return self_signed(tmp_path_factory.mktemp("tls") / "server.pem", "kubernetes")
+
+
+def self_signed(path: Path, also: str) -> tuple[Path, str]:
     """A certificate that signs itself: the file with its key, and the PEM to trust."""
     key = ec.generate_private_key(ec.SECP256R1())
-    name = x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, NAME)])
+    name = x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, path.stem)])
     now = datetime.datetime.now(datetime.timezone.utc)
     made = (
         x509.CertificateBuilder()
@@ -82,12 +103,11 @@ def certificate(tmp_path_factory: pytest.TempPathFactory) -> tuple[Path, str]:
         .not_valid_before(now - datetime.timedelta(days=1))
         .not_valid_after(now + datetime.timedelta(days=1))
         .add_extension(x509.BasicConstraints(ca=True, path_length=None), critical=True)
-        .add_extension(x509.SubjectAlternativeName([x509.DNSName(NAME), x509.IPAddress(ipaddress.ip_address("127.0.0.1"))]), critical=False)
+        .add_extension(x509.SubjectAlternativeName([x509.DNSName(NAME), x509.DNSName(also), x509.IPAddress(ipaddress.ip_address("127.0.0.1"))]), critical=False)
         .sign(key, hashes.SHA256())
     )
     pem = made.public_bytes(serialization.Encoding.PEM)
     private = key.private_bytes(serialization.Encoding.PEM, serialization.PrivateFormat.PKCS8, serialization.NoEncryption())
-    path = tmp_path_factory.mktemp("tls") / "server.pem"
     path.write_bytes(private + pem)
     return path, pem.decode()
 
@@ -105,6 +125,9 @@ class Server:
         self.refuse_reads = 0
         self.hang_reads = 0
         self.forget_write = ""
+        self.connections = 0
+        self.delay = 0.0
+        self.stopping = False
 
     @cached_property
     def for_ever(self) -> asyncio.Event:
@@ -120,13 +143,15 @@ class Server:
         return b"".join(f"{len(part):x}\r\n".encode() + part + b"\r\n" for part in (line[:7], line[7:]))
 
     def answer(self, method: str, path: str, body: Any) -> tuple[int, bytes]:
-        if path == "/readyz":
-            return 200, b"ok"
+        if path.startswith("/readyz"):
+            return (500, b"[+]ping ok\n" * 30 + b"[-]shutdown failed: reason withheld\nreadyz check failed\n") if self.stopping else (200, b"ok")
         place, _mark, query = path.partition("?")
         name = place.rpartition("/")[2]
         if method == "POST":
             name = body["metadata"]["name"]
             assert body["metadata"]["labels"] == {"quorum.kubeadm/probe": "w1"}
+            if name in self.objects:
+                return 409, b"AlreadyExists"
             self.objects[name] = {}
             self.made.append(name)
         elif method == "PATCH":
@@ -136,6 +161,8 @@ class Server:
             for watcher in self.watchers:
                 watcher.write(self.event(name))
         elif method == "DELETE":
+            if name not in self.objects:
+                return 404, b"NotFound"
             return 200, json.dumps({"kind": "Status", "was": self.objects.pop(name)}).encode()
         elif query == "labelSelector=quorum.kubeadm%2Fprobe%3Dw1":
             return 200, json.dumps({"kind": "List", "items": [self.shown(one) for one in self.objects]}).encode()
@@ -147,6 +174,7 @@ class Server:
         return 200, json.dumps(self.shown(name)).encode()
 
     async def serve(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
+        self.connections += 1
         with contextlib.suppress(asyncio.IncompleteReadError, ConnectionError, ssl.SSLError):
             while True:
                 head = (await reader.readuntil(b"\r\n\r\n")).decode()
@@ -165,6 +193,7 @@ class Server:
                     await self.for_ever.wait()
                     break
                 status, content = self.answer(method, path, json.loads(body) if body else None)
+                await asyncio.sleep(self.delay)
                 writer.write(f"HTTP/1.1 {status} X\r\nContent-Length: {len(content)}\r\n\r\n".encode() + content)
                 await writer.drain()
         writer.close()
@@ -194,24 +223,7 @@ def measure(
 
     async def both() -> None:
         listener = await asyncio.start_server(server.serve, "127.0.0.1", 0, ssl=context)
-        job = {
-            "address": "127.0.0.1",
-            "port": listener.sockets[0].getsockname()[1],
-            "server_name": NAME,
-            "ca_certificate": certificate[1],
-            "token": "whisper",
-            "namespace": "quorum-drill",
-            "object": "w1",
-            "hosts": {"127.0.0.1": "w1"},
-            "after": 0,
-            "service_port": 0,
-            "readyz": "/readyz",
-            "rate": 20,
-            "write_rate": 10,
-            "timeout": 0.5,
-            "watch_keepalive": 1,
-            "seconds": seconds,
-        }
+        job = {**JOB, "port": listener.sockets[0].getsockname()[1], "ca_certificate": certificate[1], "seconds": seconds}
         client = Client({**job, **more}, file)
         tasks = [asyncio.ensure_future(client.main())]
         if meanwhile:
@@ -429,3 +441,112 @@ def test_neighbours_with_an_address_of_their_own() -> None:
     ]
     assert dict(neighbours(b"".join(table) + done)) == {"198.18.64.10": "02:42:c6:12:40:0b", "2001:db8::10": "02:42:c6:12:40:0c"}
     assert dict(neighbours(done)) == dict(neighbours(b"")) == {}
+
+
+class Cluster:
+    """Two servers with the same objects and their own certificates, behind a proxy that takes them in turn. Control requests go to the first."""
+
+    def __init__(self, directory: Path, name: str = "kubernetes") -> None:
+        self.servers = [Server(), Server()]
+        self.servers[1].objects = self.servers[0].objects
+        self.certificates = [self_signed(directory / f"{number}.pem", name) for number in (0, 1)]
+        self.turns = itertools.cycle((0, 1))
+        self.sessions: list[tuple[int, asyncio.StreamWriter]] = []
+        self.ports: list[int] = []
+        self.hangs = False
+
+    async def forward(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
+        async def copy(source: asyncio.StreamReader, target: asyncio.StreamWriter) -> None:
+            with contextlib.suppress(OSError), contextlib.closing(target):
+                while part := await source.read(65536):
+                    target.write(b"" if self.hangs else part)
+
+        turn = next(self.turns)
+        self.sessions.append((turn, writer))
+        answers, requests = await asyncio.open_connection("127.0.0.1", self.ports[turn])
+        await asyncio.gather(copy(reader, requests), copy(answers, writer))
+
+    def measure(self, meanwhile: Meanwhile | None = None, seconds: float = 7) -> Cost:
+        file = io.StringIO()
+
+        async def run() -> None:
+            listeners = []
+            for server, (path, _pem) in zip(self.servers, self.certificates):
+                context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+                context.load_cert_chain(path)
+                listeners.append(await asyncio.start_server(server.serve, "127.0.0.1", 0, ssl=context))
+            listeners.append(await asyncio.start_server(self.forward, "127.0.0.1", 0))
+            self.ports = [one.sockets[0].getsockname()[1] for one in listeners]
+            job = {**JOB, "port": self.ports[2], "ca_certificate": "".join(pem for _path, pem in self.certificates), "seconds": seconds, "hosts": {}}
+            job.update(rate=5, write_rate=2, timeout=2, api_servers={"cp1": "127.0.0.1"}, api_server_port=self.ports[0], keep_connections=True)
+            client = asyncio.ensure_future(Client(job, file).main())
+            await asyncio.sleep(1.05)
+            if meanwhile:
+                await meanwhile(self.servers[1])
+            await client
+            for server in self.servers:
+                server.for_ever.set()
+            for listener in listeners:
+                listener.close()
+            await asyncio.sleep(5)
+
+        asyncio.run(run())
+        return costs([], {"w1": [json.loads(line) for line in file.getvalue().splitlines()]}, ["w1"])["total"]
+
+    @property
+    def direct_connections(self) -> int:
+        return sum(server.connections for server in self.servers) - len(self.sessions)
+
+
+def test_all_control_requests_to_a_quick_server_cost_one_handshake(tmp_path: Path) -> None:
+    cluster = Cluster(tmp_path)
+    total = cluster.measure(seconds=2)
+    assert total["controls"] == total["requests"] >= 9
+    assert cluster.direct_connections == 1
+
+
+def test_no_token_goes_to_a_server_that_is_no_api_server(tmp_path: Path) -> None:
+    cluster = Cluster(tmp_path, name="kubelet")
+    total = cluster.measure(seconds=2)
+    assert total["requests"] >= 9
+    assert (total["controls"], total["lost"], cluster.direct_connections) == (0, 0, 0)
+
+
+@pytest.mark.parametrize("slow", ["servers", "proxy"])
+def test_late_requests_count_only_if_the_servers_were_quick(tmp_path: Path, slow: str) -> None:
+    cluster = Cluster(tmp_path)
+
+    async def stall(_server: Server) -> None:
+        cluster.hangs = slow == "proxy"
+        for server in cluster.servers:
+            server.delay = 2.5 if slow == "servers" else 0
+        await asyncio.sleep(4)
+        cluster.hangs = False
+        for server in cluster.servers:
+            server.delay = 0
+
+    total = cluster.measure(stall)
+    assert [total["lost"] > 0, total["lost_twice"] > 0, total["writes_failed"] > 0] == [slow == "proxy"] * 3
+    assert [total["excused"] > 0, total["writes_excused"] > 0] == [slow == "servers"] * 2
+
+
+@pytest.mark.parametrize("drained", [True, False])
+def test_only_a_kept_connection_shows_that_a_server_was_not_drained(tmp_path: Path, drained: bool) -> None:
+    cluster = Cluster(tmp_path)
+
+    async def stop(server: Server) -> None:
+        cluster.turns = itertools.cycle((0,))
+        await asyncio.sleep(1.5)
+        for turn, session in cluster.sessions:
+            if drained and turn == 1:
+                session.transport.abort()
+        server.stopping = True
+
+    total = cluster.measure(stop, seconds=4)
+    assert (total["lost"], total["kept_closed"], total["undrained"]) == (0, drained, not drained)
+
+
+def test_a_client_starts_and_ends_although_every_answer_is_late(certificate: tuple[Path, str], monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(drill_client, "CALM", 0)
+    server, records = measure(certificate, 6, before=lambda server: setattr(server, "delay", 0.7), hosts={}, rate=1, write_rate=1)
+    assert (len(of("b", records)), of("x", records), server.made, server.objects) == (1, [], ["w1-0"], {})
