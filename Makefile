@@ -76,7 +76,7 @@ docs: setup ## The pages of modules, plugins and roles, as Galaxy shows them; a 
 	tests/build_docs
 
 build: setup ## The collection as a Galaxy artifact, in dist/
-	ansible-galaxy collection build --force --output-path dist
+	python tests/build_collection.py dist
 
 files: build ## Write tests/tarball.txt, the list of what may leave the clone, from what is here
 	tar -tzf dist/quorum-kubeadm-$$(sed -n 's/^version: //p' galaxy.yml).tar.gz | grep -v '/$$' | LC_ALL=C sort > tests/tarball.txt

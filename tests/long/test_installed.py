@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import shutil
+import sys
 import tarfile
 
 import pytest
@@ -28,7 +29,7 @@ def clone_with_a_vault(work):
 
 
 def tarball(clone):
-    command("ansible-galaxy", "collection", "build", f"--output-path={clone.parent}", cwd=clone)
+    command(sys.executable, "tests/build_collection.py", clone.parent, cwd=clone)
     (built,) = clone.parent.glob("quorum-kubeadm-*.tar.gz")
     with tarfile.open(built) as archive:
         assert sorted(member.name for member in archive if not member.isdir()) == (clone / "tests/tarball.txt").read_text().splitlines()

@@ -11,6 +11,7 @@ import re
 import subprocess
 from dataclasses import fields
 from pathlib import Path
+from urllib.parse import urlsplit
 
 import pytest
 import yaml
@@ -25,12 +26,7 @@ PAGES = {str(page.relative_to(ROOT)): page.read_text(encoding="utf-8") for page 
 MANUAL = [page for page in PAGES if page.startswith("docs/")]
 READMES = ("README.md", "README.zh-CN.md")
 GENERATED = "docs/reference/inputs.md"
-SHIPPED = (ROOT / "tests" / "tarball.txt").read_text(encoding="utf-8").splitlines()
 REPOSITORY = yaml.safe_load((ROOT / "galaxy.yml").read_text(encoding="utf-8"))["repository"]
-# A page of GitHub is no picture.
-PICTURES = REPOSITORY.replace("github.com", "raw.githubusercontent.com") + "/main"
-# Galaxy shows the README of the collection, and those of the roles, by themselves: a link that is relative leads nowhere there.
-ALONE = re.compile(r"(roles/\w+/)?README\.md")
 # [text](target), ![text](target), and [name]: target on a line of its own.
 TARGETS = re.compile(r"\]\(([^)\s]+)\)|^\[[^\]]+\]:\s+(\S+)$", re.MULTILINE)
 FENCED = re.compile(r"^(?:```.*?^```$|    .*?$)", re.MULTILINE | re.DOTALL)
@@ -53,14 +49,6 @@ def anchors(page):
     return {re.sub(r"[^\w\- ]", "", heading.strip().lower()).replace(" ", "-") for heading in headings}
 
 
-def in_repository(url):
-    """The path in the repository that an absolute link leads to, None where it leads elsewhere."""
-    for prefix in (f"{REPOSITORY}/blob/main/", f"{REPOSITORY}/tree/main/", f"{PICTURES}/"):
-        if url.startswith(prefix):
-            return url.removeprefix(prefix)
-    return None
-
-
 @pytest.mark.parametrize("page", [page for page in PAGES if page != GENERATED])
 def test_a_page_is_short(page):
     assert len(PAGES[page].encode()) <= (8000 if page in READMES else 15000)
@@ -70,15 +58,10 @@ def test_a_page_is_short(page):
 def test_links_resolve(page):
     for link in links(page):
         path, _mark, anchor = link.partition("#")
-        named = page
         if path.startswith(("https://", "http://")):
-            named = in_repository(path)
-            if named is None:
-                continue
-        elif path:
-            assert not ALONE.fullmatch(page), f"Galaxy shows this page alone: write {REPOSITORY}/blob/main/... (a picture: {PICTURES}/...) for {link}"
-            named = os.path.normpath(os.path.join(os.path.dirname(page), path))
-            assert named in SHIPPED or page not in SHIPPED, f"{named} is not in the tarball: write {REPOSITORY}/blob/main/{named}"
+            assert urlsplit(REPOSITORY).path not in path, f"{link} does not open the clone's file: write a relative link, which `make build` rewrites"
+            continue
+        named = os.path.normpath(os.path.join(os.path.dirname(page), path)) if path else page
         assert (ROOT / named).exists(), link
         if anchor and named.endswith(".md"):
             assert anchor in anchors(named), link

@@ -5,7 +5,11 @@
 
 from __future__ import annotations
 
+import hashlib
+import json
 import os
+import re
+import runpy
 import shutil
 import subprocess
 import sys
@@ -13,6 +17,7 @@ import tarfile
 from pathlib import Path
 
 import pytest
+import yaml
 
 ROOT = Path(__file__).parents[2]
 SHIPPED = (ROOT / "tests" / "tarball.txt").read_text(encoding="utf-8").splitlines()
@@ -109,16 +114,52 @@ def compared(found: list[str]) -> str:
     return f"not in tests/tarball.txt: {surplus}; only there: {missing}. When that is meant, write the list anew: make files"
 
 
-def test_the_tarball_holds_what_is_listed(clone: Path, tmp_path: Path) -> None:
-    ansible_galaxy("build", str(clone), "--output-path", str(tmp_path), cwd=tmp_path)
-    (built,) = tmp_path.glob("*.tar.gz")
+@pytest.fixture(name="artifact", scope="module")
+def files_of_make_build(clone: Path, tmp_path_factory: pytest.TempPathFactory) -> dict[str, bytes]:
+    output = tmp_path_factory.mktemp("dist")
+    before = {path: path.lstat().st_mtime_ns for path in clone.rglob("*")}
+    subprocess.run([sys.executable, clone / "tests/build_collection.py", output], cwd=output, check=True)
+    assert {path: path.lstat().st_mtime_ns for path in clone.rglob("*")} == before, "the build has changed the work tree"
+    (built,) = output.iterdir()
     with tarfile.open(built) as tar:
-        files = [member for member in tar.getmembers() if not member.isdir()]
-        assert not compared([member.name for member in files])
-        for member in files:
-            content = tar.extractfile(member)
-            assert content
-            assert SECRET.encode() not in content.read(), member.name
+        return {member.name: tar.extractfile(member).read() for member in tar if not member.isdir()}
+
+
+def test_the_tarball_holds_what_is_listed(artifact: dict[str, bytes]) -> None:
+    assert not compared(list(artifact))
+    assert [name for name, content in artifact.items() if SECRET.encode() in content] == []
+
+
+def test_the_checksums_are_those_of_the_files(artifact: dict[str, bytes]) -> None:
+    entries = [json.loads(artifact["MANIFEST.json"])["file_manifest_file"], *json.loads(artifact["FILES.json"])["files"]]
+    listed = {entry["name"]: entry["chksum_sha256"] for entry in entries if entry["ftype"] == "file"}
+    assert listed == {name: hashlib.sha256(content).hexdigest() for name, content in artifact.items() if name != "MANIFEST.json"}
+
+
+def test_links_work_on_galaxy_and_in_the_installed_collection(artifact: dict[str, bytes]) -> None:
+    repository = yaml.safe_load((ROOT / "galaxy.yml").read_text(encoding="utf-8"))["repository"]
+    assert f"{repository}/blob/main/docs/install/first-cluster.md" in artifact["README.md"].decode()
+    for page in (name for name in artifact if name.endswith(".md")):
+        for link in re.findall(r"(?m)(?:\]\(|^\[.+\]: )(?!https?://)([^)#\s]+)", artifact[page].decode()):
+            assert not page.endswith("README.md"), f"Galaxy shows {page} without {link}"
+            assert os.path.normpath(Path(page).parent / link) in artifact, f"{page}: {link}"
+
+
+@pytest.mark.parametrize(
+    ("page", "text", "rewritten"),
+    [
+        ("README.md", "[`a`](LICENSE#top)", "[`a`](https://github.com/o/r/blob/main/LICENSE#top)"),
+        ("README.md", "![a][b]\n\n[b]: docs/a.svg", "![a][b]\n\n[b]: https://raw.githubusercontent.com/o/r/main/docs/a.svg"),
+        ("roles/node/README.md", "[a\nb](../../LICENSE)", "[a\nb](https://github.com/o/r/blob/main/LICENSE)"),
+        ("docs/install/demo.md", "[a](../../lab/demo)", "[a](https://github.com/o/r/blob/main/lab/demo)"),
+        ("docs/install/demo.md", "[a](../../LICENSE)", None),
+        ("README.md", "[a](#top) [b](https://example.org/b) [c](mailto:c@example.org)", None),
+        ("README.md", "`a[0](b)`\n\n    a[0](b)\n\n```\n`\n[a]: b\n```", None),
+    ],
+)
+def test_only_links_that_would_break_are_rewritten(page: str, text: str, rewritten: str | None) -> None:
+    rewrite = runpy.run_path(str(ROOT / "tests/build_collection.py"))["with_portable_links"]
+    assert rewrite(text, page, {"LICENSE", "docs/a.svg"}, "https://github.com/o/r") == (rewritten or text)
 
 
 def test_what_is_installed_from_the_clone_is_what_is_listed(clone: Path, tmp_path: Path) -> None:
