@@ -6,20 +6,20 @@ releases:
       - There are no playbooks yet that upgrade a cluster or remove a node.
       major_changes:
       - A load balancer is tested before anything on any host is changed, and the
-        message says what is likely to be set wrong (``cluster_balancer_test``).
+        message says which setting is probably wrong (``cluster_balancer_test``).
       - A lost machine is replaced by a new one of the same name in one run.
-      - A node joins at any time later, with ``--limit`` of itself alone; what the
-        run leaves out is read and not changed.
-      - 'A planned move costs what is in flight: somebody has the address all the
-        time, and an API server leaves in order when its machine shuts down.'
-      - Every single fault of a virtual IP costs at most a second, by a documented
+      - A node can join at any time, with ``--limit`` naming only that node. Other
+        hosts are read, but not changed.
+      - A planned move of the virtual IP affects only requests in flight, and an API
+        server stops gracefully when its machine shuts down.
+      - A single fault interrupts the virtual IP for at most a second, by a documented
         model; timings that could cost more than ``cluster_failover_budget`` are refused.
       - Four types of endpoint, ``vip``, ``load_balancer``, ``node_local`` and ``external``;
         ``docs/install/endpoints.md`` has a picture of each.
-      - The drill, ``playbooks/drill.yml``, breaks a cluster's endpoint in every way
-        and measures what that costs, with a page to look at.
-      release_summary: The first release. ``ansible-playbook site.yml`` makes a highly
-        available Kubernetes cluster of bare machines, on premises behind a virtual
+      - The drill, ``playbooks/drill.yml``, injects faults into a cluster's endpoint,
+        measures the outages, and writes an HTML report.
+      release_summary: The first release. ``ansible-playbook site.yml`` builds a highly
+        available Kubernetes cluster on bare machines, on premises behind a virtual
         IP that keepalived moves and HAProxy on the control planes or on machines
         of their own, in a cloud behind its load balancer, or with HAProxy on every
         node.
@@ -246,10 +246,6 @@ releases:
       release_summary: Faster tasks and shorter maintenance of each node.
     fragments:
     - speed.yml
-    modules:
-    - description: Run the collection's modules with a bytecode cache
-      name: host_module
-      namespace: ''
     release_date: '2026-12-28'
   0.14.0:
     changes:
@@ -278,7 +274,7 @@ releases:
         ``helm upgrade``. ``-e discard_settings=yes`` overwrites them. ``verify``
         and ``adopt`` list them.'
       - '``upgrade`` and ``reconfigure`` keep edits of the objects of CoreDNS and
-        kube-proxy, such as a memory limit, which they used to reset without a word.
+        kube-proxy, such as a memory limit, which they used to reset silently.
         ``adopt`` and ``verify`` name them. ``kubectl -n kube-system rollout history
         deployment/coredns --revision=NUMBER`` shows what earlier runs have replaced.'
       - '``upgrade`` finds a Corefile or a CoreDNS that kubeadm cannot migrate before
@@ -360,7 +356,7 @@ releases:
         ``manifests_edits`` in the roles, and ``discard_edits`` of ``helm_releases``.'
       - Procedures try their evictions, the replacements of the evicted pods, and
         kubeadm's objects by dry runs before any change, and quote what the API server
-        refuses. ``-e ignore_admission=yes`` goes on regardless.
+        refuses. ``-e ignore_admission=yes`` overrides the refusal.
       - The new inputs ``cluster_probe_namespace`` and ``cluster_probe_labels`` get
         the pods of ``verify``, the measuring clients and the drill past admission
         policies. The roles ``measured`` and ``drill`` and the module ``pod_probe``
@@ -381,7 +377,7 @@ releases:
         keeps from being rewritten are named before any change.
       - verify - new lines name unavailable APIServices and admission webhooks that
         are down. They fail the run, except for a webhook that fails open.
-      release_summary: Procedures hold on clusters with applications, volumes, webhooks
+      release_summary: Procedures work on clusters with applications, volumes, webhooks
         and policies. **If you have ever rotated an encryption key, run the check
         that is described under Bugfixes before an API server restarts.**
     fragments:
@@ -427,7 +423,8 @@ releases:
     changes:
       breaking_changes:
       - HAProxy's backend ``patient_api_servers`` is now ``usable_api_servers``. Update
-        alerts and dashboards that use ``haproxy_server_status``.
+        alerts and dashboards that use ``haproxy_server_status``. The default of
+        ``haproxy_dead_interval`` is 1000 instead of 300.
       - On EL, containerd's repository is written to ``/etc/yum.repos.d/docker-ce.repo``,
         so that Docker's own file cannot override the held version. Delete ``containerd.repo``,
         which 0.1.0 wrote.
@@ -830,7 +827,7 @@ releases:
       - kubernetes - installs ``crictl``, which error messages and the manual name,
         from the package ``cri-tools`` or from the bundle. New bundles contain it;
         bundles without it keep working.
-      - upgrade - from 1.36 to 1.37 is one command. The run raises etcd to 3.6.11
+      - upgrade - from 1.36 to 1.37 is one command. The run upgrades etcd to 3.6.11
         first, one member at a time, with the tag ``3.6.11-0`` or the image in the
         bundle. An ``imageTag`` in the inventory and a ``reconfigure`` are no longer
         needed, and still work.
@@ -1015,7 +1012,7 @@ releases:
         1.37.2.
       - adopt, upgrade - support existing clusters from Kubernetes 1.31 on. New clusters
         still need 1.35 or later.
-      - upgrade - raises etcd to 3.5.27 before Kubernetes 1.34.
+      - upgrade - upgrades etcd to 3.5.27 before Kubernetes 1.34.
       - upgrade - what a later version of the path would refuse is refused before
         the first node is changed.
       - upgrade - without ``cluster_upgrade_path``, an upgrade by several minor versions

@@ -1,5 +1,5 @@
 ---
-# Copy this directory and replace these machines by yours. The host names become the names of the nodes.
+# Replace these machines with yours, preferably in a copy of this directory. The host names become the names of the nodes.
 control_planes:
   hosts:
     cp1: {ansible_host: 192.0.2.11}

@@ -103,7 +103,7 @@ def test_a_playbook_has_its_collection_name_too(page):
             continue
         assert (ROOT / name).exists(), name
         # The lab's own playbooks are no part of the collection.
-        assert name.startswith("lab/") or f"quorum.kubeadm.{Path(name).stem}" in played, f"{name} without its collection name"
+        assert name.startswith("lab/") or f"quorum.kubeadm.{Path(name).stem}" in PAGES[page], f"{name} without its collection name"
 
 
 @pytest.mark.parametrize("page", PAGES)
@@ -111,9 +111,28 @@ def test_make_has_the_targets(page):
     assert set(re.findall(r"(?:`|^    )make ([\w-]+)", PAGES[page], re.MULTILINE)) <= MAKE_TARGETS
 
 
-def test_commands_are_found():
-    assert {"quorum.kubeadm.site", "quorum.kubeadm.verify"} <= set(PLAYED.findall(PAGES["README.md"]))
-    assert "`make test` runs everything that CI runs" in PAGES["README.md"] and "\nmake test\n" in (ROOT / ".ci" / "run").read_text(encoding="utf-8")
+def test_the_first_screen_has_the_commands_and_that_of_ci():
+    screen = "\n".join(PAGES["README.md"].splitlines()[:30])
+    commands = [line.partition("#")[0].strip() for line in FENCED.findall(screen)[0].splitlines()[1:-1]]
+    assert commands == ["make demo", "make test"]
+    assert commands[1] in (ROOT / ".ci" / "run").read_text(encoding="utf-8").splitlines()
+    assert "site.yml" in PLAYED.findall(screen)
+
+
+def test_no_page_depends_on_the_address_of_the_repository():
+    assert [page for page, text in PAGES.items() if REPOSITORY in text] == []
+
+
+def test_the_table_of_what_is_tested_agrees_with_the_long_tests():
+    rows = [line.split("|")[1:-1] for line in PAGES["docs/reference/tested.md"].splitlines() if line.startswith("| ")]
+    results = re.findall(r"(?m)^test_(\w+)\.py::[^\t]+\t[^\t]*\t(\w+)", (ROOT / "tests/long/results.tsv").read_text(encoding="utf-8"))
+
+    def names(cells):
+        return set(re.findall(r"`(\w+)`", " ".join(cells)))
+
+    # test_playbooks.py is listed as `make test`.
+    assert names(row[2] for row in rows) == {subject for subject, _outcome in results} - {"playbooks"}
+    assert names(row[2] for row in rows if "**fails**" in row[1]) == {subject for subject, outcome in results if outcome == "failed"}
 
 
 def test_the_manual_says_of_every_input_what_changing_it_does():

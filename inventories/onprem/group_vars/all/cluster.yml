@@ -1,6 +1,6 @@
 ---
-# The most common inputs of a cluster on premises; docs/reference/inputs.md lists all of them. Everything below "Required" is set to its default and can be
-# deleted.
+# The most common inputs of a cluster on premises; docs/reference/inputs.md lists all of them.
+# Edit the section "Required". The other values are the defaults. Keep the versions, since a release of the collection may change their defaults.
 
 # Required.
 
@@ -82,7 +82,7 @@ cluster_calico_encapsulation: vxlan
 
 # Nodes.
 
-# Quote it, or YAML reads it as false. keep leaves swap on and configures the kubelet to accept it.
+# off disables swap. keep leaves swap on and configures the kubelet to accept it.
 cluster_swap: "off"
 # Kernel parameters in addition to those that Kubernetes needs.
 # cluster_sysctls: {vm.max_map_count: 262144}
@@ -97,7 +97,7 @@ cluster_swap: "off"
 # Encrypts Secrets in etcd. Keep the secret in a vault; docs/configuration/encryption.md says how to make a key, and how to change it.
 # cluster_encryption_keys: [{name: key-2026, secret: "{{ vault_encryption_key_2026 }}"}]
 
-# Kubernetes, in kubeadm's own words; docs/configuration/kubernetes.md has examples.
+# Kubernetes settings, as kubeadm's fields; docs/configuration/kubernetes.md has examples.
 
 # Fields of kubeadm's ClusterConfiguration, such as a flag of every API server. On an existing cluster, quorum.kubeadm.reconfigure
 # applies them.
@@ -114,7 +114,7 @@ cluster_swap: "off"
 
 # etcd and snapshots.
 
-# Milliseconds. If all control planes are at one site and have fast disks, 500 limits the wait of writes for a new leader to 1.1 s instead of 2.1 s.
+# Milliseconds. If all control planes are at one site and have fast disks, 500 about halves the wait of writes for a new leader.
 # A leader that stalls for half a second is then replaced as well.
 # cluster_etcd_election_timeout: 500
 # Where quorum.kubeadm.snapshot writes its archives on the controller, and when control planes take snapshots by themselves.
