@@ -88,7 +88,7 @@ def traces_of_calico(node):
 @pytest.mark.needs(BEFORE, reusable=True)
 def test_it_is_upgraded_without_a_tag_of_etcd(cluster):
     cluster.inventory.describe(CALICO)
-    assert_service_lost_nothing(cluster.run("upgrade", **SERVICE).says("etcd is first raised to"))
+    assert_service_lost_nothing(cluster.run("upgrade", **SERVICE).says("etcd is first updated to"))
     assert_upgraded(cluster)
 
 

@@ -28,7 +28,7 @@ def tags():
 @pytest.mark.needs(DEFAULTS, nodes=NODES)
 def test_one_command_and_no_tag(cluster):
     cluster.inventory.describe({})
-    cluster.run("upgrade", "--check").says(f"etcd is first raised to {RAISED}")
+    cluster.run("upgrade", "--check").says(f"etcd is first updated to {RAISED}")
     assert tags() == [OLD] * 3
     run = cluster.start("upgrade")
     run.wait_for("every member is raised before any has the next minor", lambda: tags() == [RAISED] * 3)
@@ -44,5 +44,5 @@ def test_killed_at_the_second_member_it_is_completed(cluster):
     kill_everything(run, NODES)
     assert client.serving() and OLD in tags()
     assert_version(PREVIOUS_VERSION, NODES)
-    cluster.run("upgrade").says(f"etcd is first raised to {RAISED}")
+    cluster.run("upgrade").says(f"etcd is first updated to {RAISED}")
     assert_upgraded(cluster, NODES)

@@ -96,7 +96,7 @@ def test_a_cluster_of_release_0_1_0_is_taken_over_without_a_restart(cluster, tmp
     assert {node: process_ids(node) for node in NODES} == before
 
     cluster.inventory.reset()
-    cluster.run("upgrade", "--check").says(r"etcd is first raised to 3\.6\.")
+    cluster.run("upgrade", "--check").says(r"etcd is first updated to 3\.6\.")
     cluster.inventory.describe(PREVIOUS)
     cluster.run("reconfigure")
     # HAProxy's backends have other names, and keepalived's address has no network any more: both daemons read that while they run.

@@ -33,7 +33,7 @@ def test_one_command_finds_the_path_and_follows_it(cluster):
     # Four upgrades in one run.
     run = cluster.start("upgrade").succeeds(seconds=2 * LIMIT)
     run.says(rf"from Kubernetes {OLD} to 1\.34\.\d+, and then to 1\.35\.\d+, 1\.36\.\d+, {VERSION}")
-    assert [tag[:3] for tag in re.findall(r"etcd is first raised to (\S+),", run.output)] == ["3.5", "3.6"]
+    assert [tag[:3] for tag in re.findall(r"etcd is first updated to (\S+),", run.output)] == ["3.5", "3.6"]
     assert set(client.kubelet_versions().values()) == {VERSION}
     assert "/etcd:3.7." in CP1.read("/etc/kubernetes/manifests/etcd.yaml")
     assert client.get("secret", "kept")["data"] == {"text": "b2xk"}

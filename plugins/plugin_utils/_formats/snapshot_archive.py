@@ -144,7 +144,7 @@ class Archive:
         except FileNotFoundError:
             raise RefusedValue(f"there is no {self.path} on the controller") from None
         except (tarfile.TarError, OSError, EOFError) as error:
-            raise RefusedValue(f"{self.path} is no whole archive of a snapshot ({error})") from None
+            raise RefusedValue(f"{self.path} is not a complete archive ({error})") from None
 
     def _json(self, content: bytes) -> dict[str, Any]:
         try:
@@ -157,7 +157,7 @@ class Archive:
         try:
             file = tar.extractfile(name)
         except KeyError:
-            raise RefusedValue(f"{self.path} is no whole archive of a snapshot: it has no {name}") from None
+            raise RefusedValue(f"{self.path} is not a complete archive: it has no {name}") from None
         return file.read() if file else b""
 
     def _read_sums(self, tar: tarfile.TarFile) -> Mapping[str, str]:
@@ -247,7 +247,7 @@ def written(path: Path, description: Description, size: int, removed: Iterable[P
     old = [one.name for one in removed]
     how = "encrypted by Ansible's vault" if description["encrypted"] else "NOT encrypted: whoever reads it has the keys of the cluster and all its Secrets"
     # Only the trial counts the keys, and it needs a member on the same host.
-    proof = "restored on trial, revision {revision}, {keys} keys" if description["keys"] else "verified by its hash, revision {revision}"
+    proof = "verified by a restore, revision {revision}, {keys} keys" if description["keys"] else "verified by its hash, revision {revision}"
     rows = [
         f"Snapshot of the cluster {description['cluster']}: {path}",
         f"  taken      {description['taken']}, on {description['host']}; {proof.format_map(description)}",

@@ -77,4 +77,4 @@ def _etcd_lines(situation: Situation, following: Upgrade) -> list[str]:
     old = etcd_step.raised(etcd_step.tags(situation), following["version"])
     hosts = [host for host in all_hosts(situation.order) if host in old]
     tag = step["images"][hosts[0]].rpartition(":")[2]
-    return [f"Plan: etcd is first raised to {tag}, which its next minor version requires, one member at a time and without a drain: {', '.join(hosts)}."]
+    return [f"Plan: etcd is first updated to {tag}, which its next minor version requires, one member at a time and without a drain: {', '.join(hosts)}."]

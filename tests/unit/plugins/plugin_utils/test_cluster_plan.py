@@ -1886,7 +1886,7 @@ KUBEADMS_ETCD = ("3.6.8-0",) * 3
 def test_etcd_is_raised_before_the_first_node() -> None:
     made = upgrade(with_etcd(*KUBEADMS_ETCD))
     assert made["upgrade"]["etcd"] == {"images": dict.fromkeys(CONTROL_PLANES, "registry.k8s.io/etcd:3.6.11-0"), "bundle": "", "others": []}
-    assert made["summary"][1].startswith("Plan: etcd is first raised to 3.6.11-0,")
+    assert made["summary"][1].startswith("Plan: etcd is first updated to 3.6.11-0,")
     assert made["summary"][1].endswith(", ".join(made["order"]["control_planes"]) + ".")
     assert upgrade(with_etcd("3.6.11-0", "3.6.14-0", "3.6.11-0"))["upgrade"]["etcd"] is None
     assert upgrade(with_etcd(*KUBEADMS_ETCD), "1.36.9")["upgrade"]["etcd"] is None

@@ -115,7 +115,7 @@ def test_a_flipped_bit_is_noticed_wherever_it_is(sealed: Path, plain: Path) -> N
             damaged = bytearray(whole)
             damaged[place + 9] ^= 1
             path.write_bytes(damaged)
-            with pytest.raises(ArchiveError, match="damaged|no whole archive|cannot be decrypted"):
+            with pytest.raises(ArchiveError, match="damaged|not a complete archive|cannot be decrypted"):
                 Archive(path, cipher("right")).verify()
                 pytest.fail(f"nobody noticed it in {name}")
 
@@ -145,7 +145,7 @@ def test_one_that_is_cut_short_is_none(sealed: Path, share: float) -> None:
     with tarfile.open(sealed) as tar:
         last = tar.getmembers()[-1].offset_data
     os.truncate(sealed, int(share * last))
-    with pytest.raises(ArchiveError, match="no whole archive"):
+    with pytest.raises(ArchiveError, match="not a complete archive"):
         Archive(sealed, cipher("right"))
 
 
