@@ -20,6 +20,7 @@
     # kubectl would write its cache into root's home.
     KUBECACHEDIR: /dev/null
   vars:
+    __hosts_read_only: true
     serving: "{{ ansible_play_hosts | quorum.kubeadm.serving(hostvars) }}"
   tasks:
     - name: Gather facts about the hosts
@@ -62,6 +63,7 @@
   any_errors_fatal: true
   environment: *without_cache
   vars:
+    __hosts_read_only: true
     plan: "{{ described.plan }}"
   tasks:
     - name: Gather facts about the other nodes

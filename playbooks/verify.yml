@@ -5,11 +5,13 @@
   ansible.builtin.import_playbook: look.yml
   vars:
     procedure: verify
+    __hosts_read_only: true
 
 - name: Verify the cluster
   hosts: "{{ hostvars | default({}) | quorum.kubeadm.with_etcd_hosts }}"
   gather_facts: false
   vars:
+    __hosts_read_only: true
     plan: "{{ planned.plan }}"
     # A host that does not answer is a line of the verdict.
     answers: "{{ found.node is defined }}"

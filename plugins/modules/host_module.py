@@ -13,7 +13,8 @@ version_added: 0.13.0
 author: Quorum contributors (@quorum)
 description:
   - The action plugin of all modules that have none of their own. It cannot be used as a task.
-  - With pipelining, a module that runs as root keeps its compiled code in C(/run/quorum.kubeadm.bytecode), also in check mode.
+  - With pipelining, a module that runs as root keeps its compiled code in C(/run/quorum.kubeadm.bytecode), unless C(cluster_bytecode_cache) is false.
+  - Nothing is written in check mode.
 extends_documentation_fragment:
   - quorum.kubeadm.attributes.reads
   - quorum.kubeadm.internal

@@ -9,26 +9,29 @@ import importlib
 import subprocess
 import sys
 
+import pytest
 import yaml
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.bytecode_cache import DIRECTORY
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.host_action import HostAction, with_bytecode_cache
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.host_action import READ_ONLY, HostAction, with_bytecode_cache
 
 from .ansible_programs import run_in
 from .task_files import ROOT, read
 
 ACTIONS = {path.stem for path in ROOT.glob("plugins/action/*.py")}
-# The host is this machine, with the cache in the test's directory.
+# Each host is this machine, with a cache of its own in the test's directory.
 SSH = f"""#!/bin/sh
-for command; do :; done
-sed 's|{DIRECTORY}|cache|g' | sh -c "$command"
+for word; do host=$command command=$word; done
+sed "s|{DIRECTORY}|$host.cache|g" | sh -c "$command"
 """
 
 
 def test_every_module_without_an_action_is_routed_to_host_module():
-    plain = {path.stem for path in ROOT.glob("plugins/modules/*.py")} - ACTIONS
-    assert read(ROOT / "meta/runtime.yml")["plugin_routing"]["modules"] == {name: {"action_plugin": "quorum.kubeadm.host_module"} for name in plain}
+    expected = dict.fromkeys({path.stem for path in ROOT.glob("plugins/modules/*.py")} - ACTIONS, "quorum.kubeadm.host_module")
+    routes = read(ROOT / "meta/runtime.yml")["plugin_routing"]["modules"]
+    # The old name of a module has a redirect instead, and any name may be deprecated.
+    assert {name: route["action_plugin"] for name, route in routes.items() if "action_plugin" in route and "redirect" not in route} == expected
 
 
 def test_every_action_that_runs_modules_uses_the_cache():
@@ -36,22 +39,43 @@ def test_every_action_that_runs_modules_uses_the_cache():
     assert [name for name, action in classes.items() if not issubclass(action, (HostAction, ControllerAction))] == ["machine_reboot"]
 
 
-def test_a_module_gets_its_defaults_fills_the_cache_and_leaves_no_argument_there(tmp_path):
-    (tmp_path / "ssh").write_text(SSH)
-    (tmp_path / "ssh").chmod(0o755)
-    (tmp_path / "hashlib.py").write_text("raise SystemExit('imported from the login directory')")
+def caches_after(directory, hosts, tasks, *options):
+    """Run a module once for each of `tasks`, which are its keywords, and return the hosts that then have a cache."""
+    (directory / "ssh").write_text(SSH)
+    (directory / "ssh").chmod(0o755)
+    (directory / "python").symlink_to(sys.executable)
+    (directory / "hashlib.py").write_text("raise SystemExit('imported from the login directory')")
+    connection = {"ansible_ssh_executable": "./ssh", "ansible_python_interpreter": "./python", "ansible_pipelining": True}
+    (directory / "hosts.yml").write_text(yaml.safe_dump({"all": {"hosts": hosts, "vars": connection}}))
     play = {
         "hosts": "all",
         "gather_facts": False,
-        "vars": {"ansible_ssh_executable": "./ssh", "ansible_python_interpreter": sys.executable, "ansible_pipelining": True},
-        "module_defaults": {"quorum.kubeadm.config_files": {"files": [{"path": str(tmp_path / "new"), "content": "hunter2"}]}},
-        "tasks": [{"quorum.kubeadm.config_files": {}}] * 2,
+        "module_defaults": {"quorum.kubeadm.file_part": {"path": "hunter2", "number": 0}},
+        "tasks": [{"quorum.kubeadm.file_part": {}, **keywords} for keywords in tasks],
     }
-    (tmp_path / "play.yml").write_text(yaml.safe_dump([play]))
-    done = run_in(tmp_path, "ansible-playbook", "-i", "node,", "play.yml", "--check")
-    assert done.returncode == 0 and "changed=2" in done.stdout, done.stdout + done.stderr
-    cached = b"".join(path.read_bytes() for path in (tmp_path / "cache").iterdir())
-    assert b"module_utils/basic.py" in cached and b"config_files.py" in cached and b"hunter2" not in cached
+    (directory / "hunter2").touch()
+    (directory / "play.yml").write_text(yaml.safe_dump([play]))
+    done = run_in(directory, "ansible-playbook", "-i", "hosts.yml", "play.yml", *options)
+    assert done.returncode == 0 and "ok: [" in done.stdout, done.stdout + done.stderr
+    return {path.stem for path in directory.glob("*.cache")}
+
+
+def test_a_module_gets_its_defaults_and_fills_the_cache_where_it_is_on(tmp_path):
+    values = {"typed": "Yes", "off": "{{ 'no' }}", "wrong": "never"}
+    hosts = {"default": {}, "verified": {READ_ONLY: True}, **{host: {"cluster_bytecode_cache": value} for host, value in values.items()}}
+    assert caches_after(tmp_path, hosts, [{}, {"delegate_to": "{{ item }}", "loop": ["off"], "run_once": True}]) == {"default", "typed"}
+    cached = b"".join(path.read_bytes() for path in (tmp_path / "default.cache").iterdir())
+    assert b"module_utils/basic.py" in cached and b"file_part.py" in cached and b"hunter2" not in cached
+
+
+def test_check_mode_writes_no_cache(tmp_path):
+    assert caches_after(tmp_path, {"node": {}}, [{}, {"check_mode": False}], "--check") == set()
+
+
+@pytest.mark.parametrize(("playbook", "on_the_controller"), [("adopt", 2), ("verify", 0)])
+def test_the_plays_that_promise_it_write_no_cache(playbook, on_the_controller):
+    others = [play for play in read(ROOT / f"playbooks/{playbook}.yml") if not play.get("vars", {}).get(READ_ONLY)]
+    assert ["quorum.kubeadm.cluster_adoption" in task for play in others for task in play["tasks"]] == [True] * on_the_controller
 
 
 def test_other_input_is_sent_unchanged():

@@ -25,11 +25,12 @@ DIRECTORY = "/run/quorum.kubeadm.bytecode"
 Compiler = Callable[..., CodeType]
 
 
-def is_private(directory: str) -> bool:
-    """Create the directory, and return whether this user alone has access to it."""
+def is_private(directory: str, create: bool = True) -> bool:
+    """Return whether this user alone has access to the directory."""
     try:
-        with contextlib.suppress(FileExistsError):
-            os.mkdir(directory, 0o700)
+        if create:
+            with contextlib.suppress(FileExistsError):
+                os.mkdir(directory, 0o700)
         status = os.lstat(directory)
     except OSError:
         return False
@@ -57,7 +58,7 @@ def _store(entry: str, code: CodeType) -> None:
         file.write(hashlib.sha256(content).digest() + content)
 
 
-def caching(compiler: Compiler, directory: str) -> Compiler:
+def caching(compiler: Compiler, directory: str, writes: bool = True) -> Compiler:
     """Return a compiler that stores its results under the hash of the source and the interpreter's version, so that none can be outdated."""
 
     def compiled(path: str, source: bytes, *others: Any, **named: Any) -> CodeType:
@@ -65,14 +66,15 @@ def caching(compiler: Compiler, directory: str) -> Compiler:
         if code := _load(entry):
             return _renamed(code, path)
         code = compiler(path, source, *others, **named)
-        _store(entry, code)
+        if writes:
+            _store(entry, code)
         return code
 
     return compiled
 
 
-def enable(directory: str = DIRECTORY) -> None:
+def enable(directory: str = DIRECTORY, writes: bool = True) -> None:
     """Use the cache in this process, if possible. zipimport has no public hook, so its function is replaced only if it looks as expected."""
     compiler = getattr(zipimport, "_compile_source", None)
-    if isinstance(compiler, FunctionType) and compiler.__code__.co_varnames[:2] == ("pathname", "source") and is_private(directory):
-        vars(zipimport)["_compile_source"] = caching(compiler, directory)
+    if isinstance(compiler, FunctionType) and compiler.__code__.co_varnames[:2] == ("pathname", "source") and is_private(directory, writes):
+        vars(zipimport)["_compile_source"] = caching(compiler, directory, writes)

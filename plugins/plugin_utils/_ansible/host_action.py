@@ -11,27 +11,44 @@ from typing import Any
 from ansible.plugins.action import ActionBase
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import bytecode_cache
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.ansible_values import resolved
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import DEFINITIONS
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import read
+
+INPUT = "cluster_bytecode_cache"
+# Set by the plays that promise to write nothing on hosts.
+READ_ONLY = "__hosts_read_only"
 
 # Where the script that Ansible sends calls its main function. The module's arguments follow as one line, so they cannot contain this.
 _MAIN = b'\nif __name__ == "__main__":\n    _ansiballz_main(\n'
-_CACHE = Path(bytecode_cache.__file__).read_text(encoding="utf-8") + "\nenable()"
+_CACHE = Path(bytecode_cache.__file__).read_text(encoding="utf-8")
 # As in Ansible's main function, nothing is imported from the working directory. A Python that is too old has to get as far as Ansible's message about it.
-_PRELUDE = f"""
+_PRELUDE = """
 import sys
 sys.path = [entry for entry in sys.path if entry not in ("", ".")]
 if sys.version_info >= (3, 9):
-    exec({_CACHE!r}, {{}})
-""".encode()
+    exec({code!r}, {{}})
+"""
 
 
-def with_bytecode_cache(script: bytes) -> bytes:
+def with_bytecode_cache(script: bytes, writes: bool = True) -> bytes:
     """Return a module's script so that it uses the cache; any other input is returned unchanged."""
-    return script.replace(_MAIN, _PRELUDE + _MAIN, 1)
+    return script.replace(_MAIN, _PRELUDE.format(code=f"{_CACHE}\nenable(writes={writes})").encode() + _MAIN, 1)
 
 
 class HostAction(ActionBase):  # type: ignore[misc]  # the base class is untyped
     """Modules that are sent with pipelining use the host's bytecode cache."""
 
     def _low_level_execute_command(self, cmd: str, sudoable: bool = True, in_data: Any = None, **named: Any) -> Any:
-        script = with_bytecode_cache(in_data) if isinstance(in_data, bytes) else in_data
-        return super()._low_level_execute_command(cmd, sudoable, script, **named)
+        if isinstance(in_data, bytes) and self._uses_cache():
+            variables = self._templar.available_variables
+            # Under --check, a task that only reads may have `check_mode: false`.
+            in_data = with_bytecode_cache(in_data, writes=not (self._task.check_mode or variables.get("ansible_check_mode") or variables.get(READ_ONLY)))
+        return super()._low_level_execute_command(cmd, sudoable, in_data, **named)
+
+    def _uses_cache(self) -> bool:
+        """Read here because modules run before there is a plan. A value that the plan will refuse counts as off."""
+        variables, delegate = self._templar.available_variables, self._task.delegate_to
+        hosts = [variables, variables["hostvars"][delegate]] if delegate and delegate in variables["hostvars"] else [variables]
+        readings = (read(DEFINITIONS[INPUT], resolved(host, [INPUT], self._templar.template)[INPUT]) for host in hosts if INPUT in host)
+        return all(is_on and not faults for is_on, faults in readings)

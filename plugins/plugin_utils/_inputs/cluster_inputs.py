@@ -371,6 +371,7 @@ class HostInputs:
         check=_fields_of("kubeadm_node_config", lambda value: field_faults(value, NODE_CONFIGURATION)),
         effective=RECONFIGURED_NODE,
     )
+    bytecode_cache: bool = option(True, "Whether modules keep their [compiled code](../design/bytecode-cache.md) in `/run` on the host, which shortens runs.")
 
 
 DEFINITIONS = {PREFIX + definition.name: definition for kind in (ClusterInputs, HostInputs) for definition in fields(kind)}

@@ -39,6 +39,17 @@ def test_a_source_is_compiled_once_and_again_when_it_changes(tmp_path, compiled)
     assert answer_of(tmp_path / "3.zip", SOURCE.replace("42", "43")) == 43
 
 
+def test_a_run_that_only_reads_uses_entries_and_adds_none(tmp_path, compiled):
+    original = zipimport._compile_source
+    enable(str(tmp_path / "cache"))
+    answer_of(tmp_path / "1.zip")
+    zipimport._compile_source = original
+    enable(str(tmp_path / "cache"), writes=False)
+    assert [answer_of(tmp_path / "2.zip"), len(compiled)] == [42, 1]
+    assert answer_of(tmp_path / "3.zip", SOURCE.replace("42", "43")) == 43
+    assert len(list((tmp_path / "cache").iterdir())) == 1
+
+
 def test_another_interpreter_compiles_for_itself(tmp_path, compiled, monkeypatch):
     enable(str(tmp_path / "cache"))
     answer_of(tmp_path / "1.zip")

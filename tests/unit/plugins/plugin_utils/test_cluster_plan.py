@@ -362,6 +362,7 @@ def test_a_new_cluster() -> None:
             "vrrp_interface": "",
             "statistics_address": "",
             "swap": "off",
+            "bytecode_cache": True,
             "firewall_ports": [],
             "kernel_modules": ["overlay", "br_netfilter"],
             "sysctls": {},
