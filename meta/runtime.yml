@@ -24,6 +24,7 @@ plugin_routing:
     drill_health: *on_host
     drill_load: *on_host
     drill_probe: *on_host
+    drill_stalls: *on_host
     drill_timings: *on_host
     encryption_in_force: *on_host
     endpoint_config_maps: *on_host

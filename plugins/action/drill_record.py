@@ -30,6 +30,7 @@ class ActionModule(ControllerAction):
         "events": {"type": "list", "elements": "list", "default": []},
         "measured": {"type": "list", "elements": "dict", "required": True},
         "load": {"type": "list", "elements": "list", "default": []},
+        "stalls": {"type": "list", "elements": "list", "default": []},
         "alerts": {"type": "list", "elements": "dict"},
         "problem": {"type": "str", "default": ""},
     }
@@ -50,6 +51,7 @@ class ActionModule(ControllerAction):
             "figures": figures,
             "records": records,
             **({"connections": loaded, "load": arguments["load"]} if loaded else {}),
+            **({"stalls": arguments["stalls"]} if arguments["stalls"] else {}),
             **({} if arguments["alerts"] is None else {"alerts": arguments["alerts"]}),
         }
         Path(arguments["path"]).write_text(json.dumps(with_aliases(kept), separators=(",", ":")) + "\n", encoding="utf-8")

@@ -14,7 +14,7 @@ from ansible import constants
 from ansible.utils.display import Display
 from ansible_collections.quorum.kubeadm.plugins.module_utils._compat.drill_names import current_fault, current_round, with_aliases, without_aliases
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill import drill_alerts
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill import drill_alerts, drill_moves
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_analysis import Row, columns, doubt, row, table
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_faults import FAULTS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_page import page
@@ -64,6 +64,8 @@ class ActionModule(ControllerAction):
                         wrong=list(dict.fromkeys(said for one in of_it for said in _problems(one) if said)),
                     )
                 )
+                if rows[-1]["moves"]:
+                    rows[-1]["problems"] += filter(None, map(drill_moves.explanation, of_it))
         doubted = doubt([list(one["figures"].values()) for one in rounds if "load" not in one])
         # Programs find a fault under the name by which they asked for it.
         asked = {current_fault(one["fault"]): one["fault"] for one in stored}

@@ -43,6 +43,12 @@ options:
     elements: list
     default: []
     version_added: 0.2.0
+  stalls:
+    description: The C(records) that M(quorum.kubeadm.drill_stalls) returned, for a fault that must not move the virtual IP.
+    type: list
+    elements: list
+    default: []
+    version_added: 0.15.0
   alerts:
     description: The C(alerts) that M(quorum.kubeadm.drill_alerts) returned.
     type: list

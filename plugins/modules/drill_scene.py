@@ -104,6 +104,10 @@ scene:
     loses_host:
       description: Whether the target does not answer over SSH meanwhile.
       type: bool
+    address_stays:
+      description: Whether a move of the virtual IP fails the round.
+      type: bool
+      version_added: 0.15.0
     load:
       description: The options C(lists) and C(direct_lists) for M(quorum.kubeadm.drill_load); empty for a fault without load.
       type: dict

@@ -105,7 +105,11 @@ def test_the_drill_raises_its_alerts_and_no_others(scraped, part):
     assert alerts
     assert [alert for alert in alerts if not alert["expected"]] == []
     assert {name for name, _severity in services.fired_since(began)} == {alert["alert"] for alert in alerts}
-    assert status == 0
+    assert status == 0, [fault["problems"] for fault in json.loads(file.read_text())["faults"]]
+    for kept in file.parent.glob("rounds/etcd_disk_slow-*.json"):
+        stalls = json.loads(kept.read_text())["stalls"]
+        report(f"keepalived on the active router: {stalls}")
+        assert {"begun", "ended"} <= {one[0] for one in stalls}
 
 
 def archives():

@@ -43,6 +43,7 @@ class Scene(TypedDict):
     hold: float
     readyz: str
     loses_host: bool
+    address_stays: bool
     load: dict[str, Any]
     """Options of the module drill_load; empty for no load."""
     break_command: list[str]
@@ -146,6 +147,7 @@ def set_scene(
         readyz=what.readyz,
         probes=watching,
         loses_host=what.loses_host,
+        address_stays="moves" in what.undisturbed,
         load={"lists": what.load.lists, "direct_lists": targets * what.load.direct_lists} if what.load else {},
         break_command=_command(commands, what.breaks, target),
         mend_command=_command(commands, what.mends, target) if commands.get(what.breaks) else [],

@@ -4,6 +4,13 @@
 
 - name: Round | Inject the fault, revert it and measure
   block:
+    - name: Round | Start measuring keepalived's stalls
+      quorum.kubeadm.drill_stalls:
+        seconds: "{{ __drill_longest_round }}"
+      delegate_to: "{{ __drill_scene.active_router }}"
+      become: true
+      when: __drill_scene.address_stays
+
     - name: Round | Start the probes
       quorum.kubeadm.drill_probe:
         address: "{{ __drill_endpoints[(__drill_scene.probes.index(item) + drill_repeat | int - 1) % __drill_endpoints | length] }}"
@@ -15,7 +22,7 @@
         hosts: "{{ __drill_addresses }}"
         readyz: "{{ __drill_scene.readyz }}"
         rate: "{{ drill_rate }}"
-        seconds: "{{ [3600, drill_lead + __drill_hold + 2 * drill_recovery] | min }}"
+        seconds: "{{ __drill_longest_round }}"
       delegate_to: "{{ item }}"
       become: true
       loop: "{{ __drill_scene.probes }}"
@@ -103,6 +110,14 @@
       loop: "{{ __drill_scene.probes }}"
       register: __drill_measured
 
+    - name: Round | Stop measuring keepalived's stalls
+      quorum.kubeadm.drill_stalls:
+        state: absent
+      delegate_to: "{{ __drill_scene.active_router }}"
+      become: true
+      when: __drill_scene.address_stays
+      register: __drill_stalls
+
     - name: Round | Wait until the alerts have cleared
       ansible.builtin.import_tasks: alerts.yml
       vars:
@@ -119,6 +134,7 @@
         alerts: "{{ __drill_alerts.alerts | default(omit) }}"
         measured: "{{ __drill_measured.results }}"
         load: "{{ __drill_loaded.records | default([]) }}"
+        stalls: "{{ __drill_stalls.records | default([]) }}"
         problem: "{{ __drill_problem | default(__drill_alerts.problem) | default('') }}"
 
 - name: Round | Fail if the cluster did not recover

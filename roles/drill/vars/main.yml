@@ -18,6 +18,7 @@ __drill_commands:
   pass_vrrp: "{{ drill_pass_vrrp_command }}"
 __drill_scene: "{{ __drill_set.scene }}"
 __drill_hold: "{{ [drill_hold, __drill_scene.hold, __drill_alerts.hold | default(0)] | map('float') | max }}"
+__drill_longest_round: "{{ [3600, drill_lead + __drill_hold + 2 * drill_recovery] | min }}"
 __drill_events: "{{ __drill_mended.results[0].events or __drill_broken.results[0].events }}"
 __drill_own_means: "{{ __drill_scene.break_command | length == 0 }}"
 # A host that loses its connection by its own means says nothing more.
