@@ -1,5 +1,5 @@
 ---
-# The hooks use the project's own tools in .venv, which `make setup` installs.
+# `make check` installs its own tools, and needs only Python and make.
 repos:
   - repo: local
     hooks:

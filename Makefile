@@ -6,86 +6,97 @@ export MOLECULE_GLOB := molecule/*/molecule.yml
 
 .DEFAULT_GOAL := help
 .PHONY: help check demo vm drill audit clean test test-long lint linters sanity unit adoption molecule bench setup build files compat docs tables minor
+.PHONY: tools check-tools history
 
 help: ## List these commands
 	@awk -F ':.*## ' '/^[a-z-]+:.*## /{ printf "  make %-10s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
-demo: ## Build a highly available cluster of six local containers and show it
+demo: ## Build a highly available cluster in local containers
 	@lab/demo
 
-vm: ## Build a cluster on two virtual machines; IMAGE=plain, ubuntu-like, el-like or the path of a cloud image; SOURCE=packages or bundle
+vm: ## Build a cluster on two virtual machines (IMAGE=plain|ubuntu-like|el-like|FILE, SOURCE=packages|bundle)
 	@lab/vm/cluster --image "$(or $(IMAGE),plain)" --source "$(or $(SOURCE),packages)"
 
-drill: ## Break the endpoint of the demo's cluster in every way, ten times each, and measure what that costs
+drill: ## Inject faults into the demo's cluster, and measure each failover
 	@lab/drill
 
-audit: ## Have the lab's cluster judged by kube-bench and by Kubernetes' own suite, and compare what they find with docs/reference/cis-benchmark.md
+audit: ## Run kube-bench and Kubernetes' own tests on the demo's cluster
 	@lab/audit
 
-clean: ## Take the lab's containers, virtual machines and networks away; the cache stays
+clean: ## Remove the lab's containers, virtual machines and networks; keep the cache
 	@lab/clean
 
-setup: ## Install what the lab and the tests need (the other commands do it themselves; quick when it is done)
+setup: ## Install Docker, Kubernetes and the tools for the lab (needs root or sudo)
 	@lab/setup
 
-check: setup ## Before a commit: ruff, shellcheck, mypy and the Python tests
+tools: ## Install only the Python tools, into .venv
+	@tests/install_tools
+
+check-tools:
+	@tests/install_tools check
+
+history:
+	@[[ -e .git && $$(git rev-parse --is-shallow-repository) == false ]] || \
+	    { echo 'These tests take earlier releases from the history: use a git clone, and run `git fetch --unshallow` in a shallow one.' >&2; exit 1; }
+
+check: check-tools ## Run ruff, shellcheck, mypy and the unit tests (needs only Python and make)
 	tests/run_linters
 	mypy
 	pytest --numprocesses=logical --dist=worksteal
 
-test: setup ## Everything that CI runs: lint, docs, unit, an adoption, and the scenarios of the endpoint and of a cluster's life
+test: setup ## Run what CI runs: lint, docs, unit, and the tests on a cluster (needs root or sudo)
 	@$(MAKE) --no-print-directory --jobs=2 --output-sync=target adoption sanity linters unit docs
 	tests/run_molecule haproxy keepalived life
 
-test-long: setup ## What takes hours: upgrades, restores, removals, overload, killed runs and more; TESTS="restore owner" chooses some
+test-long: history setup ## Run the long tests, which take hours (TESTS="restore owner" selects some)
 	tests/long/run $(TESTS)
 
-lint: linters sanity ## yamllint, ansible-lint, ruff, shellcheck, mypy, the changelog, ansible-test sanity, galaxy-importer
+lint: linters sanity ## Run all linters, ansible-test sanity and Galaxy's importer
 
 # The two halves of lint, which `make test` runs side by side.
-linters: setup
+linters: tools
 	yamllint --strict .
 	ansible-lint
 	tests/run_linters
 	mypy
 	antsibull-changelog lint
 
-sanity: setup
+sanity: tools
 	tests/run_sanity
 	tests/import_to_galaxy
 
-unit: setup ## The Python tests
-	pytest
+unit: setup ## Run the unit tests, and skip none (needs root or sudo)
+	QUORUM_NO_SKIPS=1 PATH="$$PATH:/usr/sbin:/sbin" pytest
 
 # Measures nothing, so `make test` runs it beside the linters.
-adoption: setup ## Adopt a control plane that was built by hand, and make it highly available
+adoption: setup ## Test the adoption of a control plane that was built by hand
 	pytest tests/long -k test_the_readmes_four_commands --no-replace -rs
 
-molecule: setup ## Every role and the whole cluster, on real machines made of containers
+molecule: setup ## Run the Molecule scenarios in containers
 	tests/run_molecule
 
-bench: setup ## The playbooks against shell scripts of bare commands, and the controller with simulated nodes
+bench: setup ## Run the benchmarks
 	.venv/bin/python bench/run
 	.venv/bin/python bench/run workers
 	.venv/bin/python bench/run reconfigure
 
-compat: setup ## The Python tests on every ansible-core and Python that are supported, those of targets' code on Python 3.9
+compat: check-tools ## Run the unit tests with each supported version of ansible-core and Python
 	tests/run_compat
 
-docs: setup ## The pages of modules, plugins and roles, as Galaxy shows them; a warning is an error
+docs: tools ## Build the HTML reference of modules, plugins and roles
 	tests/build_docs
 
-build: setup ## The collection as a Galaxy artifact, in dist/
+build: check-tools ## Build the collection's tarball in dist/
 	python tests/build_collection.py dist
 
-files: build ## Write tests/tarball.txt, the list of what may leave the clone, from what is here
+files: build ## Update tests/tarball.txt, the list of files in the tarball
 	tar -tzf dist/quorum-kubeadm-$$(sed -n 's/^version: //p' galaxy.yml).tar.gz | grep -v '/$$' | LC_ALL=C sort > tests/tarball.txt
-	git diff --stat -- tests/tarball.txt
+	@git --no-pager diff --stat -- tests/tarball.txt 2> /dev/null || true
 
-tables: setup ## Write docs/reference/inputs.md and the tables of the roles' READMEs from what they describe
+tables: check-tools ## Update the generated tables of the manual
 	python tests/role_tables.py
 	PYTHONPATH=collections python -m ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.inputs_page > docs/reference/inputs.md
 
-minor: ## Write the tables of flags, feature gates and fields of a Kubernetes release: make minor VERSION=1.37.2
+minor: ## Generate the tables of flags, feature gates and fields of a Kubernetes release (VERSION=1.37.2)
 	lab/setup --also $(or $(VERSION),$(error name the release, such as: make minor VERSION=1.37.2))
 	python -m lab.schemas.generate $(VERSION)

@@ -21,8 +21,6 @@ jobs:
       - name: Check out the repository
         uses: actions/checkout@v4
         with:
-          # Compatibility tests read earlier releases from the history.
-          fetch-depth: 0
           persist-credentials: false
       - name: Run the quick checks
         run: make check

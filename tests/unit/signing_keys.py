@@ -5,14 +5,13 @@
 
 from __future__ import annotations
 
-import shutil
 import subprocess
 import tempfile
 import time
 from collections.abc import Iterator
 from contextlib import contextmanager
 
-import pytest
+from .needs import need
 
 DAY = 86400
 
@@ -40,8 +39,7 @@ class Gpg:
 
 @contextmanager
 def keyring() -> Iterator[Gpg]:
-    if not shutil.which("gpg"):
-        pytest.skip("needs gpg")
+    need("gpg")
     # The path of gpg-agent's socket has to be short.
     with tempfile.TemporaryDirectory() as home:
         try:

@@ -72,11 +72,10 @@ def test_the_index_lists_every_page():
     assert {f"docs/{link}" for link in links("docs/README.md")} == set(MANUAL) - {"docs/README.md"}
 
 
+@pytest.mark.needs("git")
 def test_every_page_that_the_tree_names_exists():
-    if not (ROOT / ".git").exists():
-        pytest.skip("this is not a clone")
     # One comment cites a page of containerd.
-    command = ["git", "grep", "--untracked", "-IoP", r"(?<![\w/])docs/[\w/.-]+\.md(?! of containerd)"]
+    command = ["git", "grep", "--no-index", "--exclude-standard", "-IoP", r"(?<![\w/])docs/[\w/.-]+\.md(?! of containerd)"]
     named = [line.split(":") for line in subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=True).stdout.splitlines()]
     assert [(file, page) for file, page in named if page not in PAGES] == []
 

@@ -168,10 +168,12 @@ def test_what_is_installed_from_the_clone_is_what_is_listed(clone: Path, tmp_pat
     assert not compared([str(path.relative_to(installed)) for path in installed.rglob("*") if path.is_file()])
 
 
-def test_git_knows_no_inventory_of_a_user() -> None:
-    if not (ROOT / ".git").exists():
-        pytest.skip("this is not a clone")
+@pytest.mark.needs("git")
+def test_git_knows_no_inventory_of_a_user(tmp_path: Path) -> None:
+    # An unpacked archive has no repository.
+    subprocess.run(["git", "init", "--quiet", "--bare", tmp_path], check=True)
+    ignores = ["git", f"--git-dir={tmp_path}", "--work-tree=.", "check-ignore", "--quiet", "--no-index"]
     for name in ("inventories/mine/hosts.yml", "inventories/mine/group_vars/all/vault.yml"):
-        assert subprocess.run(["git", "check-ignore", "--quiet", name], cwd=ROOT, check=False).returncode == 0, name
+        assert subprocess.run([*ignores, name], cwd=ROOT, check=False).returncode == 0, name
     for name in ("inventories/cloud/hosts.yml", "inventories/lab/hosts.yml", "inventories/onprem/hosts.yml"):
-        assert subprocess.run(["git", "check-ignore", "--quiet", "--no-index", name], cwd=ROOT, check=False).returncode == 1, name
+        assert subprocess.run([*ignores, name], cwd=ROOT, check=False).returncode == 1, name

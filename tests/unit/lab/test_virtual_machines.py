@@ -8,7 +8,6 @@ from __future__ import annotations
 import hashlib
 import json
 import os
-import shutil
 import threading
 import time
 import urllib.request
@@ -70,7 +69,7 @@ def test_an_image_can_be_pulled_from_the_registry(tmp_path):
             assert f"sha256:{hashlib.sha256(get('blobs/' + blob['digest'])[1]).hexdigest()}" == blob["digest"]
 
 
-@pytest.mark.skipif(not shutil.which("gpg"), reason="needs gpg")
+@pytest.mark.needs("gpg")
 def test_one_key_is_exported_with_any_expiry(tmp_path_factory):
     # The path of gpg's socket must be short.
     home = tmp_path_factory.mktemp("gpg") / "key"

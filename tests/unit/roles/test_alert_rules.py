@@ -16,6 +16,8 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill import drill
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.monitoring import dashboard
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.monitoring.files import RULES_SOURCE
 
+from ..needs import need
+
 DOCS = Path(__file__).parents[3] / "docs/operations"
 ALERTS = [rule for rule in yaml.safe_load(RULES_SOURCE.read_text())["groups"][0]["rules"] if "alert" in rule]
 HOSTS = ("cp1", "cp2", "cp3")
@@ -122,6 +124,7 @@ def test_exactly_these_alerts_fire_and_none_at_once(case, tmp_path):
     ]
     test = {"interval": "1m", "input_series": list(series(changes)), "promql_expr_test": queries}
     (tmp_path / "test.yml").write_text(yaml.safe_dump({"rule_files": [str(RULES_SOURCE)], "evaluation_interval": "20s", "tests": [test]}))
+    need("promtool")
     done = subprocess.run(["promtool", "test", "rules", tmp_path / "test.yml"], capture_output=True, text=True, check=False)
     assert done.returncode == 0, done.stdout + done.stderr
 

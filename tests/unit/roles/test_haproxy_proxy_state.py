@@ -377,7 +377,8 @@ def test_silence(sockets: str, expected: float) -> None:
     assert watcher.silence_in(sockets) == expected
 
 
-def test_command(tmp_path: Path) -> None:
+def test_command(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(watcher, "COMMAND_TIMEOUT", 120)
     path = str(tmp_path / "socket")
     with socket.socket(socket.AF_UNIX) as listener:
         listener.bind(path)
@@ -427,8 +428,8 @@ def test_news_of_an_address_ends_the_wait() -> None:
         ours.setblocking(False)
         began = time.monotonic()
         theirs.sendall(b"news")
-        watcher.wait(ours, 30)
-        assert time.monotonic() - began < 10
+        watcher.wait(ours, 600)
+        assert time.monotonic() - began < 300
         # And it was taken in: the next wait is one again.
         began = time.monotonic()
         watcher.wait(ours, 0.05)

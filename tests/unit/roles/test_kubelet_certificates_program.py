@@ -11,7 +11,6 @@ import importlib.util
 import io
 import ipaddress
 import json
-import shutil
 import ssl
 import subprocess
 import sys
@@ -28,6 +27,8 @@ from cryptography.hazmat.primitives.asymmetric import ec
 from cryptography.x509.oid import NameOID
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki import certificates
+
+from ..needs import need
 
 ROOT = Path(__file__).parents[3]
 SOURCE = ROOT / "roles" / "kubelet_certificates" / "files" / "kubelet_certificates.py"
@@ -206,8 +207,7 @@ class Cluster:
 @pytest.fixture
 def serve(tmp_path: Path) -> Iterator[Any]:
     """Let a cluster answer over TLS, and return what asks it."""
-    if not shutil.which("openssl"):
-        pytest.skip("openssl is not installed")
+    need("openssl")
     key, certificate = tmp_path / "tls.key", tmp_path / "tls.crt"
     made_by = ["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-subj", "/CN=kube-apiserver", "-days", "1"]
     subprocess.run([*made_by, "-addext", "subjectAltName=IP:127.0.0.1", "-keyout", key, "-out", certificate], check=True, capture_output=True)

@@ -32,7 +32,7 @@ def test_no_verbosity_shows_what_a_secret_module_returns(tmp_path):
     ]
     environment = {**os.environ, **{f"ANSIBLE_{name}": str(value) for name, value in variables.items()}}
     ran = subprocess.run(
-        [sys.executable, *command], cwd=tmp_path, env=environment, stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=120, check=False
+        [sys.executable, *command], cwd=tmp_path, env=environment, stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=900, check=False
     )
     assert "node | SUCCESS" in ran.stdout
     assert "hunter2" not in ran.stdout + ran.stderr

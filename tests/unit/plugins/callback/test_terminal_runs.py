@@ -24,6 +24,7 @@ import pytest
 import yaml
 
 from ...ansible_programs import COLLECTIONS
+from ...needs import need
 
 SECRET = "hunter2-secret"
 LOCAL = {"ansible_connection": "local", "ansible_python_interpreter": sys.executable}
@@ -58,13 +59,14 @@ def command(directory, plays, *words, hosts=("w1", "w2"), **variables):
 def run(directory, *arguments, **named):
     """The exit status, the output, and the result file."""
     options = {"stdin": subprocess.DEVNULL, "stdout": subprocess.PIPE, "stderr": subprocess.STDOUT}
-    done = subprocess.run(**command(directory, *arguments, **named), **options, timeout=300, check=False)
+    done = subprocess.run(**command(directory, *arguments, **named), **options, timeout=900, check=False)
     file = directory / "result.json"
     return done.returncode, done.stdout.decode(), json.loads(file.read_text()) if file.exists() else None
 
 
 def run_on_terminal(directory, plays, cue, react, **variables):
     """What a terminal of 60 columns receives. From the text `cue` on, `react` is called with the process and the terminal until it returns True."""
+    need("linux", "setsid")
     ours, theirs = pty.openpty()
     fcntl.ioctl(theirs, termios.TIOCSWINSZ, struct.pack("HHHH", 24, 60, 0, 0))
     options = command(directory, plays, hosts=["w1"], **variables)
@@ -73,7 +75,7 @@ def run_on_terminal(directory, plays, cue, react, **variables):
     received = b""
     with subprocess.Popen(**options, stdin=theirs, stdout=theirs, stderr=theirs) as process:
         os.close(theirs)
-        deadline, has_reacted = time.monotonic() + 120, False
+        deadline, has_reacted = time.monotonic() + 900, False
         with contextlib.suppress(OSError):
             while time.monotonic() < deadline:
                 if select.select([ours], [], [], 0.2)[0]:

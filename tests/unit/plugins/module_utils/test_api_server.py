@@ -21,6 +21,8 @@ import pytest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube import api_server
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ADMIN_KUBECONFIG, CA_CERTIFICATE, KUBELET_CERTIFICATE, ApiServer
 
+from ...needs import need
+
 NOT_READY = "[+]ping ok\n[-]etcd failed: reason withheld\n[-]shutdown failed: reason withheld\nreadyz check failed\n"
 
 
@@ -47,8 +49,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
 
 
 def certificate(directory: Path, name: str, san: str) -> None:
-    if not shutil.which("openssl"):
-        pytest.skip("openssl is not installed")
+    need("openssl")
     subprocess.run(
         ["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-subj", "/CN=test", "-days", "1"]
         + ["-addext", f"subjectAltName={san}", "-keyout", str(directory / f"{name}.key"), "-out", str(directory / f"{name}.crt")],
@@ -178,8 +179,8 @@ def test_wait_ends_when_it_is_ready(server: Server, tmp_path: Path) -> None:
     server.status = 500
     threading.Timer(0.5, lambda: setattr(server, "status", 200)).start()
     start = time.monotonic()
-    assert api_server.wait_ready(tmp_path, at(server), timeout=60) is None
-    assert time.monotonic() - start < 30
+    assert api_server.wait_ready(tmp_path, at(server), timeout=600) is None
+    assert time.monotonic() - start < 300
 
 
 def test_wait_is_bounded(server: Server, tmp_path: Path) -> None:

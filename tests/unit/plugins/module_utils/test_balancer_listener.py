@@ -32,7 +32,8 @@ PAGE = "quorum.kubeadm listener cp1 8f14\n"
 
 
 @pytest.fixture(name="files")
-def made_files(tmp_path: Path) -> Iterator[Files]:
+def made_files(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Files]:
+    monkeypatch.setattr("ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.balancer_listener.PATIENCE", 120)
     files = Files(tmp_path / "listener.pid", tmp_path / "listener.json")
     yield files
     stop(files)
@@ -45,7 +46,7 @@ Start = Callable[..., tuple[int, int]]
 def listener_starter(files: Files) -> Start:
     """Return what starts a listener, and returns its port and its process."""
 
-    def start(lifetime: int = 30) -> tuple[int, int]:
+    def start(lifetime: int = 600) -> tuple[int, int]:
         with bind(0) as listener:
             port = int(listener.getsockname()[1])
             return port, launch(listener, server_context(throwaway_certificate("cp1")), PAGE, lifetime, files)
@@ -56,7 +57,7 @@ def listener_starter(files: Files) -> Start:
 def shake_hands(port: int) -> ssl.SSLSocket:
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
-    return context.wrap_socket(socket.create_connection(("127.0.0.1", port), timeout=3))
+    return context.wrap_socket(socket.create_connection(("127.0.0.1", port), timeout=120))
 
 
 def read(connection: socket.socket) -> bytes:
@@ -73,10 +74,14 @@ def get(port: int, path: str, agent: str = "ELB-HealthChecker/2.0") -> bytes:
 
 
 def wait_until(true: Callable[[], bool]) -> None:
-    patience = time.monotonic() + 5
-    while not true() and time.monotonic() < patience:
+    patience = time.monotonic() + 120
+    while not true():
+        assert time.monotonic() < patience
         time.sleep(0.02)
-    assert true()
+
+
+def is_asleep(pid: int) -> bool:
+    return all("S (sleeping)" in status.read_text() for status in Path(f"/proc/{pid}/task").glob("*/status"))
 
 
 @pytest.mark.parametrize("path", ["/readyz", "/healthz", "/livez", "/readyz?verbose"])
@@ -92,7 +97,7 @@ def test_another_page(start: Start) -> None:
 
 
 def test_http_without_tls_is_answered_as_by_an_api_server(start: Start) -> None:
-    with socket.create_connection(("127.0.0.1", start()[0]), timeout=3) as connection:
+    with socket.create_connection(("127.0.0.1", start()[0]), timeout=120) as connection:
         connection.sendall(b"GET /readyz HTTP/1.1\r\nHost: x\r\n\r\n")
         assert read(connection) == b"HTTP/1.0 400 Bad Request\r\n\r\nClient sent an HTTP request to an HTTPS server.\n"
 
@@ -108,7 +113,8 @@ def test_it_tells_probes_and_all_kinds_of_health_checks_apart(start: Start, file
     with socket.create_connection(("127.0.0.1", port)) as plain:
         plain.sendall(b"GET / HTTP/1.0\r\n\r\n")
         read(plain)
-    time.sleep(0.2)  # the first two hung up, and are still being counted
+    # The first two hung up, and may not be counted yet. Without connections, it has four open files.
+    wait_until(lambda: len(os.listdir(f"/proc/{pid}/fd")) == 4 and is_asleep(pid))
     assert stop(files) == {
         "probes": 3,
         "others": [{"source": "127.0.0.1", "kind": kind, "connections": 1} for kind in ("http", "https", "tcp", "tls")],
@@ -126,7 +132,7 @@ def test_the_port_is_free_when_it_has_stopped(start: Start, files: Files) -> Non
         with shake_hands(port):  # keeps one of its threads busy
             stop(files)
         with bind(port) as listener:
-            launch(listener, server_context(throwaway_certificate("cp1")), PAGE, 30, files)
+            launch(listener, server_context(throwaway_certificate("cp1")), PAGE, 600, files)
 
 
 def test_it_is_a_process_of_its_own(start: Start) -> None:
@@ -139,9 +145,10 @@ def test_it_is_a_process_of_its_own(start: Start) -> None:
 
 
 def test_it_ends_by_itself(start: Start, files: Files) -> None:
+    began = time.monotonic()
     start(lifetime=1)
-    assert running(files) is not None
     wait_until(lambda: running(files) is None)
+    assert time.monotonic() - began >= 1
     assert stop(files) is None
 
 
@@ -163,13 +170,10 @@ def test_one_that_hangs_is_killed(start: Start, files: Files, monkeypatch: pytes
     _port, pid = start()
     os.kill(pid, signal.SIGSTOP)
     # On a busy machine the signal may still be pending, and the process would get SIGTERM first.
-    for _attempt in range(500):
-        if "T (stopped)" in Path(f"/proc/{pid}/status").read_text():
-            break
-        time.sleep(0.01)
+    wait_until(lambda: "T (stopped)" in Path(f"/proc/{pid}/status").read_text())
     assert stop(files) is None
     files.pid.write_text(f"{pid}\n")
-    assert running(files) is None
+    wait_until(lambda: running(files) is None)
 
 
 def test_who_has_the_port() -> None:

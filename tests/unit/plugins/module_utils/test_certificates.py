@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import base64
 import hashlib
-import shutil
 import subprocess
 from datetime import datetime, timezone
 from pathlib import Path
@@ -26,14 +25,15 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates i
     validity,
 )
 
+from ...needs import need
+
 FIXTURES = Path(__file__).parents[2] / "fixtures" / "node"
 CA = (FIXTURES / "ca.crt").read_text()
 KUBELETS_REQUEST = (FIXTURES.parent / "certificates" / "kubelet_serving.csr").read_text()
 
 
 def openssl(*arguments: str, stdin: bytes | None = None) -> bytes:
-    if not shutil.which("openssl"):
-        pytest.skip("openssl is not installed")
+    need("openssl")
     return subprocess.run(["openssl", *arguments], input=stdin, capture_output=True, check=True).stdout
 
 

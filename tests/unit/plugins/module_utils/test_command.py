@@ -25,7 +25,7 @@ def test_missing_command_is_a_result() -> None:
 
 
 def test_slow_command_is_a_result() -> None:
-    assert run(["sleep", "5"], timeout=0.1) == Result(124, "", "sleep did not end within 0.1 seconds")
+    assert run(["sleep", "600"], timeout=0.1) == Result(124, "", "sleep did not end within 0.1 seconds")
 
 
 def test_odd_bytes_do_no_harm() -> None:

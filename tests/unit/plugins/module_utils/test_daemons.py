@@ -17,7 +17,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command impor
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.daemons import exemptions, outdated_daemons
 
 
-@pytest.mark.skipif(not shutil.which("perl"), reason="needs perl")
+@pytest.mark.needs("perl")
 def test_needrestart_passes_over_the_daemons_and_keeps_its_other_exemptions(tmp_path):
     (file,) = exemptions(["containerd", "haproxy"], tmp_path)
     program = (
@@ -29,7 +29,7 @@ def test_needrestart_passes_over_the_daemons_and_keeps_its_other_exemptions(tmp_
     assert subprocess.check_output(["perl", "-e", program, *exempt, *others], input=file.content, text=True).split() == exempt
 
 
-@pytest.mark.skipif(not shutil.which("apt-config"), reason="needs apt")
+@pytest.mark.needs("apt-config")
 def test_the_packages_are_added_to_the_owners_blacklist(tmp_path):
     (tmp_path / "etc/apt/apt.conf.d").mkdir(parents=True)
     (tmp_path / "etc/apt/apt.conf.d/50unattended-upgrades").write_text('Unattended-Upgrade::Package-Blacklist { "linux-"; };\n')

@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-import shutil
 import subprocess
 import sys
 import time
@@ -49,7 +48,7 @@ def test_apt_works_again_when_the_journal_is_empty(tmp_path: Path, names: tuple[
     assert is_interrupted(machine(tmp_path, *names)) is interrupted
 
 
-@pytest.mark.skipif(not shutil.which("dpkg"), reason="needs dpkg")
+@pytest.mark.needs("dpkg")
 @pytest.mark.parametrize(("name", "ours"), [("haproxy", True), ("containerd.io", True), ("haproxy-doc", False)])
 def test_apt_was_killed_between_its_calls_of_dpkg(tmp_path: Path, name: str, ours: bool) -> None:
     root, control = machine(tmp_path / "root"), tmp_path / "package/DEBIAN/control"

@@ -6,7 +6,6 @@
 import base64
 import hashlib
 import http.server
-import shutil
 import ssl
 import subprocess
 import threading
@@ -14,7 +13,7 @@ import threading
 import pytest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._uploads.destination import Bucket
 
-pytestmark = pytest.mark.skipif(not (shutil.which("rclone") and shutil.which("openssl")), reason="needs rclone and openssl")
+pytestmark = pytest.mark.needs("rclone", "openssl")
 ETAG = "0123456789abcdef" * 2
 
 

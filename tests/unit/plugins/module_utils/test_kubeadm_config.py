@@ -98,9 +98,9 @@ def test_component_settings_are_passed_through() -> None:
 def kubeadm_binary() -> str:
     for directory in (os.environ.get("QUORUM_BUNDLE", ""), str(TREE / "lab" / ".state" / "bundle")):
         binary = Path(directory) / "bin" / "kubeadm"
-        if directory and binary.exists():
+        if directory and os.access(binary, os.X_OK):
             return str(binary)
-    pytest.skip("no kubeadm: make a bundle (make demo), or name one in QUORUM_BUNDLE")
+    pytest.skip("needs a Kubernetes bundle (make setup)")
 
 
 ACCEPTED: dict[str, list[dict[str, Any]]] = {

@@ -32,6 +32,7 @@ def values(samples):
     return {" ".join([one.name, *one.labels.values()]): one.value for one in samples}
 
 
+@pytest.mark.needs("promtool")
 def test_promtool_accepts_every_metric_and_any_label():
     text = exposition.text(Sample(name, 1798459200.2, {"member": label}) for label in ('a"\\\n', "b") for name in exposition.METRICS)
     assert 'quorum_vip_held{member="b"} 1798459200\n' in text
@@ -94,11 +95,11 @@ def test_the_next_snapshot_is_due_by_the_schedule(tmp_path, shown, due):
     assert next_due(lay_out(tmp_path, {"timer": "[Timer]\nOnCalendar=daily\n"}) / "timer", "2026-12-28T12:00:00Z", runner) == due
 
 
-def test_a_collector_that_fails_or_hangs_costs_only_its_own_metrics(tmp_path):
+def test_a_collector_that_fails_or_hangs_costs_only_its_own_metrics(tmp_path, monkeypatch):
     released = threading.Event()
 
     def hangs(_root):
-        yield Sample("endpoint_up", released.wait(60))
+        yield Sample("endpoint_up", released.wait(600))
 
     def fails(root):
         yield Sample("vip_held", int((root / "absent").read_text()))
@@ -106,7 +107,13 @@ def test_a_collector_that_fails_or_hangs_costs_only_its_own_metrics(tmp_path):
     def works(_root):
         yield Sample("proxy_up", 1)
 
-    collection = collectors.Collection(tmp_path, [hangs, fails, works], deadline=1)
+    def wait(futures, seconds, real=collectors.wait):
+        """The deadline begins when the two that end have had the processor."""
+        real(list(futures)[1:], 60)
+        real(futures, seconds)
+
+    monkeypatch.setattr(collectors, "wait", wait)
+    collection = collectors.Collection(tmp_path, [hangs, fails, works], deadline=0.01)
     *_earlier, last = (values(collection.samples()) for _scrape in range(3))
     released.set()
     assert last == {"collector_success hangs": 0, "collector_success fails": 0, "collector_success works": 1, "proxy_up": 1}
@@ -128,8 +135,8 @@ def test_a_port_is_forwarded_only_while_its_component_listens(port):
     forwarding = listeners.Forwarding("127.0.0.2", LOOPBACK)
     forwarding.follow({("127.0.0.1", port)})
     for _scrape in range(listeners.MAX_CONNECTIONS + 1):
-        assert request("127.0.0.2", port, "/metrics", None, 10) == (200, "x" * 300_000)
-    assert request("127.0.0.2", port, "/", None, 10).status == 404
+        assert request("127.0.0.2", port, "/metrics", None, 120) == (200, "x" * 300_000)
+    assert request("127.0.0.2", port, "/", None, 120).status == 404
     forwarding.follow(set())
     socket.create_server(("127.0.0.2", port)).close()
 
@@ -139,6 +146,6 @@ def test_a_client_outside_the_networks_gets_nothing(port, caplog):
     forwarding.follow({("127.0.0.1", port)})
     for _attempt in range(2):
         with pytest.raises(FAILURES):
-            request("127.0.0.2", port, "/metrics", None, 10)
+            request("127.0.0.2", port, "/metrics", None, 120)
     forwarding.follow(set())
     assert caplog.text.count("refused 127.0.0.") == 1

@@ -60,7 +60,8 @@ def control_plane(tmp_path: Path) -> Path:
 
 def test_processes_are_those_in_pods(node: Path) -> None:
     assert [(one.pid, one.command) for one in static_pods.processes("etcd", node)] == [(102, ["etcd", "--cert-file=/etc/kubernetes/pki/etcd/server.crt"])]
-    assert static_pods.processes("kube-apiserver", node)[0].started == pytest.approx(time.time() - 600, abs=1)
+    laid_out = (node / "var/log/audit.log").stat().st_mtime
+    assert laid_out - 601 <= static_pods.processes("kube-apiserver", node)[0].started <= time.time() - 599
     assert static_pods.processes("kube-scheduler", node) == []
 
 

@@ -21,7 +21,7 @@ from ansible_collections.quorum.kubeadm.plugins.modules import apt_packages, pac
 
 from ...signing_keys import keyring
 
-pytestmark = pytest.mark.skipif(not shutil.which("apt-get"), reason="needs apt")
+pytestmark = pytest.mark.needs("apt-get")
 HOLD = "import fcntl, sys; lock = open(sys.argv[1], 'a'); fcntl.lockf(lock, fcntl.LOCK_EX); print(flush=True); sys.stdin.read()"
 PACKAGES = [("kubeadm", "1.37.2-1.1"), ("kubeadm", "1.37.29-1.1"), ("containerd", "2.3.7~ds1-1"), ("containerd", "2.3.70-1")]
 

@@ -87,7 +87,7 @@ def made_balancer() -> Iterator[Callable[..., int]]:
 
 
 def probe(run_module: RunModule, port: int, **arguments: Any) -> dict[str, Any]:
-    parameters = {"name": "api.example.org", "addresses": ["127.0.0.1"], "port": port, "backends": BACKENDS, "wait": 0, "timeout": 2, **arguments}
+    parameters = {"name": "api.example.org", "addresses": ["127.0.0.1"], "port": port, "backends": BACKENDS, "wait": 0, "timeout": 120, **arguments}
     result = run_module("balancer_probe", **parameters)
     assert not result.get("failed"), result
     assert not result["changed"]

@@ -134,7 +134,7 @@ def test_containerd_that_starts_late(tmp_path: Path) -> None:
 
     timer = threading.Timer(0.3, start)
     timer.start()
-    assert bundle_images.wait_for(address, 10)
+    assert bundle_images.wait_for(address, 120)
     timer.join()
     server.close()
 

@@ -37,7 +37,7 @@ def fault(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.Captur
         return result
 
     yield run
-    Background("fault", tmp_path / "run").end(10)
+    Background("fault", tmp_path / "run").end(120)
 
 
 def test_a_command_breaks_and_another_mends(fault: Run, tmp_path: Path) -> None:
@@ -57,7 +57,7 @@ def test_a_command_breaks_and_another_mends(fault: Run, tmp_path: Path) -> None:
 
 def test_mends_at_once_when_it_is_told(fault: Run, tmp_path: Path) -> None:
     """As after a controller that died."""
-    fault(fault="active_router_rebooted", lead=0, hold=30, returns_first=True, break_command=["true"], mend_command=["touch", str(tmp_path / "mended")])
+    fault(fault="active_router_rebooted", lead=0, hold=600, returns_first=True, break_command=["true"], mend_command=["touch", str(tmp_path / "mended")])
     mended = fault(state="absent")
     assert (mended["changed"], mended["problems"]) == (True, [])
     assert (tmp_path / "mended").exists()

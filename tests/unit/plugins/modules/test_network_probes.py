@@ -13,11 +13,13 @@ from collections.abc import Callable, Iterator
 from http.server import BaseHTTPRequestHandler, HTTPServer
 from pathlib import Path
 from typing import Any
+from unittest import mock
 
 import pytest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint import vrrp, vrrp_probe
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software import repository_probe
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.package_proxy import DIRECT, Proxies
 from ansible_collections.quorum.kubeadm.plugins.modules import repository_probe as module
 
@@ -29,14 +31,25 @@ URIS = (
 )
 
 
-@pytest.mark.skipif(os.geteuid() != 0, reason="a raw socket needs root")
+@pytest.mark.needs("root", "linux")
 def test_vrrp_to_a_peer_that_answers_and_to_one_that_does_not(run_module: RunModule, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(vrrp_probe, "LINGER", 0.1)
+    # The probe's time begins with the first answer, for which a busy machine has two minutes.
+    begins = [time.monotonic() + 120]
+
+    def sender(raw, packet, until, real=vrrp_probe._sender):
+        found = real(raw, packet, until)
+        if found and packet == vrrp_probe.REPLY:
+            begins.append(time.monotonic())
+        return found
+
+    monkeypatch.setattr(vrrp_probe, "_sender", sender)
+    monkeypatch.setattr(vrrp_probe, "Deadline", lambda seconds: Deadline(seconds, lambda: max(0, time.monotonic() - min(begins))))
     with vrrp_probe.open_socket("127.0.0.2") as raw:
-        peer = threading.Thread(target=vrrp_probe.echo, args=(raw, ["127.0.0.1"], 30))
+        peer = threading.Thread(target=vrrp_probe.echo, args=(raw, ["127.0.0.1"], 600))
         peer.start()
         told = run_module("vrrp_probe", state="probe", address="127.0.0.1", peers={"cp2": "127.0.0.2", "cp3": "127.0.0.3"}, timeout=1)
-        peer.join(5)
+        peer.join(120)
     assert [(one["host"], one["reason"]) for one in told["blocked"]] == [("cp3", "no answer")] and not peer.is_alive()
 
 
@@ -89,8 +102,9 @@ def test_a_repository_that_refuses_or_never_answers(run_module: RunModule, tmp_p
         url = f"http://127.0.0.1:{silent.getsockname()[1]}/deb"
         assert blocked(run_module, url) == [(url, "Connection refused")]
         silent.listen()
-        began = time.monotonic()
-        assert len(blocked(run_module, url, timeout=0.4)) == 1 and time.monotonic() - began < 3
+        with mock.patch.object(repository_probe, "Deadline", wraps=Deadline) as deadline:
+            assert len(blocked(run_module, url, timeout=0.4)) == 1
+        deadline.assert_called_once_with(0.4)
         (tmp_path / repository_probe.APT_CACHE).mkdir(parents=True)
         (tmp_path / repository_probe.APT_CACHE / "kubeadm_1.37.2-1.1_amd64.deb").touch()
         assert blocked(run_module, url, timeout=0.4) == []

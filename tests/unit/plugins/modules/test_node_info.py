@@ -24,6 +24,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command impor
 from ansible_collections.quorum.kubeadm.plugins.modules import node_info
 
 from ...machines import DEBIAN, lay_out, nothing_special
+from ...needs import need
 
 FIXTURES = Path(__file__).parents[2] / "fixtures" / "node"
 PIN = "sha256:1428bdb174c5554a24f7c98fa30f25066859370d868ce873809d0fcca3462d64"
@@ -174,7 +175,7 @@ def test_a_kubeadm_that_goes_on_alone_is_waited_for(node: Node, monkeypatch: pyt
         assert (found["state"], [one.split()[0] for one in found["busy"]]) == ("half_joined", [str(kubeadm.pid)])
         assert found["unfinished"]
         kubeadm.stdin.close()
-        found = node_info.node(False, answering(), root, patience=20)
+        found = node_info.node(False, answering(), root, patience=120)
         assert (found["state"], found["busy"]) == ("control_plane", [])
 
 
@@ -388,8 +389,7 @@ def test_ordinary_user_is_told_to_become(run_module: Callable[..., dict[str, Any
 
 
 def test_main_on_this_machine(run_module: Callable[..., dict[str, Any]], monkeypatch: pytest.MonkeyPatch) -> None:
-    if not shutil.which("ip"):
-        pytest.skip("ip is not installed")
+    need("ip")
     monkeypatch.setattr(os, "geteuid", lambda: 0)
     answer = run_module("node_info", check_mode=True)
     assert answer["changed"] is False

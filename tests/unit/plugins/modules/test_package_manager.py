@@ -105,7 +105,7 @@ def test_the_proxy_of_dnf(root, main, own, proxy):
     assert repository_keys.proxy_of_dnf("kubernetes", root) == proxy
 
 
-@pytest.mark.skipif(not shutil.which("rpmsign"), reason="needs rpm, rpmbuild and rpmsign")
+@pytest.mark.needs("rpm", "rpmbuild", "rpmsign")
 def test_rpm_gets_the_extended_key(run_module, root, monkeypatch, gpg, keys):
     (root / ".rpmmacros").write_text(
         f"%_dbpath {root}/db\n%_topdir {root}\n%_tmppath {root}\n%_gpg_name test@example.com\n%_gpg_path {gpg.home}\n%__gpg {shutil.which('gpg')}\n"
@@ -162,7 +162,7 @@ def test_apt_gets_the_copy_of_a_key_that_lasts_longest(run_module, root, monkeyp
     assert right != "expired" or "EXPKEYSIG. Write the URL of a valid one into cluster_repository_key_url" in str(done["warnings"])
 
 
-@pytest.mark.skipif(not shutil.which("rpmkeys"), reason="needs rpm")
+@pytest.mark.needs("rpmkeys")
 @pytest.mark.parametrize("failed_before", [False, True])
 def test_rpm_gets_a_valid_key_before_the_first_package(run_module, root, monkeypatch, keys, failed_before):
     (root / ".rpmmacros").write_text(f"%_dbpath {root}/db\n")

@@ -60,6 +60,7 @@ def written(tmp_path, addons, **words):
 
 
 @pytest.mark.parametrize("addons", [{"kube-proxy": "kube-proxy:v1.37.2"}, {}])
+@pytest.mark.needs("promtool")
 def test_promtool_accepts_the_configuration(tmp_path, addons):
     files = written(tmp_path, addons)["files"]
     subprocess.run(["promtool", "check", "config", lay_out(tmp_path, {**files, "token": ""}) / "prometheus.yml"], check=True)

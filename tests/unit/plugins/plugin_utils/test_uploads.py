@@ -30,6 +30,7 @@ from .test_cluster_plan import plan, request
 from .test_refusals import told
 from .test_snapshot_archive import CONTENTS, SNAPSHOT, described, loader, parts
 from .test_verification import NOW, healthy
+from ...needs import need
 
 RECIPIENT = "age16eky935hp6ex329qcgr5tfuqx4arpcjc2zuympfj5azz6dnax58s7gf3gj"
 S3 = {"endpoint": "https://s3.example.org", "access_key_id": "HIDDENID", "secret_access_key": "HIDDENSECRET"}
@@ -47,6 +48,7 @@ def name(hours, ca=IDS[0], etcd=IDS[1], cluster="production"):
 
 
 def new_key(path):
+    need("age", "age-keygen")
     return subprocess.run(["age-keygen", "-o", path], capture_output=True, text=True, check=True).stderr.split()[-1]
 
 
@@ -162,7 +164,7 @@ def test_the_lock_is_renewed_while_it_is_held(monkeypatch):
 
     monkeypatch.setattr(etcd_lock, "HELD", 0.1)
     with etcd_lock.turn(ask):
-        assert renewed.wait(10)
+        assert renewed.wait(120)
 
 
 def test_the_status_of_a_running_upload_a_crashed_one_and_a_new_destination(tmp_path, monkeypatch):
