@@ -53,9 +53,10 @@ def lab(pytestconfig):
     if pytestconfig.option.no_replace and machines.existing():
         pytest.skip("the lab has machines, which this test would replace; `make clean` removes them")
     lab = Lab(LOGS, pytestconfig.option.running)
-    yield lab
-    if not (lab.running or pytestconfig.option.keep):
-        lab.clear()
+    with machines.demo_paused():
+        yield lab
+        if not (lab.running or pytestconfig.option.keep):
+            lab.clear()
 
 
 @pytest.fixture

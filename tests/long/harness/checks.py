@@ -30,7 +30,7 @@ def assert_healthy(cluster, nodes=NODES):
     # A probe that could not run fails no line.
     verdict.says("^✓ A pod runs on every node", "^[✓!] DNS and Services work in a pod")
     # Drift is only a warning, with another sign.
-    verdict.says(f"^✓ {wording.NO_DRIFT}")
+    return verdict.says(f"^✓ {wording.NO_DRIFT}")
 
 
 def assert_changed_nothing(run):

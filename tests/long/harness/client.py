@@ -6,13 +6,14 @@
 from __future__ import annotations
 
 import base64
+import itertools
 import json
 
 from .commands import ROOT, CommandFailed
 from .machines import CONTROL_PLANES
 from .waiting import wait_for
 
-KUBECTL = ("kubectl", "--kubeconfig=/etc/kubernetes/admin.conf", "--request-timeout=5s")
+KUBECTL = ("kubectl", "--kubeconfig=/etc/kubernetes/admin.conf", "--request-timeout=30s")
 SERVED_PORT = 30088
 
 # The beginning of a Python program that talks to the etcd member of its machine.
@@ -28,9 +29,10 @@ context.load_cert_chain(f"{pki}/healthcheck-client.crt", f"{pki}/healthcheck-cli
 def serving():
     """A control plane on which kubectl gets an answer."""
     errors = []
-    for machine in CONTROL_PLANES:
+    # One that hangs is passed over quickly, unless all are slow.
+    for seconds, machine in itertools.product((2, 15), CONTROL_PLANES):
         try:
-            machine.run(*KUBECTL, "get", "--raw=/readyz", "--request-timeout=2s")
+            machine.run(*KUBECTL, "get", "--raw=/readyz", f"--request-timeout={seconds}s")
         except CommandFailed as error:
             errors.append(str(error))
         else:
@@ -109,9 +111,9 @@ def run_served_pods():
 def etcd(path, request, machine=None):
     program = """
 import sys, urllib.request
-print(urllib.request.urlopen("https://127.0.0.1:2379/v3/" + sys.argv[1], sys.argv[2].encode(), timeout=10, context=context).read().decode())
+print(urllib.request.urlopen("https://127.0.0.1:2379/v3/" + sys.argv[1], sys.stdin.buffer.read(), timeout=60, context=context).read().decode())
 """
-    return json.loads((machine or serving()).python(ETCD_CONTEXT + program, path, json.dumps(request)))
+    return json.loads((machine or serving()).run("python3", "-c", ETCD_CONTEXT + program, path, stdin=json.dumps(request)))
 
 
 def stored_secrets(machine=None):

@@ -11,7 +11,7 @@ import shutil
 
 from .client import ready_condition
 from .commands import CONNECTIONS, ROOT, STATE, CommandFailed, command, report
-from .machines import Machine, disconnect
+from .machines import DEMO, NETWORK, Machine, disconnect
 from .waiting import in_parallel, wait_for
 
 MACHINES = ROOT / "lab/vm/machines"
@@ -64,7 +64,7 @@ def running_kind():
 
 
 def destroy():
-    if DIRECTORY.exists():
+    if NETWORK == DEMO and DIRECTORY.exists():
         disconnect()
         command(MACHINES, "down")
 

@@ -23,18 +23,18 @@ INPUTS = {**PREVIOUS, "cluster_encryption_keys": [KEY]}
 NEEDS = pytest.mark.needs(INPUTS, nodes=NODES, reusable=True)
 
 
-def furnish():
-    """Create the objects, unless an earlier test has."""
+def furnish(node=W2):
+    """Create the objects, with the volume on this node, unless an earlier test has."""
     if "guard" not in client.names("namespaces"):
-        W2.write(LEDGER, "the only copy\n")
-        client.serving().shell((OBJECTS / "apply.sh").read_text(), W2.name, stdin=(OBJECTS / "objects.yaml").read_text(), seconds=400)
+        node.write(LEDGER, "the only copy\n")
+        client.serving().shell((OBJECTS / "apply.sh").read_text(), node.name, stdin=(OBJECTS / "objects.yaml").read_text(), seconds=400)
 
 
-def assert_intact():
+def assert_intact(node=W2):
     """The pods run, the volume has its data, and the webhook and the policy deny what they should."""
     client.wait_for_pods()
     assert client.pods_ready()["default/ledger-0"]
-    assert W2.read(LEDGER) == "the only copy\n"
+    assert node.read(LEDGER) == "the only copy\n"
     with pytest.raises(CommandFailed, match="pods.guard.example.org.* denied the request"):
         client.kubectl("run", "denied", "--image=none", "--labels=webhook-e2e-test=webhook-disallow", "--dry-run=server")
     with pytest.raises(CommandFailed, match="a namespace needs the label team"):

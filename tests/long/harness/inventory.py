@@ -13,7 +13,7 @@ import tarfile
 import yaml
 
 from .commands import ROOT, STATE
-from .machines import ETCD_HOSTS, NODES
+from .machines import DEMO, ETCD_HOSTS, NETWORK, NODES
 
 
 def load(path):
@@ -46,8 +46,9 @@ class Inventory:
     def reset(self, inputs=None, nodes=NODES, source=LAB):
         shutil.rmtree(self.path, ignore_errors=True)
         shutil.copytree(source, self.path)
-        for file in self.path.glob("group_vars/all/*.yml"):
-            file.write_text(file.read_text().replace("{{ inventory_dir }}/../..", str(ROOT)))
+        for file in self.path.rglob("*.yml"):
+            text = file.read_text().replace(DEMO.addresses, NETWORK.addresses).replace(DEMO.containers + "{host}", NETWORK.containers + "{host}")
+            file.write_text(text.replace("{{ inventory_dir }}/../..", str(ROOT)))
         self.describe(inputs or {})
         with self.editing("hosts.yml") as groups:
             for group in filter(None, groups.values()):

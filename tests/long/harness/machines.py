@@ -7,13 +7,27 @@ from __future__ import annotations
 
 import contextlib
 import json
+import os
 from dataclasses import dataclass
 from typing import NamedTuple
 
-from .commands import AS_ROOT, CONNECTIONS, ROOT, CommandFailed, command, environment
+from .commands import AS_ROOT, CONNECTIONS, ROOT, CommandFailed, command, environment, report
 from .waiting import wait_for
 
 SUITE = "bookworm"
+
+
+class Network(NamedTuple):
+    name: str
+    containers: str
+    """The beginning of the containers' names."""
+    addresses: str
+    """The beginning of their addresses."""
+
+
+DEMO = Network("lab", "quorum-", "198.18.64.")
+# `make test` has machines of its own, so that the demo's cluster survives it.
+NETWORK = {"lab": DEMO, "test": Network("test", "quorum-test-", "198.18.79.")}[os.environ.get("LAB_NETWORK", "lab")]
 
 
 class Process(NamedTuple):
@@ -42,7 +56,7 @@ class Machine:
 
     @property
     def container(self):
-        return f"quorum-{self.name}"
+        return NETWORK.containers + self.name
 
     @property
     def ipv6(self):
@@ -102,10 +116,10 @@ class Machine:
         self.run("env", "DEBIAN_FRONTEND=noninteractive", "apt-get", "-qq", "install", "--yes", "--no-install-recommends", *packages, seconds=600)
 
 
-CP1, CP2, CP3 = CONTROL_PLANES = tuple(Machine(f"cp{number}", f"198.18.64.1{number}") for number in (1, 2, 3))
-W1, W2, W3 = WORKERS = tuple(Machine(f"w{number}", f"198.18.64.2{number}") for number in (1, 2, 3))
+CP1, CP2, CP3 = CONTROL_PLANES = tuple(Machine(f"cp{number}", f"{NETWORK.addresses}1{number}") for number in (1, 2, 3))
+W1, W2, W3 = WORKERS = tuple(Machine(f"w{number}", f"{NETWORK.addresses}2{number}") for number in (1, 2, 3))
 NODES = CONTROL_PLANES + WORKERS
-ETCD1, ETCD2, ETCD3 = ETCD_HOSTS = tuple(Machine(f"etcd{number}", f"198.18.64.5{number}") for number in (1, 2, 3))
+ETCD1, ETCD2, ETCD3 = ETCD_HOSTS = tuple(Machine(f"etcd{number}", f"{NETWORK.addresses}5{number}") for number in (1, 2, 3))
 
 
 def with_families(families, *machines):
@@ -120,13 +134,14 @@ def disconnect():
             command("ssh", "-O", "exit", "-o", f"ControlPath={socket}", "lab")
 
 
-def _playbook(name, *words, suite=SUITE):
-    command(AS_ROOT, ROOT / ".venv/bin/ansible-playbook", f"lab/{name}.yml", *words, seconds=600, env=environment(LAB_SUITE=suite))
+def _playbook(name, suite=SUITE, **variables):
+    variables["lab_network"] = {"name": f"quorum-{NETWORK.name}", "subnet": f"{NETWORK.addresses}0/24", "bridge": f"qk-{NETWORK.name}"}
+    command(AS_ROOT, ROOT / ".venv/bin/ansible-playbook", f"lab/{name}.yml", "-e", json.dumps(variables), seconds=600, env=environment(LAB_SUITE=suite))
 
 
 def create(*machines, suite=SUITE):
     nodes = [{"name": machine.container, "hostname": machine.name, "address": machine.address, "families": machine.families} for machine in machines]
-    _playbook("create", f"--extra-vars={json.dumps({'lab_nodes': nodes})}", suite=suite)
+    _playbook("create", suite, lab_nodes=nodes)
 
 
 def destroy(*machines):
@@ -140,8 +155,24 @@ def replace(*machines):
     create(*machines)
 
 
-def existing():
-    return docker("ps", "--all", "--format={{.Names}}", "--filter=label=quorum.lab=quorum-lab").split()
+def existing(network=NETWORK, *filters):
+    return docker("ps", "--all", "--format={{.Names}}", f"--filter=label=quorum.lab=quorum-{network.name}", *filters).split()
+
+
+@contextlib.contextmanager
+def demo_paused():
+    """On another network than the demo's, whose six idle nodes would use up to a whole processor."""
+    if NETWORK == DEMO:
+        yield
+        return
+    try:
+        if running := existing(DEMO, "--filter=status=running"):
+            report("the demo's machines are paused until the tests end; `make demo` also resumes them")
+            docker("pause", *running)
+        yield
+    finally:
+        if paused := existing(DEMO, "--filter=status=paused"):
+            docker("unpause", *paused)
 
 
 def destroy_all():

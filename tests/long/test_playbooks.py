@@ -1,0 +1,280 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Every playbook, in its shortest real form, on one dual-stack cluster in use. `make test` runs this file.
+
+The cluster has one control plane for as long as that will do. No assertion limits a duration.
+"""
+
+from __future__ import annotations
+
+import base64
+import gzip
+import json
+import ssl
+import tarfile
+import urllib.request
+
+import pytest
+from harness import by_hand, checks, client, in_use, machines
+from harness.commands import STATE, command
+from harness.inventory import PREVIOUS, PREVIOUS_VERSION, VERSION, load
+from harness.machines import NETWORK, Machine
+
+CP1, CP2, CP3, W1 = ALL = machines.with_families("dual", *machines.CONTROL_PLANES, machines.W1)
+SMALL, SHRUNK = (CP1, W1), (CP1, CP2, W1)
+VIP = Machine("vip", f"{NETWORK.addresses}10")
+KUBECONFIG = STATE / "long/kubeconfig"
+NEW_KEY = {"name": "second", "secret": base64.b64encode(b"not a secret either: a lab's key").decode()}
+COREDNS = ("deployment/coredns", "--namespace=kube-system")
+
+# The inputs at each stage.
+MOVED = {
+    **PREVIOUS,
+    "cluster_endpoint_second_address": VIP.ipv6,
+    "cluster_pod_subnets": ["10.244.0.0/16", "fd00:10:244::/56"],
+    "cluster_service_subnets": ["10.96.0.0/12", "fd00:10:96::/112"],
+    # Saves a second worker.
+    "cluster_kubeadm_node_config": {"nodeRegistration": {"taints": []}},
+    "cluster_encryption_keys": [in_use.KEY],
+    "cluster_metrics_networks": [f"{NETWORK.addresses}1"],
+    "cluster_fetch_kubeconfig_to": str(KUBECONFIG),
+}
+BUILT = {**MOVED, "cluster_endpoint_name": "old.lab.test", "cluster_endpoint_port": 17443}
+ROTATED = {**MOVED, "cluster_encryption_keys": [NEW_KEY]}
+FLAG = {"apiServer": {"extraArgs": [{"name": "event-ttl", "value": "2h"}]}}
+RECONFIGURED = {**ROTATED, "cluster_extra_sans": ["k8s.lab.test"], "cluster_kubeadm_config": {**PREVIOUS["cluster_kubeadm_config"], **FLAG}}
+UPGRADED = {**RECONFIGURED, "cluster_kubernetes_version": VERSION, "cluster_kubeadm_config": FLAG}
+
+
+def needs(inputs, nodes):
+    return pytest.mark.needs(inputs, nodes, reusable=True)
+
+
+@pytest.fixture(autouse=True)
+def applications(cluster):
+    if "served-pods" not in client.names("namespaces"):
+        client.run_served_pods()
+        in_use.furnish(W1)
+
+
+def assert_works(nodes):
+    """Otherwise the next test would build a new cluster, and hide the damage."""
+    for node in nodes:
+        client.wait_for_readiness(node, "True")
+    assert client.names("nodes") == [node.name for node in nodes]
+    checks.assert_idle(nodes)
+    in_use.assert_intact(W1)
+
+
+def run_measured(cluster, playbook, *words, **variables):
+    """While clients use the API and a Service."""
+    run = checks.assert_no_request_lost(cluster.run(playbook, *words, measured_service_port=client.SERVED_PORT, **variables))
+    return run.says(r"Of [1-9]\d+ requests to the Service, 0 failed twice")
+
+
+def in_terminal(cluster, playbook):
+    """With the output that a user sees."""
+    words = ("ansible-playbook", f"quorum.kubeadm.{playbook}", "-i", cluster.inventory.path)
+    return cluster.start_command(playbook, *words, ANSIBLE_STDOUT_CALLBACK="quorum.kubeadm.terminal").succeeds()
+
+
+def etcd_voters():
+    return sorted(member["name"] for member in client.etcd("cluster/member/list", {})["members"] if not member.get("isLearner"))
+
+
+def keys_in_use():
+    return {value.split(b":")[4].decode() for value in client.stored_secrets().values()}
+
+
+def served_certificate(node):
+    return ssl.get_server_certificate((node.address, 6443), timeout=60)
+
+
+def has_flag(node):
+    return "--event-ttl=2h" in "".join(node.running("kube-apiserver"))
+
+
+@needs(BUILT, SMALL)
+def test_site_builds_a_cluster(cluster):
+    checks.assert_version(PREVIOUS_VERSION, SMALL)
+    assert command(STATE / "bundle/bin/kubectl", f"--kubeconfig={KUBECONFIG}", "get", "nodes", "--output=name").split() == ["node/cp1", "node/w1"]
+    assert_works(SMALL)
+
+
+@needs(BUILT, SMALL)
+def test_adopt_describes_it(cluster, vault, tmp_path):
+    by_hand.start_adopt(cluster, tmp_path / "adopted", vault).succeeds()
+    groups, inputs = load(tmp_path / "adopted/hosts.yml"), load(tmp_path / "adopted/group_vars/all/cluster.yml")
+    assert [list(groups[group]["hosts"]) for group in ("control_planes", "workers")] == [["cp1"], ["w1"]]
+    for name in ("kubernetes_version", "endpoint_name", "endpoint_port", "endpoint_second_address", "pod_subnets", "service_subnets"):
+        assert inputs[f"cluster_{name}"] == BUILT[f"cluster_{name}"]
+
+
+@needs(BUILT, SMALL)
+def test_monitoring_writes_targets_that_answer(cluster, tmp_path):
+    cluster.run("monitoring", monitoring_output=tmp_path)
+    # The scheduler's and the controller manager's certificates are self-signed.
+    context = ssl.create_default_context()
+    context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
+    prometheus = urllib.request.build_opener(urllib.request.ProxyHandler({}), urllib.request.HTTPSHandler(context=context))
+    prometheus.addheaders = [("Authorization", f"Bearer {(tmp_path / 'kubernetes/token').read_text().strip()}")]
+    jobs = load(tmp_path / "kubernetes/prometheus.yml")["scrape_configs"]
+    urls = [f"{job.get('scheme', 'http')}://{target}/metrics" for job in jobs for group in job["static_configs"] for target in group["targets"]]
+    assert len(urls) == 7
+    for url in urls:
+        assert b"# TYPE " in prometheus.open(url, timeout=60).read(), url
+
+
+@needs(BUILT, SMALL)
+def test_change_endpoint_moves_its_name_and_port(cluster):
+    cluster.inventory.describe(MOVED)
+    cluster.run("change_endpoint")
+    assert "server: https://api.lab.test:16443\n" in W1.read("/etc/kubernetes/kubelet.conf")
+    assert "https://api.lab.test:16443" in client.get("configmap/kube-proxy", "--namespace=kube-system")["data"]["kubeconfig.conf"]
+    assert ":17443 " not in CP1.run("ss", "-Hltn")
+    assert_works(SMALL)
+
+
+@needs(MOVED, SMALL)
+def test_rotate_encryption_key_rewrites_the_secrets(cluster):
+    assert keys_in_use() == {"first"}
+    before = client.get("secret/guard", "--namespace=guard")["data"]
+    cluster.run("rotate_encryption_key", cluster_encryption_keys=[NEW_KEY, in_use.KEY])
+    cluster.inventory.describe(ROTATED)
+    assert keys_in_use() == {"second"}
+    assert client.get("secret/guard", "--namespace=guard")["data"] == before
+    assert_works(SMALL)
+
+
+@needs(ROTATED, SMALL)
+def test_etcd_defragment_frees_space(cluster):
+    def size():
+        return int(CP1.run("stat", "--format=%s", "/var/lib/etcd/member/snap/db"))
+
+    key = base64.b64encode(b"/ballast").decode()
+    for _ in range(4):
+        client.etcd("kv/put", {"key": key, "value": base64.b64encode(bytes(1 << 20)).decode()}, CP1)
+    client.etcd("kv/compaction", {"revision": client.etcd("kv/deleterange", {"key": key})["header"]["revision"], "physical": True})
+    before = size()
+    cluster.run("etcd_defragment", etcd_defragment_above=2)
+    assert size() < before - (2 << 20)
+    assert_works(SMALL)
+
+
+@needs(ROTATED, SMALL)
+def test_reconfigure_applies_a_flag_and_a_name(cluster):
+    cluster.inventory.describe(RECONFIGURED)
+    cluster.run("reconfigure", "--check", "--diff").says(r"^\+ *- --event-ttl=2h")
+    assert "event-ttl" not in CP1.read("/etc/kubernetes/manifests/kube-apiserver.yaml")
+    cluster.run("reconfigure")
+    assert has_flag(CP1)
+    assert "DNS:k8s.lab.test" in CP1.run("openssl", "x509", "-noout", "-text", stdin=served_certificate(CP1))
+    assert_works(SMALL)
+
+
+@needs(RECONFIGURED, SMALL)
+def test_site_joins_two_control_planes(cluster):
+    machines.create(CP2, CP3)
+    cluster.inventory.reset(RECONFIGURED, ALL)
+    cluster.run("site")
+    assert etcd_voters() == ["cp1", "cp2", "cp3"]
+    assert has_flag(CP3)
+    assert_works(ALL)
+
+
+@needs(RECONFIGURED, ALL)
+def test_upgrade_loses_no_request_and_no_edit(cluster):
+    client.kubectl("set", "resources", *COREDNS, "--limits=memory=512Mi")
+    cluster.inventory.describe(UPGRADED)
+    run_measured(cluster, "upgrade")
+    checks.assert_version(VERSION, ALL)
+    assert {json.loads(client.kubectl_at(node, "get", "--raw=/version"))["gitVersion"] for node in (CP1, CP2, CP3)} == {f"v{VERSION}"}
+    assert client.kubectl("get", *COREDNS, "--output=jsonpath={..limits.memory}") == "512Mi"
+    assert_works(ALL)
+
+
+@needs(UPGRADED, ALL)
+def test_renew_certificates_renews_those_of_one_node(cluster):
+    before = {node: served_certificate(node) for node in (CP1, CP2, CP3)}
+    checks.assert_changed_nothing(cluster.run("renew_certificates"))
+    run_measured(cluster, "renew_certificates", "--limit=cp2", renew_all="yes")
+    assert [node for node in before if served_certificate(node) != before[node]] == [CP2]
+    assert_works(ALL)
+
+
+@needs(UPGRADED, ALL)
+def test_reboot_restarts_one_node(cluster):
+    before = {node: node.booted_at() for node in ALL}
+    run_measured(cluster, "reboot", "--limit=w1", reboot_all="yes")
+    assert [node for node in ALL if node.booted_at() != before[node]] == [W1]
+    assert_works(ALL)
+
+
+@needs(UPGRADED, ALL)
+def test_drill_moves_the_virtual_ip(cluster):
+    # `make drill` has the real limits.
+    budgets = {"cluster_failover_budget": 60, "drill_write_budget": 60}
+    (fault,) = checks.assert_drill_holds(cluster, drill_faults=["active_router_powered_off"], drill_repeats=1, **budgets)
+    assert (fault["rounds"], fault["lost_writes"]) == (1, 0)
+    assert fault["moves"] >= 1
+    assert_works(ALL)
+
+
+@needs(UPGRADED, ALL)
+def test_verify_passes_and_site_changes_nothing(cluster):
+    checks.assert_healthy(cluster, ALL).says("✓ Pods reach pods on other nodes", "✓ Pods and Services have both IP families", "✓ No admission webhook is down")
+    checks.assert_changed_nothing(cluster.run("site"))
+
+
+@needs(UPGRADED, ALL)
+def test_remove_node_removes_a_control_plane(cluster):
+    run_measured(cluster, "remove_node", remove="cp3")
+    cluster.inventory.reset(UPGRADED, SHRUNK)
+    assert etcd_voters() == ["cp1", "cp2"]
+    assert not CP3.exists("/etc/kubernetes/pki/ca.key")
+    assert CP3.address not in CP1.read("/etc/haproxy/haproxy.cfg")
+    assert_works(SHRUNK)
+
+
+def take_snapshot(cluster, vault, directory):
+    cluster.run("snapshot", vault, cluster_snapshot_directory=directory)
+    (archive,) = directory.glob("*.tar")
+    return archive
+
+
+@needs(UPGRADED, SHRUNK)
+def test_snapshot_writes_an_encrypted_archive(cluster, vault, tmp_path):
+    with tarfile.open(take_snapshot(cluster, vault, tmp_path / "snapshots")) as archive:
+        files = {member.name: archive.extractfile(member).read() for member in archive if member.isfile()}
+    assert {content[:14] for name, content in files.items() if name.startswith(("files/", "secrets"))} == {b"$ANSIBLE_VAULT"}
+    database = next(content for name, content in files.items() if name.startswith("etcd/"))
+    with pytest.raises(gzip.BadGzipFile):
+        gzip.decompress(database)
+
+
+@needs(UPGRADED, SHRUNK)
+def test_restore_replaces_the_running_cluster(cluster, vault, tmp_path):
+    client.kubectl("create", "secret", "generic", "before")
+    archive = take_snapshot(cluster, vault, tmp_path / "snapshots")
+    client.kubectl("delete", "secret", "before")
+    client.kubectl("create", "secret", "generic", "after")
+    ledger = W1.run("crictl", "ps", "--quiet", "--name=ledger")
+    assert ledger
+
+    cluster.run("restore", vault, restore=archive, restore_over="kubernetes")
+    for node in (CP1, CP2):
+        assert client.kubectl_at(node, "get", "secrets", "--output=name").split() == ["secret/before"]
+        node.shell("test -s /var/lib/quorum.kubeadm/replaced/*/etcd/member/snap/db")
+    assert etcd_voters() == ["cp1", "cp2"]
+    assert W1.run("crictl", "ps", "--quiet", "--name=ledger") == ledger
+    assert_works(SHRUNK)
+
+
+@pytest.mark.needs(UPGRADED, SHRUNK)
+def test_reset_removes_the_cluster(cluster):
+    cluster.run("reset", reset="kubernetes")
+    for node in SHRUNK:
+        assert {process.program for process in node.processes()} & {"kubelet", "etcd", "kube-apiserver", "haproxy", "keepalived", "agnhost"} == set()
+        assert [path for path in ("/etc/kubernetes/kubelet.conf", "/etc/kubernetes/pki/ca.key", "/var/lib/etcd/member") if node.exists(path)] == []
+    assert W1.exists(in_use.LEDGER)
