@@ -5,7 +5,7 @@ export ANSIBLE_COLLECTIONS_PATH := $(CURDIR)/collections
 export MOLECULE_GLOB := molecule/*/molecule.yml
 
 .DEFAULT_GOAL := help
-.PHONY: help check demo vm drill audit clean test test-long lint linters sanity unit adoption molecule bench setup build files compat docs tables minor
+.PHONY: help check demo vm drill audit clean test test-cluster beside-cluster setup-upgrade test-long lint linters sanity unit adoption molecule bench setup build files compat docs tables minor
 .PHONY: tools check-tools history
 
 help: ## List these commands
@@ -44,16 +44,27 @@ check: check-tools ## Run ruff, shellcheck, mypy and the unit tests (needs only 
 	mypy
 	pytest --numprocesses=logical --dist=worksteal
 
-test: setup ## Run what CI runs: lint, docs, unit, and the tests on a cluster (needs root or sudo)
-	@$(MAKE) --no-print-directory --jobs=2 --output-sync=target adoption sanity linters unit docs
-	tests/run_molecule haproxy keepalived life
+test: history setup-upgrade ## Run what CI runs: lint, docs, unit, two Molecule scenarios and test-cluster (needs root or sudo)
+	@$(MAKE) --no-print-directory --jobs=2 --old-file=setup-upgrade test-cluster beside-cluster
+	@echo "test: everything passed"
+
+setup-upgrade:
+	@lab/setup --also 1.36.5
+
+test-cluster: setup-upgrade ## Run every playbook on a cluster of four containers (STEP=restore selects one)
+	LAB_NETWORK=test pytest tests/long/test_playbooks.py --exitfirst -k "$(STEP)"
+
+# Uses the CPU time that the cluster leaves. Its output is printed in one piece.
+beside-cluster:
+	@echo "test: the other tests run meanwhile, and log to lab/.state/test.log"
+	@{ tests/run_molecule haproxy keepalived && MAKEFLAGS= nice -n 19 make --no-print-directory --old-file=setup linters unit sanity docs interfaces; } \
+	    > lab/.state/test.log 2>&1; status=$$?; cat lab/.state/test.log; exit $$status
 
 test-long: history setup ## Run the long tests, which take hours (TESTS="restore owner" selects some)
 	tests/long/run $(TESTS)
 
 lint: linters sanity ## Run all linters, ansible-test sanity and Galaxy's importer
 
-# The two halves of lint, which `make test` runs side by side.
 linters: tools
 	yamllint --strict .
 	ansible-lint
@@ -68,7 +79,6 @@ sanity: tools
 unit: setup ## Run the unit tests, and skip none (needs root or sudo)
 	QUORUM_NO_SKIPS=1 PATH="$$PATH:/usr/sbin:/sbin" pytest
 
-# Measures nothing, so `make test` runs it beside the linters.
 adoption: setup ## Test the adoption of a control plane that was built by hand
 	pytest tests/long -k test_the_readmes_four_commands --no-replace -rs
 

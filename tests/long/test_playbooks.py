@@ -9,6 +9,7 @@ The cluster has one control plane for as long as that will do. No assertion limi
 from __future__ import annotations
 
 import base64
+import contextlib
 import gzip
 import json
 import ssl
@@ -26,6 +27,7 @@ SMALL, SHRUNK = (CP1, W1), (CP1, CP2, W1)
 VIP = Machine("vip", f"{NETWORK.addresses}10")
 KUBECONFIG = STATE / "long/kubeconfig"
 NEW_KEY = {"name": "second", "secret": base64.b64encode(b"not a secret either: a lab's key").decode()}
+BYTECODE = "/run/quorum.kubeadm.bytecode"
 COREDNS = ("deployment/coredns", "--namespace=kube-system")
 
 # The inputs at each stage.
@@ -67,9 +69,9 @@ def assert_works(nodes):
     in_use.assert_intact(W1)
 
 
-def run_measured(cluster, playbook, *words, **variables):
-    """While clients use the API and a Service."""
-    run = checks.assert_no_request_lost(cluster.run(playbook, *words, measured_service_port=client.SERVED_PORT, **variables))
+def run_measured(cluster, playbook, *words, drained=False, **variables):
+    """While clients use the API and a Service. `drained` is for a run that stops an API server."""
+    run = checks.assert_no_request_lost(cluster.run(playbook, *words, measured_service_port=client.SERVED_PORT, **variables), drained=drained)
     return run.says(r"Of [1-9]\d+ requests to the Service, 0 failed twice")
 
 
@@ -77,6 +79,14 @@ def in_terminal(cluster, playbook):
     """With the output that a user sees."""
     words = ("ansible-playbook", f"quorum.kubeadm.{playbook}", "-i", cluster.inventory.path)
     return cluster.start_command(playbook, *words, ANSIBLE_STDOUT_CALLBACK="quorum.kubeadm.terminal").succeeds()
+
+
+@contextlib.contextmanager
+def no_bytecode_written():
+    W1.run("mv", BYTECODE, f"{BYTECODE}.aside")
+    yield
+    assert not W1.exists(BYTECODE)
+    W1.run("mv", f"{BYTECODE}.aside", BYTECODE)
 
 
 def etcd_voters():
@@ -104,7 +114,8 @@ def test_site_builds_a_cluster(cluster):
 
 @needs(BUILT, SMALL)
 def test_adopt_describes_it(cluster, vault, tmp_path):
-    by_hand.start_adopt(cluster, tmp_path / "adopted", vault).succeeds()
+    with no_bytecode_written():
+        by_hand.start_adopt(cluster, tmp_path / "adopted", vault).succeeds()
     groups, inputs = load(tmp_path / "adopted/hosts.yml"), load(tmp_path / "adopted/group_vars/all/cluster.yml")
     assert [list(groups[group]["hosts"]) for group in ("control_planes", "workers")] == [["cp1"], ["w1"]]
     for name in ("kubernetes_version", "endpoint_name", "endpoint_port", "endpoint_second_address", "pod_subnets", "service_subnets"):
@@ -165,7 +176,8 @@ def test_etcd_defragment_frees_space(cluster):
 @needs(ROTATED, SMALL)
 def test_reconfigure_applies_a_flag_and_a_name(cluster):
     cluster.inventory.describe(RECONFIGURED)
-    cluster.run("reconfigure", "--check", "--diff").says(r"^\+ *- --event-ttl=2h")
+    with no_bytecode_written():
+        cluster.run("reconfigure", "--check", "--diff").says(r"^\+ *- --event-ttl=2h")
     assert "event-ttl" not in CP1.read("/etc/kubernetes/manifests/kube-apiserver.yaml")
     cluster.run("reconfigure")
     assert has_flag(CP1)
@@ -187,7 +199,7 @@ def test_site_joins_two_control_planes(cluster):
 def test_upgrade_loses_no_request_and_no_edit(cluster):
     client.kubectl("set", "resources", *COREDNS, "--limits=memory=512Mi")
     cluster.inventory.describe(UPGRADED)
-    run_measured(cluster, "upgrade")
+    run_measured(cluster, "upgrade", drained=True)
     checks.assert_version(VERSION, ALL)
     assert {json.loads(client.kubectl_at(node, "get", "--raw=/version"))["gitVersion"] for node in (CP1, CP2, CP3)} == {f"v{VERSION}"}
     assert client.kubectl("get", *COREDNS, "--output=jsonpath={..limits.memory}") == "512Mi"
@@ -198,7 +210,7 @@ def test_upgrade_loses_no_request_and_no_edit(cluster):
 def test_renew_certificates_renews_those_of_one_node(cluster):
     before = {node: served_certificate(node) for node in (CP1, CP2, CP3)}
     checks.assert_changed_nothing(cluster.run("renew_certificates"))
-    run_measured(cluster, "renew_certificates", "--limit=cp2", renew_all="yes")
+    run_measured(cluster, "renew_certificates", "--limit=cp2", drained=True, renew_all="yes")
     assert [node for node in before if served_certificate(node) != before[node]] == [CP2]
     assert_works(ALL)
 
@@ -222,9 +234,19 @@ def test_drill_moves_the_virtual_ip(cluster):
 
 
 @needs(UPGRADED, ALL)
-def test_verify_passes_and_site_changes_nothing(cluster):
-    checks.assert_healthy(cluster, ALL).says("✓ Pods reach pods on other nodes", "✓ Pods and Services have both IP families", "✓ No admission webhook is down")
-    checks.assert_changed_nothing(cluster.run("site"))
+def test_verify_passes(cluster):
+    with no_bytecode_written():
+        verdict = checks.assert_healthy(cluster, ALL)
+    verdict.says("✓ Pods reach pods on other nodes", "✓ Pods and Services have both IP families", "✓ No admission webhook is down")
+
+
+@needs(UPGRADED, ALL)
+def test_site_changes_only_what_differs(cluster):
+    unchanged = in_terminal(cluster, "site").says("4 hosts, none changed")
+    assert unchanged.lines("  ✓ |^Corrected") == []
+    CP3.run("systemctl", "disable", "keepalived.service")
+    in_terminal(cluster, "site").says("^Corrected:$", "^  cp3 .*enable keepalived.service$")
+    assert CP3.status("systemctl", "is-enabled", "keepalived.service") == 0
 
 
 @needs(UPGRADED, ALL)

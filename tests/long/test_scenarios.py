@@ -11,6 +11,7 @@ SCENARIOS = {
     "dnf": "dnf",
     "endpoints-node_local": "node_local",
     "endpoints-external": "external",
+    "life": "life",
     "cloud": "cloud",
     "balancer_test": "balancer_test",
     "release_0_1": "release_0_1",

@@ -14,6 +14,7 @@ from pathlib import Path
 
 import pytest
 
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.registry import PROCEDURES
 from ansible_collections.quorum.kubeadm.tests.long.harness import checks, kills, rounds, runs, wording
 from ansible_collections.quorum.kubeadm.tests.long.harness.commands import ROOT, CommandFailed, command
 from ansible_collections.quorum.kubeadm.tests.long.harness.inventory import PREVIOUS, Inventory
@@ -198,3 +199,8 @@ def test_a_test_with_fewer_machines_names_them():
     calls = [ast.unparse(one) for tree in smaller for one in ast.walk(tree) if isinstance(one, ast.Call) and ast.unparse(one.func) in helpers]
     assert calls
     assert [call for call in calls if "NODES" not in call] == []
+
+
+@pytest.mark.parametrize("playbook", sorted({*PROCEDURES, "adopt"}))
+def test_make_test_has_a_step_for_the_playbook(playbook):
+    assert f"\ndef test_{playbook}_" in (ROOT / "tests/long/test_playbooks.py").read_text()
