@@ -29,7 +29,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.etcd.topolog
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import ControllerFiles, Procedure
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure_run import judge, this_run
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Request
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import RefusedPlan, make_plan
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import RefusedPlan, make_plan, prepared
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.registry import PROCEDURES
 
 HOSTS = {"type": "list", "elements": "str"}
@@ -102,8 +102,8 @@ class ActionModule(ControllerAction):
             vault=vault.has_identity(self._loader),
         )
         files = ControllerFiles(self._loader.path_dwim, self._text, lambda text: vault.decrypt(self._loader, text), constants.DEFAULT_LOCAL_TMP)
-        request = procedure.prepare(request, files)
         try:
+            request = prepared(request, files)
             plan = make_plan(request)
         except RefusedPlan as refused:
             # Printed, since Ansible shows the message of a failure twice, the second time as one line of JSON.

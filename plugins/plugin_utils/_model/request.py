@@ -132,6 +132,10 @@ class Node(Membership):
     endpoint_use: NotRequired[EndpointUse]
 
 
+class Postponed(Exception):
+    """This needs a download, and has to wait until the checks that need none have passed."""
+
+
 @dataclass(frozen=True)
 class Request:
     """Everything a plan is made of."""
@@ -166,6 +170,13 @@ class Request:
     """With procedure `restore`, until the first control plane runs with the snapshot; `cluster` is then the one that the snapshot was taken of."""
     etcd_hosts: Sequence[str] = ()
     """The group etcd, if the topology is `dedicated`."""
+    postpones_downloads: bool = False
+    """Whether the run may still be refused without a download."""
+
+    def before_download(self) -> None:
+        """Call this before every download of a plan. Raises Postponed."""
+        if self.postpones_downloads:
+            raise Postponed
 
     @property
     def hosts(self) -> list[str]:

@@ -74,6 +74,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines.vi
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.visits import procedure_checks
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.etcd.topology import is_wasteful
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import Aspect, Check, Procedure
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Postponed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.earlier_runs import check_lease, check_old_endpoint, warn_of_nodes_left
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.registry import refused_words
@@ -179,8 +180,30 @@ OF_ENDPOINT_TYPE = (
     endpoint_checks.check_ports,
     endpoint_checks.check_statistics,
 )
-# What asks URLs, and so runs last.
-DOWNLOADING = (check_pod_network, package_checks.check_packages)
+# What reads neither the cluster nor the addresses that its nodes have in it, and so can be checked before a snapshot says what they are.
+WITHOUT_CLUSTER = (
+    check_reached,
+    check_variables,
+    endpoint_checks.check_statistics_password,
+    check_room,
+    endpoint_checks.check_failover,
+    endpoint_checks.check_endpoint_port,
+    check_repository,
+    check_uploads,
+    check_kubeconfig,
+    check_component_configs,
+    check_feature_gates,
+    check_removed_flags,
+    check_leases,
+    check_validity,
+    check_marks,
+    check_kubelet_config,
+    check_kubelet_certificates,
+    check_kubeadm_patches,
+    check_files,
+    procedure_checks.check_words,
+    encryption_checks.check_encryption_inputs,
+)
 
 
 def checks_of(procedure: Procedure) -> Iterator[Check]:
@@ -194,17 +217,25 @@ def checks_of(procedure: Procedure) -> Iterator[Check]:
 
 def problems_of(situation: Situation, refused: bool = False) -> list[Problem]:
     """Everything that must not be, as far as it concerns the procedure. Nothing is downloaded for a run that is refused already."""
+    request = replace(situation.request, postpones_downloads=refused)
+    return run_checks(replace(situation, request=request), checks_of(request.procedure))[0]
+
+
+def run_checks(situation: Situation, checks: Iterable[Check]) -> tuple[list[Problem], bool]:
+    """The problems, and whether a check has stopped at a download that is postponed."""
     procedure = situation.request.procedure
     moot = OF_ENDPOINT_TYPE if "cluster_endpoint_type" in situation.refused_inputs else ()
-    results: dict[Check, list[Problem]] = {check: [] for check in checks_of(procedure) if check not in moot}
-    for check in [*(one for one in results if one not in DOWNLOADING), *(one for one in DOWNLOADING if one in results)]:
-        offline = check in DOWNLOADING and (refused or any(results.values()))
-        results[check] = list(check(replace(situation, request=replace(situation.request, online=False)) if offline else situation))
-    found = (problem for problems in results.values() for problem in problems)
+    found: list[Problem] = []
+    is_postponed = False
+    for check in dict.fromkeys(one for one in checks if one not in moot):
+        try:
+            found.extend(check(situation))  # keeps what the check has found before it stops
+        except Postponed:
+            is_postponed = True
     # New machines tend to have a fault in common; of a node that is in service each is a case of its own.
     everywhere = f" of {listed(host.host for host in situation.nodes)}"
     shorter = (problem._replace(subject=problem.subject.removesuffix(everywhere)) for problem in found)
-    return [*refused_words(procedure, situation.request.said), *(together(shorter) if procedure.gives_steps else shorter)]
+    return [*refused_words(procedure, situation.request.said), *(together(shorter) if procedure.gives_steps else shorter)], is_postponed
 
 
 def together(problems: Iterable[Problem]) -> list[Problem]:

@@ -6,6 +6,8 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from contextlib import suppress
+from dataclasses import replace
 from typing import Any, cast
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint import state_file
@@ -31,12 +33,12 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model import host_
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.etcd import dedicated
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.failover import router_id
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import Procedure
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Request
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import ControllerFiles, Procedure
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Postponed, Request
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation, look
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.upgrade import minor
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan import etcd_plan
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.check_order import problems_of, warnings_of
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.check_order import WITHOUT_CLUSTER, checks_of, run_checks, warnings_of
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.endpoint_plan import _balancer, _clients, _proxies
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.package_plan import package_managers
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.plan_types import (
@@ -227,14 +229,39 @@ def _ca_certificate(situation: Situation) -> str:
     return "" if situation.course.initialise or found is None else found["ca_certificate"] or ""
 
 
-def make_plan(request: Request) -> Plan:
-    """Make the plan, or raise RefusedPlan with everything that is wrong."""
+def _situation(request: Request) -> tuple[Situation, Sequence[Problem]]:
+    """The situation, and what is wrong with single inputs."""
     read = read_inputs(request.variables)
     if not request.groups.control_planes:
         empty = Problem("control_planes", "there is no control plane in the inventory", "put an odd number of hosts into this group, usually three")
         raise RefusedPlan([empty, *read.problems], request.procedure)
-    situation = look(request, read)
-    problems = [*read.problems, *problems_of(situation, bool(read.problems))] or obstacles.problems(situation, _todo(situation), _drains(situation))
+    return look(request, read), read.problems
+
+
+def prepared(request: Request, files: ControllerFiles) -> Request:
+    """The request after its procedure's hook `prepare`. If that downloads something, the inputs are checked first; raises RefusedPlan."""
+    procedure = request.procedure
+    try:
+        return replace(procedure.prepare(replace(request, postpones_downloads=True), files), postpones_downloads=False)
+    except Postponed:
+        situation, of_inputs = _situation(replace(request, cluster=None))
+    found, _is_postponed = run_checks(situation, (check for check in checks_of(procedure) if check in WITHOUT_CLUSTER))
+    if of_inputs or found:
+        raise RefusedPlan([*of_inputs, *found], procedure)
+    return procedure.prepare(request, files)
+
+
+def make_plan(request: Request) -> Plan:
+    """Make the plan, or raise RefusedPlan with everything that is wrong. Nothing is downloaded for a run that can be refused without it."""
+    with suppress(Postponed):
+        return _plan(replace(request, postpones_downloads=True))
+    return _plan(request)
+
+
+def _plan(request: Request) -> Plan:
+    situation, of_inputs = _situation(request)
+    found, is_postponed = run_checks(situation, checks_of(request.procedure))
+    problems = [*of_inputs, *found] or obstacles.problems(situation, _todo(situation), _drains(situation))
     if problems:
         raise RefusedPlan(problems, request.procedure)
 
@@ -253,6 +280,8 @@ def make_plan(request: Request) -> Plan:
     refusal = _refusal_of_kubeadm(situation, kubeadm, nodes[course.primary]["init_configuration"])
     if refusal:
         raise RefusedPlan([refusal], request.procedure)
+    if is_postponed:
+        raise Postponed
     has_primary = primary.in_run or not request.procedure.needs_hosts
     firewall = plan_firewall(situation, {host: proxy["peers"] for host, proxy in proxies.items()} if situation.endpoint_type.floating else {})
     shared = Plan(

@@ -68,16 +68,18 @@ def check_pod_network(situation: Situation) -> Iterator[Problem]:
         backends = ["auto", *ENCAPSULATIONS[inputs.calico_encapsulation].backends]
         if inputs.calico_backend not in backends:
             yield Problem("cluster_calico_backend", f"{inputs.calico_backend} cannot do {inputs.calico_encapsulation}", f"write {' or '.join(backends)}")
-            settings, online = settings._replace(backend="auto"), False
+            settings = settings._replace(backend="auto")
         subject = _names_calico(situation)
         # Reading one takes a second, so those of bundles and of upstream are read for a new cluster alone.
         if inputs.calico_manifest or (situation.course.initialise and subject not in situation.refused_inputs):
             local.append((subject, situation.calico_manifest or calico_manifest.UPSTREAM.format(version=situation.calico_version or inputs.calico_version)))
     absent = [source for _name, source in local if source.startswith("/") and not os.path.exists(source)]
-    for name, source in local:
+    for name, source in sorted(local, key=lambda one: manifest_source.is_url(one[1])):
         if source in absent:
             yield Problem(name, f"there is no {source} on the controller", "write the path of an existing file")
-        elif source and (not manifest_source.is_url(source) or (online and not absent)):
+        elif source and (not manifest_source.is_url(source) or online):
+            if manifest_source.is_url(source):
+                situation.request.before_download()
             try:
                 documents = manifest_source.documents(source, timeout=10)
                 if not documents:

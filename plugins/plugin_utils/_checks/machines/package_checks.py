@@ -47,6 +47,7 @@ def check_packages(situation: Situation) -> Iterator[Problem]:
     for wanted in dict.fromkeys(one for host in situation.with_kubelet for one in wanted_packages(situation, host)):
         if {wanted.version_input, wanted.url_input} & situation.refused_inputs:
             continue
+        situation.request.before_download()
         there = package_repository.versions(wanted.url, wanted.form, wanted.package)
         if there == []:
             yield Problem(wanted.url_input, f"there is no {wanted.package} at {wanted.url}", "write the URL of the upstream repository, or of a mirror")

@@ -90,6 +90,9 @@ def local_archive(said: str, request: Request, controller: ControllerFiles) -> L
         _require("rclone")
         if not inputs.snapshot_s3:
             raise Unavailable("cluster_snapshot_s3", f"is needed to read {url}", "write access_key_id, secret_access_key, and the endpoint or the region")
+        # Uploaded archives are always encrypted.
+        _identity(request, controller)
+        request.before_download()
     where, name = url.rsplit("/", 1) if url.endswith(SUFFIX) else (url.rstrip("/"), "")
     proxy = {variable: value for variable, value in os.environ.items() if variable.lower().endswith("_proxy")}
     destination = destination_at(where, {**inputs.snapshot_s3, "env_auth": to_bool(inputs.snapshot_s3.get("env_auth") or False)}, proxy)

@@ -25,9 +25,12 @@ def _in_bundles(situation: Situation, number: int) -> set[str]:
 
 def _in_repository(situation: Situation, number: int) -> set[str]:
     """The versions of a minor that every kind of package manager among the nodes can install."""
+    if not situation.request.online:
+        return set()
+    situation.request.before_download()
     url = situation.inputs.repository_url.replace("{minor}", f"1.{number}")
     forms = {host.found["system"]["packages"] for host in situation.nodes if host.found} & set(package_repository.FORMS)
-    listed = [set(package_repository.versions(f"{url}/{form}", form, "kubeadm") or ()) for form in forms if situation.request.online]
+    listed = [set(package_repository.versions(f"{url}/{form}", form, "kubeadm") or ()) for form in forms]
     return {version for version in set.intersection(*listed) if minor(version) == number} if listed else set()
 
 

@@ -26,7 +26,6 @@ def _check_installations(situation: Situation) -> Iterator[Problem]:
 # Not that of Calico: no release of it is tested with all versions of a long path, so it is raised on the way.
 CHECKS: tuple[Check, ...] = (
     check_bundle,
-    check_packages,
     check_containerd,
     _check_installations,
     check_removed_flags,
@@ -34,6 +33,8 @@ CHECKS: tuple[Check, ...] = (
     checks.check_upgrade_gates,
     checks.check_upgrade_kubelet_flags,
     checks.check_upgrade_cgroups,
+    # Last, because it downloads.
+    check_packages,
 )
 
 
