@@ -60,6 +60,7 @@
       quorum.kubeadm.cluster_scope:
         differences_variable: kubeadm_files
         defer_workers: true
+        releases: "{{ __charts.releases | default([]) }}"
       run_once: true
       register: __site_scope
 
@@ -343,6 +344,7 @@
       when: plan.revoke
       delegate_to: "{{ plan.primary }}"
       run_once: true
+      register: __site_revoked
 
     - name: Copy etcd's CA to the control planes
       ansible.builtin.include_tasks: tasks/etcd/control_planes.yml
@@ -421,4 +423,5 @@
     - name: Print the summary
       quorum.kubeadm.cluster_summary:
         cluster: "{{ living.cluster | default(omit) }}"
+        corrections: "{{ __site_scope.corrections }}"
       run_once: true

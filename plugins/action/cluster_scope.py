@@ -10,6 +10,7 @@ from typing import Any
 from ansible.utils.display import Display
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction, registered
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.site.corrections import of_hosts, of_releases
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.site.scope import scope, summary
 
 
@@ -20,6 +21,7 @@ class ActionModule(ControllerAction):
         "plan": {"type": "dict"},
         "differences_variable": {"type": "str", "default": "__site_compared"},
         "defer_workers": {"type": "bool", "default": False},
+        "releases": {"type": "list", "elements": "dict", "default": []},
     }
 
     def work(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
@@ -28,4 +30,5 @@ class ActionModule(ControllerAction):
         differences = {host: list(result["differences"]) for host, result in compared.items()}
         for line in summary(differences):
             Display().display(line)
-        return {"changed": False, "hosts": scope(arguments["plan"], run, differences, arguments["defer_workers"])}
+        hosts = scope(arguments["plan"], run, differences, arguments["defer_workers"])
+        return {"changed": False, "hosts": hosts, "corrections": [*of_hosts(differences), *of_releases(arguments["releases"])]}

@@ -14,7 +14,8 @@ from ansible.utils.display import Display
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import drift_action
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_summary import summary, verify_command
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction, registered
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.site import corrections
 
 COLLECTION = str(Path(__file__).resolve().parents[2])
 
@@ -35,14 +36,18 @@ def verify_as_this_run_was_started() -> str:
 class ActionModule(ControllerAction):
     """Changes nothing, so check mode is no different."""
 
-    OPTIONS = drift_action.OPTIONS
+    OPTIONS = {**drift_action.OPTIONS, "corrections": {"type": "list", "elements": "dict"}}
 
     def work(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
+        def has_changed(host: str, variable: str) -> bool:
+            return any(result["changed"] for result in registered(task_vars, [host], variable, "changed").values())
+
         plan, check_mode = arguments["plan"], self._task.check_mode
         # What has left the cluster is compared with nothing.
         differing = drift_action.compared(arguments, task_vars).lines if not plan["closing"] else []
-        done = summary(plan, check_mode, verify_as_this_run_was_started(), is_as_described=not differing)
+        corrected = [] if arguments["corrections"] is None else corrections.completed(arguments["corrections"], plan, has_changed)
+        done = summary(plan, check_mode, verify_as_this_run_was_started(), is_as_described=not differing, corrected=corrections.rows(corrected))
         for lines, color in ((done, constants.COLOR_OK), (differing, constants.COLOR_WARN)):
             for line in lines:
                 Display().display(line, color=color)
-        return {"changed": False, "summary": [*done, *differing]}
+        return {"changed": False, "summary": [*done, *differing], "corrections": corrected}

@@ -12,7 +12,7 @@ short_description: Show the plan, one line for each phase, and each error once
 version_added: 0.4.0
 author: Quorum contributors (@quorum)
 description:
-  - Shows the collection's playbooks as their plan, one line for each play with its duration and changes, and their summary.
+  - Shows the collection's playbooks as their plan, one line for each play that changed something or failed, and their summary.
   - Prints an error or a warning once, as text, with the hosts that had it.
   - On a terminal, a status line names the running task. Elsewhere, a task that takes long gets a line of its own.
   - Plays of other playbooks, and all plays with C(-v) or C(--step), are shown by the callback C(ansible.builtin.default), whose options apply to them.

@@ -31,6 +31,12 @@ options:
     type: bool
     default: false
     version_added: 0.11.0
+  releases:
+    description: What M(quorum.kubeadm.helm_releases) returned as C(releases) when it checked them.
+    type: list
+    elements: dict
+    default: []
+    version_added: 0.15.0
 """
 
 EXAMPLES = r"""
@@ -50,4 +56,11 @@ hosts:
   returned: always
   type: dict
   sample: {network: [], nodes: [w1], endpoint: [], finish: [cp1, w1], unchanged: [cp1]}
+corrections:
+  description: The differences of hosts and Helm releases, for M(quorum.kubeadm.cluster_summary).
+  returned: always
+  type: list
+  elements: dict
+  sample: [{hosts: [cp3], changes: [start and enable keepalived.service]}]
+  version_added: 0.15.0
 """

@@ -14,12 +14,20 @@ author: Quorum contributors (@quorum)
 description:
   - Prints which hosts initialised or joined the cluster, where the kubeconfig is, and the command that verifies the cluster. If no host had to join, and in
     check mode, it prints one line. After a procedure that removes nodes, it prints what is left to do.
-  - Also prints where a running cluster differs from the inventory.
+  - Also prints what the run has corrected, and where a running cluster differs from the inventory.
   - Use it at the end of a run in which all planned steps succeeded.
 extends_documentation_fragment:
   - quorum.kubeadm.attributes.reads
   - quorum.kubeadm.compared
   - quorum.kubeadm.internal
+options:
+  corrections:
+    description:
+      - What M(quorum.kubeadm.cluster_scope) returned as C(corrections).
+      - If this is set, the summary lists them, together with what the later plays of C(site) have corrected.
+    type: list
+    elements: dict
+    version_added: 0.15.0
 seealso:
   - module: quorum.kubeadm.cluster_reconfiguration
 """
@@ -38,4 +46,11 @@ summary:
   type: list
   elements: str
   sample: ["Done: the cluster kubernetes (Kubernetes 1.37.2) matches the inventory; no host had to join."]
+corrections:
+  description: What was corrected, or in check mode would be. C(hosts) is empty for changes of the cluster as a whole.
+  returned: always
+  type: list
+  elements: dict
+  sample: [{hosts: [cp3], changes: [start and enable keepalived.service]}]
+  version_added: 0.15.0
 """

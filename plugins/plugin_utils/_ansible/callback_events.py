@@ -41,7 +41,9 @@ def one_line(name: object) -> str:
 
 def task_of(task: Any) -> Task:
     """A task, named without its role and without the prefix of its file, as in `Enter | Drain the node`."""
-    return Task(re.sub(r"^[\w-]+ \| ", "", one_line(task.name or task.action)), str(task.resolved_action or task.action), task.run_once is True)
+    # Most modules of the collection resolve to the same action plugin.
+    action = task.action if str(task.action).startswith("quorum.kubeadm.") else task.resolved_action or task.action
+    return Task(re.sub(r"^[\w-]+ \| ", "", one_line(task.name or task.action)), str(action), task.run_once is True)
 
 
 def outcome_of(result: Any, status: Status, ignored: bool = False) -> Outcome:

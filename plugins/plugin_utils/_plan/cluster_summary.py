@@ -27,20 +27,23 @@ def verify_command(typed: str, inventories: Sequence[str], collection: str, here
     return shlex.join(["ansible-playbook", playbook, *(word for path in near for word in ("-i", path)), *options])
 
 
-def summary(plan: Mapping[str, Any], check_mode: bool, verify: str, is_as_described: bool = True) -> list[str]:
+def summary(plan: Mapping[str, Any], check_mode: bool, verify: str, is_as_described: bool = True, corrected: Sequence[str] = ()) -> list[str]:
     """The lines for a run that has come to its end, so that what was planned is done; one alone where no host had anything to do.
 
     plan: what `cluster_plan` returned. verify: the command that verifies the cluster. is_as_described: whether no other procedure has anything to apply.
+    corrected: the rows that say what the run has corrected.
     """
     inputs = plan["inputs"]
     cluster = f"the cluster {inputs['name']} (Kubernetes {inputs['kubernetes_version']})"
+    corrections = [f"{'Would correct' if check_mode else 'Corrected'}:", *corrected] if corrected else []
     if check_mode:
-        return ["Checked: nothing was changed. A run would do what the plan says, and make the changes shown above."]
+        return ["Checked: nothing was changed. A run would do what the plan says, and make the changes shown above.", *corrections]
     if plan["closing"]:
         return list(plan["closing"])
     members = [member["host"] for member in plan.get("etcd", {}).get("joining", [])]
     if not plan["initialise"] and not plan["joining"] and not plan["registering"] and not members:
-        return [f"Done: {cluster} matches the inventory; no host had to join." if is_as_described else f"Done: no host had to join {cluster}."]
+        matches = f"{'now ' if corrected else ''}matches the inventory"
+        return [f"Done: {cluster} {matches}; no host had to join." if is_as_described else f"Done: no host had to join {cluster}.", *corrections]
     control_planes, workers = plan["joining_control_planes"], plan["joining_workers"]
     serving = [host for host, node in plan["nodes"].items() if node["control_plane"]]
     rows = [
@@ -64,4 +67,5 @@ def summary(plan: Mapping[str, Any], check_mode: bool, verify: str, is_as_descri
     return [
         f"Done: {heading}{ready}.",
         *aligned([*rows, (["kubeconfig"], kubeconfig), (["to verify it"], verify)]),
+        *corrections,
     ]

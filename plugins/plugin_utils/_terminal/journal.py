@@ -17,8 +17,10 @@ SEE_ABOVE = "see above"
 POINTS_UP = re.compile(r"; (?:see the messages|the lines) above")
 # A shorter message may be part of another one by chance.
 SHORTEST_QUOTE = 12
-# Actions that only look at variables. A phase of nothing else is not worth a line.
+# Actions that only look at variables.
 BOOKKEEPING = ("add_host", "assert", "debug", "fail", "group_by", "include_role", "include_tasks", "include_vars", "set_fact", "validate_argument_spec")
+# Their warnings are about the cluster, whichever control plane has asked it.
+OF_THE_CLUSTER = tuple(f"quorum.kubeadm.{name}" for name in ("apply_manifests", "cluster_admission", "dns_spread", "drill_access", "recovery_exemptions"))
 
 
 @dataclass
@@ -133,7 +135,8 @@ class Journal:
     def note(self, kind: Kind, outcome: Outcome, text: str) -> Note:
         """Add a host to the note with this text."""
         host = outcome.machine if outcome.task.once or outcome.status == "unreachable" else outcome.host
-        is_general = _on_controller(outcome) or (kind == "warning" and outcome.task.once and not outcome.delegate and outcome.status != "unreachable")
+        of_no_host = outcome.task.action in OF_THE_CLUSTER or (outcome.task.once and not outcome.delegate)
+        is_general = _on_controller(outcome) or (kind == "warning" and of_no_host and outcome.status != "unreachable")
         if not is_general and (kind == "warning" or (kind == "message" and "\n" not in text)):
             text = _without_host(text, host)
         # A warning or a lost connection is the same whichever task has met it.

@@ -1,7 +1,7 @@
 # Copyright: Quorum contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Decides what the terminal shows, and when: a line for each phase, what tasks have said below it, and what the run is waiting for."""
+"""Decides what the terminal shows, and when: a line for each phase that changed something or failed, what tasks have said, and what the run is waiting for."""
 
 from __future__ import annotations
 
@@ -54,8 +54,6 @@ class Progress:
         self.running: dict[str, Running] = {}
         self._show, self._width, self._check_mode = show, width, check_mode
         self._phase: Phase | None = None
-        self._quiet: Phase | None = None
-        """Batches in which nothing has happened; they share a line."""
         self._held: list[Text | Note] = []
         self._held_since = self._last_held = self._last_shown = 0.0
         self._shown: dict[Note, int] = {}
@@ -64,7 +62,7 @@ class Progress:
 
     def begin(self, name: str, now: float, is_batch: bool = False) -> None:
         """A play, or a batch of one, begins."""
-        self.pause(now, goes_on=name if is_batch else None)
+        self.pause(now)
         self.journal.begin(name, now, is_batch)
         self._phase = self.journal.phases[-1]
 
@@ -118,23 +116,19 @@ class Progress:
                 texts += [Text("")] * (bool(texts or self._after_text) and (stands_apart or self._after_block)) + new
                 self._after_block = stands_apart
         if texts:
-            self._print([*self._quiet_line(), *[Text("")] * (not self._after_text and self._has_shown), *texts], now, is_text=True)
+            self._print([*[Text("")] * (not self._after_text and self._has_shown), *texts], now, is_text=True)
 
-    def pause(self, now: float, goes_on: str | None = None) -> None:
-        """End the current phase, and print all that there is; `goes_on` is the play whose next batch follows."""
+    def pause(self, now: float) -> None:
+        """End the current phase, and print all that there is."""
         phase, self._phase = self._phase, None
         self.journal.end(now)
         self.running.clear()
         self._waits.clear()
-        if phase and phase.is_batch and not (phase.changes or phase.failed):
-            self._quiet = self._quiet or Phase(phase.name, phase.began, is_batch=True)
-            self._quiet.hosts |= phase.hosts
-            self._quiet.ended = phase.ended
-        elif phase and (phase.hosts or phase.changes or phase.failed):
-            self._print([*self._quiet_line(), *self._lines_of(phase)], now)
-        if self._quiet and self._quiet.name != goes_on:
-            self._print(self._quiet_line(), now)
+        if phase and (phase.changes or phase.failed):
+            self._print(list(self._lines_of(phase)), now)
         self.flush(now)
+        # The text of the next phase is a new paragraph, even without a line between them.
+        self._after_block = True
 
     def finish(self, now: float, failed: bool) -> None:
         """The run has reached its end."""
@@ -171,19 +165,13 @@ class Progress:
             self._show([*[Text("")] * (self._after_text and not is_text), *texts])
             self._after_text, self._has_shown, self._last_shown = is_text, True, now
 
-    def _quiet_line(self) -> list[Text]:
-        quiet, self._quiet = self._quiet, None
-        return list(self._lines_of(quiet)) if quiet and quiet.hosts else []
-
     def _lines_of(self, phase: Phase) -> Iterator[Text]:
         style: Style
         if phase.failed:
             style, hosts, what = "error", phase.failed_hosts, "failed" if phase.failed_hosts else ""
-        elif phase.changes:
+        else:
             style, hosts = "changed", {host for changed in phase.changes.values() for host in changed}
             what = f"{len(phase.changes)} to change" if self._check_mode else counted(len(phase.changes), "change")
-        else:
-            style, hosts, what = "plain", phase.hosts, ""
         start = f"{clock(phase.ended):>5}  {'✗' if phase.failed else '✓'} {phase.name:<{min(50, self._width - 38)}} {duration(phase.ended - phase.began):>6}  "
         names = host_list(hosts, self._width - len(start) - len(what) - 2) if hosts else ""
         yield Text((start + ": ".join(filter(None, (names, what)))).rstrip(), style, verbatim=True)

@@ -34,6 +34,7 @@ class Result:
         self._started = datetime.now(UTC)
         self._checks: list[Any] = []
         self._costs: list[Any] = []
+        self._corrections: list[Any] = []
 
     def record(self, outcome: Outcome) -> None:
         """A task has ended on a host."""
@@ -43,6 +44,8 @@ class Result:
             self._checks += outcome.result.get("checks", [])
         if outcome.task.action == "quorum.kubeadm.procedure_report" and "cost" in outcome.result:
             self._costs.append(outcome.result["cost"])
+        if outcome.task.action == "quorum.kubeadm.cluster_summary":
+            self._corrections += outcome.result.get("corrections", [])
 
     def document(self, status: Status, now: float) -> dict[str, Any]:
         """The document, `now` seconds after the start."""
@@ -76,6 +79,7 @@ class Result:
             "errors": errors + [{"phase": None, "task": None, "hosts": [], "message": message} for message in self.fatal],
             "warnings": list(dict.fromkeys(self.warnings)),
             "output": self.output,
+            "corrections": self._corrections,
             "checks": self._checks,
             "costs": self._costs,
         }

@@ -8,10 +8,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, TypedDict
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import aligned
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.site import corrections
 
-# Of a host's differences, so many are printed.
-SHOWN = 4
 TESTS = frozenset({"ports", "balancer"})
 
 
@@ -68,9 +66,5 @@ def scope(plan: Mapping[str, Any], run: Sequence[str], differences: Mapping[str,
 
 def summary(differences: Mapping[str, Sequence[str]]) -> list[str]:
     """The lines that say what the run does on hosts that differ."""
-    alike: dict[str, list[str]] = {}
-    for host, changes in differences.items():
-        if changes:
-            more = [f"and {len(changes) - SHOWN} more"] if len(changes) > SHOWN else []
-            alike.setdefault("; ".join([*changes[:SHOWN], *more]), []).append(host)
-    return ["Plan: correct what differs from the inventory.", *aligned((hosts, text) for text, hosts in alike.items())] if alike else []
+    rows = corrections.rows(corrections.of_hosts(differences))
+    return ["Plan: correct what differs from the inventory.", *rows] if rows else []

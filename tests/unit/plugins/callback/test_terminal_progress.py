@@ -5,8 +5,11 @@
 
 from __future__ import annotations
 
+from types import SimpleNamespace
+
 import pytest
 
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.callback_events import task_of
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._terminal.outcomes import Outcome, Task, debugged, why, without_excerpts
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._terminal.progress import Progress, Text
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._terminal.result import Result, write
@@ -38,7 +41,7 @@ def terminal():
 
 
 @pytest.mark.parametrize("is_batch", [False, True])
-def test_a_thousand_unchanged_hosts_take_one_line(is_batch):
+def test_a_thousand_unchanged_hosts_take_no_line(is_batch):
     terminal = Terminal()
     for number, host in enumerate(THOUSAND):
         if is_batch or not number:
@@ -47,7 +50,7 @@ def test_a_thousand_unchanged_hosts_take_one_line(is_batch):
         terminal.tick(number / 10, has_status_line=False)
         terminal.ended(Outcome(host, WRITE), number / 10)
     terminal.finish(100, failed=False)
-    assert terminal.words == ["1:40 ✓ Prepare 100 s w1..w1000", "Finished in 1:40: 1000 hosts, none changed."]
+    assert terminal.words == ["Finished in 1:40: 1000 hosts, none changed."]
 
 
 def test_each_batch_with_changes_has_a_line():
@@ -56,7 +59,7 @@ def test_each_batch_with_changes_has_a_line():
         terminal.begin("Upgrade", number * 10, is_batch=True)
         terminal.ended(Outcome(host, WRITE, changed=host != "cp1"), number * 10)
     terminal.pause(30)
-    assert terminal.words == ["0:10 ✓ Upgrade 10 s cp1", "0:20 ✓ Upgrade 10 s cp2: 1 change", "0:30 ✓ Upgrade 10 s cp3: 1 change"]
+    assert terminal.words == ["0:20 ✓ Upgrade 10 s cp2: 1 change", "0:30 ✓ Upgrade 10 s cp3: 1 change"]
 
 
 def test_a_change_names_its_hosts_if_they_are_not_those_of_the_phase(terminal):
@@ -69,8 +72,20 @@ def test_a_change_names_its_hosts_if_they_are_not_those_of_the_phase(terminal):
 def test_a_phase_that_did_nothing_has_no_line(terminal):
     terminal.ended(Outcome("w1", JOIN, "skipped"), 1)
     terminal.ended(Outcome("w1", CHECK), 1)
+    terminal.ended(Outcome("cp1", Task("Apply the manifests", "quorum.kubeadm.apply_manifests")), 1)
     terminal.pause(2)
     assert terminal.lines == []
+
+
+def test_the_texts_of_phases_without_a_line_are_paragraphs():
+    terminal = Terminal()
+    for lines in (["Plan:", "  row"], [], ["Done."]):
+        terminal.begin("Read", 0)
+        terminal.ended(Outcome("w1", WRITE), 0)
+        for line in lines:
+            terminal.printed(Text(line), 0)
+    terminal.finish(2, failed=False)
+    assert terminal.lines == ["Plan:", "  row", "", "Done.", "", "Finished in 0:02: 1 host, none changed."]
 
 
 @pytest.mark.parametrize(("check_mode", "listed", "ending"), [(False, 0, "1 changed."), (True, 5, "1 would change.")])
@@ -85,11 +100,11 @@ def test_many_changes_are_listed_only_in_check_mode(check_mode, listed, ending):
 
 
 def test_the_summary_follows_the_line_of_its_phase(terminal):
-    terminal.ended(Outcome("w1", JOIN), 1)
+    terminal.ended(Outcome("w1", JOIN, changed=True), 1)
     terminal.printed(Text("Done."), 1)
     terminal.tick(2, has_status_line=True)
     terminal.finish(2, failed=False)
-    assert terminal.words[:2] == ["0:02 ✓ Join nodes 2 s w1", "Done."]
+    assert terminal.words[:3] == ["0:02 ✓ Join nodes 2 s w1: 1 change", "Join", "Done."]
 
 
 def test_text_is_not_held_while_the_phase_goes_on(terminal):
@@ -249,3 +264,13 @@ def test_a_message_and_a_warning_of_the_plan_name_their_host_once(terminal):
     terminal.ended(Outcome("w3", Task("Say", "ansible.builtin.debug"), result={"msg": "w3: drained"}), 1)
     terminal.flush(1)
     assert terminal.lines == ["[WARNING]: cp1: swap is on", "w3: drained"]
+
+
+@pytest.mark.parametrize("module", ["cluster_admission", "recovery_exemptions", "apply_manifests", "dns_spread", "drill_access"])
+@pytest.mark.parametrize("once", [True, False])
+def test_a_warning_about_the_cluster_names_no_host(terminal, module, once):
+    task = task_of(SimpleNamespace(name="Ask", action=f"quorum.kubeadm.{module}", resolved_action="quorum.kubeadm.host_module", run_once=once))
+    terminal.ended(Outcome("w1", task, result={"warnings": ["Deployment shop/web: evicted pods may not be replaced."]}, delegate="cp1"), 1)
+    terminal.ended(failure("w1", task, "timed out", "unreachable", ignored=True, delegate="cp1"), 1)
+    terminal.flush(1)
+    assert terminal.lines == ["[WARNING]: Deployment shop/web: evicted pods may not be replaced.", "[WARNING]: cp1: unreachable: timed out"]

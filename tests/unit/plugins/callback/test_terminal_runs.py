@@ -145,7 +145,12 @@ def test_there_is_no_json_excerpt_secret_or_control_character(trouble):
 def test_messages_and_diffs_are_shown_once(trouble):
     _status, output, _result = trouble
     assert output.count("hello") == output.count("\n+a\\x1b[2Jb\n") == 1
-    assert len(re.findall(r"✓ Batches +\d+ s  w1, w2\n", output)) == output.count("Batches") == 1
+
+
+def test_a_phase_without_changes_is_only_in_the_result(trouble):
+    _status, output, result = trouble
+    assert re.findall(r"\d  [✓✗] (\w+)", output) == ["Change", "Break"]
+    assert [phase["name"] for phase in result["phases"]] == ["Change", "Batches", "Batches", "Break"]
 
 
 def test_the_result_of_a_failed_run(trouble):
