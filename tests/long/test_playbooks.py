@@ -72,7 +72,8 @@ def assert_works(nodes):
 def run_measured(cluster, playbook, *words, drained=False, **variables):
     """While clients use the API and a Service. `drained` is for a run that stops an API server."""
     run = checks.assert_no_request_lost(cluster.run(playbook, *words, measured_service_port=client.SERVED_PORT, **variables), drained=drained)
-    return run.says(r"Of [1-9]\d+ requests to the Service, 0 failed twice")
+    # Requests in flight are reset when the VIP moves.
+    return run.says("^0 requests failed twice, [0-8] once", r"Of [1-9]\d+ requests to the Service, 0 failed twice")
 
 
 def in_terminal(cluster, playbook):

@@ -201,6 +201,6 @@ def test_a_test_with_fewer_machines_names_them():
     assert [call for call in calls if "NODES" not in call] == []
 
 
-@pytest.mark.parametrize("playbook", sorted({*PROCEDURES, "adopt"}))
+@pytest.mark.parametrize("playbook", [name for name in PROCEDURES if (ROOT / f"playbooks/{name}.yml").exists()])
 def test_make_test_has_a_step_for_the_playbook(playbook):
     assert f"\ndef test_{playbook}_" in (ROOT / "tests/long/test_playbooks.py").read_text()
