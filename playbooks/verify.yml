@@ -29,8 +29,8 @@
         host: "{{ plan.inputs.endpoint_name }}"
         port: "{{ plan.endpoint.port }}"
         ca_certificate: "{{ found.node.ca_certificate }}"
-        # API servers say no while etcd elects a leader, for a second or two.
-        wait: 5
+        # API servers say no while etcd elects a leader, for a second or two, and longer on a busy machine.
+        wait: 20
         must_answer: false
       when: answers and found.node.ca_certificate is not none
       register: endpoint

@@ -56,10 +56,9 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import (
     EtcdError,
     Member,
     asker,
-    list_members,
     local_endpoints,
+    read_members,
     transfer_leadership,
-    with_status,
 )
 
 # An election takes two of etcd's election timeouts at most, which are a second by default.
@@ -84,7 +83,7 @@ def move(
 ) -> tuple[bool, str]:
     """Return whether the leadership moved, and to whom."""
     def look() -> tuple[list[Member], Member | None]:
-        members = with_status(ask, endpoints, list_members(ask, endpoints))
+        members = read_members(ask, endpoints)
         return members, next((member for member in members if member["leader"]), None)
 
     members, leads = look()
@@ -93,7 +92,12 @@ def move(
         return False, leads["name"] if leads else ""
     if check_mode:
         return True, target["name"]
-    transfer_leadership(ask, leads, target)
+    try:
+        transfer_leadership(ask, leads, target)
+    except EtcdError as error:
+        # It may move all the same.
+        if "timed out" not in str(error):
+            raise
     deadline = Deadline(PATIENCE, clock)
     sleep(PAUSE)
     for _attempt in attempts(deadline, PAUSE, sleep):

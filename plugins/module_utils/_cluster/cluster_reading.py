@@ -33,8 +33,7 @@ def etcd_members(root: Path = ROOT, asker: Callable[[Path], etcd.Ask] = etcd.ask
     urls = etcd.local_endpoints(root)
     if not urls:
         return []
-    ask = asker(root)
-    return etcd.with_status(ask, urls, etcd.list_members(ask, urls))
+    return etcd.read_members(asker(root), urls)
 
 
 def calico_pools(kubectl: Kubectl) -> list[Pool]:

@@ -201,6 +201,20 @@ def with_status(ask: Ask, endpoints: Sequence[str], members: Iterable[Member]) -
         return [Member(**{**member, **own, "alarms": alarms.get(member["id"], [])}) for member, own in zip(found, side_by_side.map(told, found))]
 
 
+def read_members(ask: Ask, endpoints: Sequence[str]) -> list[Member]:
+    """Return the members with their status. One late answer is no fault: ask up to three times after a timeout, or while an unhealthy voter responds."""
+    for _attempt in range(2):
+        try:
+            members = with_status(ask, endpoints, list_members(ask, endpoints))
+        except EtcdError as error:
+            if "timed out" not in str(error):
+                raise
+        else:
+            if all(member["healthy"] or member["learner"] or not member["db_size"] for member in members):
+                return members
+    return with_status(ask, endpoints, list_members(ask, endpoints))
+
+
 def defragment(ask: Ask, endpoints: Sequence[str]) -> None:
     """Let the member at these endpoints write its database anew, without what is not in use. It answers nobody meanwhile, for seconds."""
     _first_answer(ask, endpoints[:1], "/v3/maintenance/defragment", {})

@@ -137,7 +137,7 @@ def wait_ready(root: Path, server: ApiServer, timeout: float) -> str | None:
     return reason
 
 
-def served_names(root: Path, server: ApiServer, timeout: float = 2.0) -> list[str]:
+def served_names(root: Path, server: ApiServer, timeout: float = 10.0) -> list[str]:
     """Return the names and addresses of the certificate that an API server shows, in its order; raise OSError when it shows none of the cluster's CA."""
     context = client_context(located(root, CA_CERTIFICATE))
     # Whatever it is for.

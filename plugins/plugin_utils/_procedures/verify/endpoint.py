@@ -76,7 +76,7 @@ def _backends(evidence: Evidence) -> Iterator[Check]:
     if not evidence.plan["proxies"]:
         return
     wanted = [backend["name"] for backend in evidence.plan["backends"]]
-    problems = []
+    problems, slow = [], set()
     for host, proxy in evidence.proxies.items():
         seen = {backend["name"]: backend for backend in proxy["haproxy"]["backends"]}
         if not seen:
@@ -87,8 +87,14 @@ def _backends(evidence: Evidence) -> Iterator[Check]:
                 problems.append(f"HAProxy on {host} does not have {name}")
             # One late answer takes a server out for a moment, which affects no client.
             elif not seen[name]["up"] and seen[name].get("last_change", SETTLED) >= SETTLED:
-                problems.append(f"HAProxy on {host} reports {name} down ({seen[name].get('check_status') or 'not checked'})")
-    yield _judge("Every HAProxy sees every API server", problems + _unasked(evidence), f"{len(wanted)} backends up on each of {_listed(evidence.proxies)}")
+                # This check allows a fraction of a second. A server that does not answer at all fails the line of the control planes.
+                if seen[name].get("check_status") == "L7TOUT" or seen[name].get("check_result", "").endswith(" is late"):
+                    slow.add(name)
+                else:
+                    problems.append(f"HAProxy on {host} reports {name} down ({seen[name].get('check_status') or 'not checked'})")
+    check = _judge("Every HAProxy sees every API server", problems + _unasked(evidence), f"{len(wanted)} backends up on each of {_listed(evidence.proxies)}")
+    late = f"the health checks of {_listed(sorted(slow))} are late, so quicker servers are preferred: look at the load and the disk there"
+    yield check._replace(detail=late, warning=True) if slow and check.passed else check
 
 
 def _balancer(evidence: Evidence) -> Iterator[Check]:

@@ -21,7 +21,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command impor
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import EtcdError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Deadline, Kubectl, KubectlError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.run_processes import VARIABLE, processes
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster import procedure_lease
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster import cluster_reading, procedure_lease
 from ansible_collections.quorum.kubeadm.plugins.modules import etcd_leader
 
 NOW = datetime(2026, 11, 28, 16, 53, 28, tzinfo=timezone.utc)
@@ -230,3 +230,30 @@ def test_a_move_is_waited_for() -> None:
     assert Etcd(2, looks=5).move() == (True, "cp1")
     with pytest.raises(EtcdError, match="cp2 still leads 10 seconds after the transfer to cp1 was requested"):
         Etcd(2, looks=1000).move()
+
+
+class SlowEtcd(Etcd):
+    """Its first answer at one path comes too late, although the request has its effect."""
+
+    def __init__(self, late: str) -> None:
+        super().__init__(2)
+        self.late = late
+
+    def __call__(self, url: str, body: Mapping[str, Any] | None) -> Any:
+        answer = super().__call__(url, body)
+        if self.late and url.endswith(self.late):
+            self.late = ""
+            raise EtcdError(f"{url}: timed out")
+        return answer
+
+
+@pytest.mark.parametrize("late", ["member/list", "alarm", "transfer-leadership"])
+def test_one_late_answer_does_not_fail_a_move(late: str) -> None:
+    assert SlowEtcd(late).move() == (True, "cp1")
+
+
+@pytest.mark.parametrize("late", ["member/list", "alarm", "health"])
+def test_one_late_answer_makes_no_member_unhealthy(late: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(cluster_reading.etcd, "local_endpoints", lambda _root: ["https://198.18.79.12:2379"])
+    assert [member["healthy"] for member in cluster_reading.etcd_members(asker=lambda _root: SlowEtcd(late))] == [True] * 3
+    assert [member["healthy"] for member in cluster_reading.etcd_members(asker=lambda _root: Etcd(2, healthy=(1, 2)))] == [True, True, False]

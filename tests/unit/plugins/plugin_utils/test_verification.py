@@ -710,3 +710,11 @@ def test_a_network_policy_does_not_excuse_what_works_on_other_nodes():
     for part in ("connections", "dns"):
         world.pods[part][0].update(ok=False, error="TIMEOUT")
     assert [check.name for check in world.verdict() if check.passed is False] == [NAMES[13], NAMES[15]]
+
+
+@pytest.mark.parametrize(("reason", "slow"), [("the API server is late", True), ("etcd is late", True), ("etcd is down", False)])
+def test_a_backend_that_is_only_slow_is_a_warning(reason, slow):
+    world = healthy()
+    world.proxies["cp2"]["haproxy"]["backends"][2].update(up=False, check_status="L7STS", check_result=f"Layer7 wrong status: {reason}", last_change=9)
+    (check,) = (one for one in world.verdict() if one.name == NAMES[9])
+    assert (check.passed, check.warning) == (slow, slow)
