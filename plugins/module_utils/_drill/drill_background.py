@@ -13,6 +13,7 @@ from __future__ import annotations
 import contextlib
 import json
 import os
+import re
 import signal
 import subprocess
 import sys
@@ -54,6 +55,25 @@ def source_of(module: ModuleType) -> str:
     if source is None:
         raise Refused(f"the source of {module.__name__} is not available")
     return source
+
+
+def _imported(module: ModuleType) -> dict[str, str]:
+    """The sources of the collection's modules from which one imports names, each after those that it needs."""
+    sources: dict[str, str] = {}
+    for name in re.findall(r"^from (ansible_collections\.\S+) import ", source_of(module), re.MULTILINE):
+        sources.update({**_imported(sys.modules[name]), name: source_of(sys.modules[name])})
+    return sources
+
+
+def standalone(program: ModuleType) -> str:
+    """The source of a program with those modules: Ansible deletes its own copy when the task ends."""
+    return (
+        "import sys, types\n"
+        f"for name, source in {_imported(program)!r}.items():\n"
+        "    sys.modules[name] = types.ModuleType(name)\n"
+        "    exec(compile(source, name, 'exec'), vars(sys.modules[name]))\n"
+        f"exec(compile({source_of(program)!r}, {program.__name__!r}, 'exec'))\n"
+    )
 
 
 class Background:
@@ -116,7 +136,7 @@ class Background:
         if os.path.isdir("/run/systemd/system") and os.geteuid() == 0:
             bound = f"--property=RuntimeMaxSec={seconds + GRACE:.0f}"
             argv = ["systemd-run", "--scope", "--quiet", "--collect", f"--unit=quorum-drill-{self.name}", bound, *argv]
-        given = json.dumps({"source": source_of(program), "job": {**job, "path": str(self.path)}})
+        given = json.dumps({"source": standalone(program), "job": {**job, "path": str(self.path)}})
         with open(self._log, "w", encoding="utf-8") as log:
             # It is at work on nothing, so whoever waits for what a run has left at work does not wait for it.
             environment = {name: value for name, value in os.environ.items() if name != RUN_VARIABLE}

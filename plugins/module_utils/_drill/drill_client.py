@@ -4,7 +4,7 @@
 """Ask a cluster's endpoint over and over, and write down what came of it.
 
 The drill runs this on a node, by itself (see drill_background): it is given its job on standard input and imports the standard library
-alone. It writes one JSON list a line, the first member of which says what it is:
+and two modules that are sent with it. It writes one JSON list a line, the first member of which says what it is:
 
     ["b", t]                begun: its object is made, and all that follows is measured; again, where it was started anew
     ["r", start, end, why]  a new TLS connection and what was read over it; why it failed, or null; where it did, it was repeated once after
@@ -31,17 +31,18 @@ from __future__ import annotations
 import asyncio
 import contextlib
 import ipaddress
-import itertools
 import json
 import os
-import re
 import signal
 import socket
 import ssl
 import struct
 import time
 import urllib.parse
-from typing import Any, AsyncIterator, Awaitable, Callable, Iterable, Iterator, Mapping, NamedTuple, Optional, TextIO
+from typing import Any, AsyncIterator, Awaitable, Callable, Iterable, Iterator, Mapping, Optional, TextIO
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_answers import FAILURES, Answer, Refused, read_head, refusal, why
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_controls import Controls, KeptConnections, Streams, cancel
 
 # More than all objects of twelve hours have, and a bound.
 LIMIT = 32 * 1024 * 1024
@@ -61,56 +62,6 @@ RENEW = 1.0
 # Seconds that client-go waits before it repeats a request that met a broken connection (rest/with_retry.go: its Retry-After is "1").
 RETRY_AFTER = 1.0
 LOOK = 0.02
-# Every API server's certificate has this name, also while the endpoint gets another one.
-API_SERVER_NAME = "kubernetes"
-# Only an answer tells a slow server from one that cannot be reached, so a control request waits long for it.
-CONTROL_TIMEOUT = 60.0
-# Seconds between two requests on a kept connection. An API server says for five seconds that it is stopping.
-KEPT_PAUSE = 1.0
-KEPT_PATH = "/readyz?exclude=etcd&exclude=etcd-readiness&exclude=informer-sync"
-
-Streams = tuple[asyncio.StreamReader, asyncio.StreamWriter]
-
-
-class Refused(Exception):
-    """An answer that is none: the status, and the beginning of what it says."""
-
-
-FAILURES = (OSError, EOFError, ValueError, IndexError, Refused, asyncio.TimeoutError, asyncio.LimitOverrunError)
-
-
-class Answer(NamedTuple):
-    """An HTTP answer; the body of one that streams is read by others."""
-
-    status: int
-    length: Optional[int]
-    """None: in chunks."""
-
-
-def read_head(head: bytes) -> Answer:
-    """Read status and length from the head of an HTTP/1.1 answer."""
-    lines = head.decode("latin-1").split("\r\n")
-    headers = {name.strip().lower(): value.strip() for name, _colon, value in (line.partition(":") for line in lines[1:])}
-    chunked = headers.get("transfer-encoding", "").lower() == "chunked"
-    return Answer(int(lines[0].split(" ")[1]), None if chunked else int(headers.get("content-length", "0")))
-
-
-def why(error: BaseException, doing: str, timeout: float) -> str:
-    """A failure in few words."""
-    if isinstance(error, (asyncio.TimeoutError, TimeoutError)):
-        return f"{doing}: no answer within {timeout:g} s"
-    if isinstance(error, (asyncio.IncompleteReadError, EOFError)):
-        return f"{doing}: closed"
-    if isinstance(error, ConnectionResetError):
-        return f"{doing}: reset"
-    return f"{doing}: {str(error) or type(error).__name__}"[:200]
-
-
-def refusal(status: int, content: bytes) -> Refused:
-    """An error in few words. /readyz lists all its checks, and those that failed may be the last."""
-    text = content.decode("utf-8", "replace").strip()
-    failed = re.findall(r"^\[-\](\S+) failed", text, re.MULTILINE)
-    return Refused(f"{status} failed checks: {', '.join(failed)}" if failed else f"{status} {text[:120]}")
 
 
 def neighbours(dump: bytes) -> Iterator[tuple[str, str]]:
@@ -188,96 +139,6 @@ def _ends(part: bytes) -> bool:
             return True
         part = part[(length + 3) & ~3 :]
     return False
-
-
-class Controls:
-    """Control requests: with each read through the endpoint, one directly to an API server.
-
-    Handshakes are what costs, so the servers are asked in turn over connections that stay open. While a read is overdue all are asked, and the one whose
-    turn it is over a new connection. No server has more than one request at a time.
-    """
-
-    def __init__(self, client: Client, servers: Mapping[str, str]) -> None:
-        self._client, self._servers = client, servers
-        self._turns = itertools.cycle(servers)
-        self._open: dict[str, Streams] = {}
-        self._asking: dict[str, asyncio.Task[None]] = {}
-
-    def send(self, path: str, overdue: bool) -> None:
-        """Begin the requests that are due, for /readyz and the object at `path`."""
-        turn = next(self._turns, None)
-        for host in self._servers:
-            if (overdue or host == turn) and (host not in self._asking or self._asking[host].done()):
-                if overdue and host == turn:
-                    self._close(host)
-                self._asking[host] = asyncio.ensure_future(self._measure(host, path))
-
-    async def _ask(self, host: str, path: str) -> None:
-        client = self._client
-        if host not in self._open:
-            self._open[host] = await client.connect(self._servers[host], client.job["api_server_port"], API_SERVER_NAME)
-        # The object is read from etcd, for which writes and some requests for /readyz wait: most of the latter get a cached result.
-        for one in (client.job["readyz"], path):
-            await client.get(self._open[host], one)
-
-    async def _measure(self, host: str, path: str) -> None:
-        start, failed = self._client.now(), None
-        try:
-            await asyncio.wait_for(self._ask(host, path), CONTROL_TIMEOUT)
-        except FAILURES as error:
-            failed = why(error, "control", CONTROL_TIMEOUT)
-        self._client.record("d", start, self._client.now(), failed, host)
-        if failed:
-            self._close(host)
-            await asyncio.sleep(RETRY_AFTER)
-
-    def _close(self, host: str) -> None:
-        if host in self._open:
-            self._open.pop(host)[1].transport.abort()
-
-    async def end(self) -> None:
-        """Give up what is unanswered."""
-        await cancel(self._asking.values())
-        for host in self._servers:
-            self._close(host)
-
-
-class KeptConnections:
-    """The latest connection through the endpoint to each API server, kept open as a kubelet or a controller keeps its own.
-
-    Health checks turn new connections away from a server that stops, so those hardly show whether it was drained. One that is kept does.
-    """
-
-    def __init__(self, client: Client) -> None:
-        self._client = client
-        self._held: dict[bytes, asyncio.Task[None]] = {}
-
-    def keep(self, streams: Streams, certificate: bytes) -> None:
-        """Take a connection over, in the place of the last one to the server with that certificate."""
-        if certificate in self._held:
-            self._held[certificate].cancel()
-        self._held[certificate] = asyncio.ensure_future(self._hold(streams))
-        self._held[certificate].add_done_callback(lambda _task: streams[1].transport.abort())
-
-    async def _hold(self, streams: Streams) -> None:
-        stopping = False
-        with contextlib.suppress(*FAILURES):
-            while not stopping:
-                await asyncio.sleep(KEPT_PAUSE)
-                try:
-                    await self._client.get(streams, KEPT_PATH)
-                except Refused as error:
-                    stopping = "shutdown" in str(error).partition("failed checks: ")[2].split(", ")
-        self._client.record("s", self._client.now(), stopping)
-
-    async def end(self) -> None:
-        """Close them."""
-        await cancel(self._held.values())
-
-
-async def cancel(tasks: Iterable[asyncio.Task[None]]) -> None:
-    """End tasks, and wait until they have."""
-    await asyncio.gather(*(task for task in tasks if task.cancel()), return_exceptions=True)
 
 
 class Client:

@@ -15,6 +15,8 @@ import json
 import selectors
 import socket
 import ssl
+import subprocess
+import sys
 from collections.abc import Awaitable, Callable
 from functools import cached_property
 from pathlib import Path
@@ -22,9 +24,10 @@ from types import SimpleNamespace
 from typing import Any
 
 import pytest
-from ansible_collections.quorum.kubeadm.plugins.module_utils._drill import drill_client
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drill import drill_background, drill_client
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_answers import Answer, read_head, why
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_analysis import analyse
-from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_client import Answer, Client, neighbours, read_head, why
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_client import Client, neighbours
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure_report import Cost, costs
 from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
@@ -550,3 +553,10 @@ def test_a_client_starts_and_ends_although_every_answer_is_late(certificate: tup
     monkeypatch.setattr(drill_client, "CALM", 0)
     server, records = measure(certificate, 6, before=lambda server: setattr(server, "delay", 0.7), hosts={}, rate=1, write_rate=1)
     assert (len(of("b", records)), of("x", records), server.made, server.objects) == (1, [], ["w1-0"], {})
+
+
+def test_the_client_needs_nothing_of_the_collection_on_its_host() -> None:
+    source = drill_background.standalone(drill_client) + "main = lambda job: print(why(refusal(500, b'[-]etcd failed'), job, 2))"
+    given = json.dumps({"source": source, "job": "readyz"})
+    ran = subprocess.run([sys.executable, "-IS", "-c", drill_background.BOOT, "client"], input=given, capture_output=True, text=True, check=False)
+    assert (ran.stdout, ran.stderr) == ("readyz: 500 failed checks: etcd\n", "")
