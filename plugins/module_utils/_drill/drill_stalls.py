@@ -24,7 +24,7 @@ from pathlib import Path
 from typing import Any, Mapping, NamedTuple
 
 INTERVAL = 0.02
-# With the default timings, a stall of 0.25 s can move the address.
+# With the default timings, a stall of 0.22 s can move the address.
 SHORTEST = 0.1
 
 

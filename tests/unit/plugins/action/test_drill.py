@@ -86,6 +86,50 @@ def test_a_starved_client_speaks_against_the_figures_everywhere(directory: Path)
     assert doubt in (directory / "drill.html").read_text()
 
 
+# From the lab, where keepalived on cp2 was stopped for 0.42 s.
+MOVED = [["h", 19.804, "cp2"], ["h", 22.621, "cp1"], ["h", 22.743, "cp2"]]
+ENDED = ["ended", 42.185]
+
+
+def report_of_slow_disk(directory: Path, routers: list[Any], stalls: list[Any]) -> dict[str, Any]:
+    (directory / "rounds").mkdir()
+    run(
+        drill_record,
+        path=str(directory / "rounds" / "etcd_disk_slow-01.json"),
+        fault="etcd_disk_slow",
+        scene={"active_router": "cp2", "target": "cp1"},
+        events=[["begin", 26.6]],
+        measured=[{"item": "w1", "records": "\n".join(map(json.dumps, [*routers, ["k", []], ["z", 42]]))}],
+        load=[ENDED],
+        stalls=stalls,
+    )
+    return run(drill_report, directory=str(directory))
+
+
+@pytest.mark.parametrize(
+    ("stalls", "cause"),
+    [
+        ([["blocked", 19.802, 0.401], ["blocked", 22.745, 0.398], ENDED], "keepalived was stopped or blocked in the kernel for 0.40 s"),
+        ([["paused", 22.6, 0.5], ENDED], "the machine was paused for 0.50 s"),
+        ([["waited", 25.3, 3.0], ENDED], "keepalived waited 3.00 s for a processor"),
+        ([["paused", 23.3, 0.5], ["logged", 4.575, "HAProxy serves"], ENDED], "no stall was measured"),
+        ([["logged", 22.6, "HAProxy is dead"], ENDED], 'no stall was measured; its log has "HAProxy is dead"'),
+        ([["begun", 0.164]], "the measurement of stalls ended early"),
+        ([["ended", 20.0]], "the measurement of stalls ended early"),
+    ],
+)
+def test_a_move_is_explained_and_still_fails(tmp_path: Path, stalls: list[Any], cause: str) -> None:
+    result = report_of_slow_disk(tmp_path, MOVED, stalls)
+    assert result["failed"]
+    assert result["msg"].endswith(f": the address moved 2 times, in round 1 the address left cp2 4.0 s before the fault began (there, {cause})")
+    assert html.escape(cause) in (tmp_path / "drill.html").read_text()
+
+
+@pytest.mark.parametrize(("routers", "stalls", "problems"), [(MOVED, [], ["the address moved 2 times"]), (MOVED[:1], [["paused", 19.8, 0.2], ENDED], [])])
+def test_an_explanation_needs_a_move_and_a_measurement(tmp_path: Path, routers: list[Any], stalls: list[Any], problems: list[str]) -> None:
+    assert report_of_slow_disk(tmp_path, routers, stalls)["faults"][0]["problems"] == problems
+
+
 def test_nothing_measured_is_a_failure(tmp_path: Path) -> None:
     result = run(drill_report, directory=str(tmp_path))
     assert (result["failed"], result["msg"]) == (True, "no round was measured")
