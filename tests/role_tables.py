@@ -13,6 +13,7 @@ import json
 import re
 import sys
 from collections.abc import Iterator, Mapping
+from functools import cache
 from pathlib import Path
 from typing import Any
 
@@ -22,6 +23,7 @@ ROLES = Path(__file__).parents[1] / "roles"
 HEADING = "| Variable | Default | What it is |\n|---|---|---|\n"
 
 
+@cache
 def variables(role: Path) -> dict[str, dict[str, Any]]:
     """What the entry point `main` of a role takes, by name, as argument_specs.yml describes it; of a role without one, what all its entry points take."""
     specs = yaml.safe_load((role / "meta" / "argument_specs.yml").read_text(encoding="utf-8"))["argument_specs"]

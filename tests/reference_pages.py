@@ -1,0 +1,126 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Write the manual's lists of `-e` variables and of the checks of `verify`; `make tables` runs it."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Sequence
+from pathlib import Path
+
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.etcd_defragment.plan import DEFAULT_ABOVE
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.registry import PROCEDURES
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.verification import JUDGES, NO_CLUSTER
+from ansible_collections.quorum.kubeadm.tests import role_tables
+
+ROOT = Path(__file__).parents[1]
+(VERIFY_IMAGE,) = re.findall(r"verify_image \| default\('(.+?)'\)", (ROOT / "playbooks/verify.yml").read_text(encoding="utf-8"))
+NO = "`false`"
+# The default and the meaning of each variable, unless the role with the playbook's name describes it. Links are relative to docs/.
+MEANINGS = {
+    "abandon_local_volumes": (NO, "Whether to remove or replace a node although [local volumes](operations/nodes.md) are bound to it."),
+    "adopt_to": ("required", "A new directory on the controller for [the inventory](operations/adopt.md)."),
+    "discard_settings": (NO, "Whether to continue although [settings made by hand](configuration/manual-changes.md) are lost."),
+    "encryption_rewrite": (NO, "Whether to rewrite the encrypted objects although the inventory's keys are unchanged, as after a KMS has changed its key."),
+    "etcd_defragment_above": (f"`{DEFAULT_ABOVE}`", "MiB of unused space above which a member is defragmented."),
+    "evict_unmanaged_pods": (NO, "Whether to evict pods without a controller. Nothing recreates them."),
+    "ignore_admission": (NO, "Whether failed [dry runs](operations/admission.md) are only warnings. Evicted pods that cannot be replaced then stay down."),
+    "keep_old_endpoint": (NO, "Whether to keep [the old endpoint](operations/change-endpoint.md) until a run without this variable."),
+    "monitoring_output": ("`monitoring`", "A directory on the controller. The files go into a subdirectory with the cluster's name."),
+    "monitoring_release": ("", "The name of the Helm release of kube-prometheus-stack. If it is set, the playbook writes manifests for that release."),
+    "procedure_takeover": (NO, "Whether to take [the Lease](operations/maintenance.md) from an earlier run. Set it only if that run has ended."),
+    "reboot_all": (NO, "Whether to reboot every node of the run, also those that do not require it."),
+    "reboot_update": (NO, "Whether to install the system's updates first. Kubernetes and containerd keep their versions."),
+    "remove": ("required", "The nodes to remove: a list, or names separated by commas."),
+    "remove_packages": (NO, "Whether to uninstall Kubernetes and containerd too, with containerd's images."),
+    "renew_all": (NO, "Whether to renew also the certificates that are not due."),
+    "reset": ("required", "The cluster's name, as confirmation."),
+    "restore": (
+        "required",
+        "An [archive](operations/backup.md) on the controller, or `HOST:/path` of a snapshot. "
+        "For [uploaded archives](operations/remote-backups.md), a URL, a directory or `newest`.",
+    ),
+    "restore_identity": ("", "The file on the controller with the secret age key. Required for an uploaded archive."),
+    "restore_over": ("", "The cluster's name, as confirmation. Required if the cluster still runs."),
+    "skip_drain": (NO, "Whether to drain no node. Pods are then interrupted where they are, whatever their budgets say."),
+    "snapshot_encrypt": ("`true`", "Whether to encrypt the archive with the vault password. An unencrypted one gives its reader full control of the cluster."),
+    "upgrade_despite_budgets": (NO, "Whether to begin although a PodDisruptionBudget allows no eviction. No pod is evicted against its budget."),
+    "verify_image": (f"`{VERIFY_IMAGE}`", "The image of the test pods, such as a copy in your own registry."),
+}
+
+
+def playbooks() -> dict[str, Sequence[str]]:
+    """The variables of each playbook. `adopt` is not a procedure, because it runs before there is an inventory."""
+    adopt = sorted(set(re.findall(r"\badopt_\w+", (ROOT / "playbooks/adopt.yml").read_text(encoding="utf-8"))))
+    return {"adopt": adopt, **{name: row.words for name, row in PROCEDURES.items() if row.playbook.startswith("quorum.kubeadm.")}}
+
+
+def described(variable: str, role: str) -> tuple[str, str]:
+    """The default and the meaning."""
+    if variable in MEANINGS:
+        default, meaning = MEANINGS[variable]
+        return default, meaning.replace("](", "](../")
+    option = role_tables.variables(role_tables.ROLES / role).get(variable) if (role_tables.ROLES / role).is_dir() else None
+    if option is None:
+        raise SystemExit(f"{variable} has no description: add it to MEANINGS in tests/reference_pages.py")
+    return role_tables.default(option), role_tables.meaning(option)
+
+
+def table(headings: Sequence[str], rows: Iterable[Sequence[str]]) -> list[str]:
+    """The lines of a table, after an empty one."""
+    return ["", f"| {' | '.join(headings)} |", "|---" * len(headings) + "|", *(f"| {' | '.join(row)} |" for row in rows)]
+
+
+def variables_page() -> list[str]:
+    """The lines of the page of variables."""
+    owners: dict[str, list[str]] = {}
+    for playbook, variables in sorted(playbooks().items()):
+        for variable in variables:
+            owners.setdefault(variable, []).append(playbook)
+    rows = {name: (f"`{name}`", ", ".join(f"`{one}`" for one in having), *described(name, having[0])) for name, having in owners.items()}
+    headings = ("Variable", "Playbooks", "Default", "Meaning")
+    return [
+        "# Playbook variables",
+        "",
+        "These variables choose what one run does. Pass them with `-e`, and a list or a mapping as JSON:",
+        "",
+        "    ansible-playbook quorum.kubeadm.reboot -i inventories/mine -e reboot_all=yes",
+        "",
+        "A switch takes `yes` or `no`. The plan refuses a variable of another procedure. Every [input](inputs.md) can be passed with `-e` too.",
+        "The measuring clients of rolling procedures have [variables of their own](../../roles/measured/README.md), such as `measured_service_port`.",
+        "",
+        "## Of several playbooks",
+        *table(headings, sorted(row for name, row in rows.items() if len(owners[name]) > 1)),
+        "",
+        "## Of one playbook",
+        *table(headings, (row for name, row in rows.items() if len(owners[name]) == 1)),
+    ]
+
+
+def checks_page() -> list[str]:
+    """The lines of the page of checks."""
+    return [
+        "# The checks of `verify`",
+        "",
+        "[`verify`](../operations/playbooks.md#verify-the-cluster) prints these checks in this order. The first column is also the `name` in",
+        "[the JSON result](../operations/output.md#the-result-as-json). Only a failed check fails the run. A check that cannot run is marked –, like the tests",
+        "with pods under `--check`.",
+        *table(("Check", "Fails (✗) if", "Warns (!) if", "Applies only if"), [NO_CLUSTER, *(line for lines in JUDGES.values() for line in lines)]),
+    ]
+
+
+def pages() -> dict[str, str]:
+    """The text of each page, by its path."""
+    made = {"docs/reference/playbook-variables.md": variables_page(), "docs/reference/verify-checks.md": checks_page()}
+    return {path: "\n".join([*lines, "", "<!-- Generated by `make tables`. -->", ""]) for path, lines in made.items()}
+
+
+def main() -> None:
+    """Write the pages."""
+    for path, text in pages().items():
+        (ROOT / path).write_text(text, encoding="utf-8")
+
+
+if __name__ == "__main__":
+    main()
