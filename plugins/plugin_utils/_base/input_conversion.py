@@ -84,7 +84,7 @@ def _to_mappings(value: Any) -> Any:
 
 
 def from_pairs(value: Any) -> Any:
-    """The text `a=1,b=2` as a mapping of texts."""
+    """The text `a=1,b=2` as a mapping of strings."""
     pairs = [re.fullmatch(r"\s*([\w./-]+)\s*=([^=]*)", item) for item in value.split(",")] if isinstance(value, str) else []
     mapping = {pair[1]: pair[2].strip() for pair in pairs if pair}
     return mapping if pairs and len(mapping) == len(pairs) else value

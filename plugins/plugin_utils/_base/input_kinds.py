@@ -50,12 +50,14 @@ KINDS: dict[str, Kind] = {
     "int | None": Kind(_is_int, "write a whole number", "whole number"),
     "int | str": Kind(lambda value: _is_int(value) or isinstance(value, str), "write a whole number or a percentage", "whole number or percentage"),
     "float": Kind(lambda value: _is_int(value) or isinstance(value, float), "write a number", "number"),
-    "list[str]": Kind(lambda value: _is_list_of(value, str), "write a list of texts, such as [a, b]", "list of texts"),
+    "list[str]": Kind(lambda value: _is_list_of(value, str), "write a list of strings, such as [a, b]", "list of strings"),
     "list[dict[str, str]]": Kind(lambda value: _is_list_of(value, dict), "write a list of mappings", "list of mappings"),
     "list[dict[str, Any]]": Kind(lambda value: _is_list_of(value, dict), "write a list of mappings", "list of mappings"),
     "list[int]": Kind(lambda value: isinstance(value, list) and all(map(_is_int, value)), "write a list of whole numbers, such as [1, 2]", "list of numbers"),
     "dict[str, str]": Kind(
-        lambda value: _is_mapping_of(value, str), 'write a mapping of texts, in quotes where they look like numbers, such as {cpu: "1"}', "mapping of texts"
+        lambda value: _is_mapping_of(value, str),
+        'write a mapping of strings, in quotes where they look like numbers, such as {cpu: "1"}',
+        "mapping of strings",
     ),
     "dict[str, bool]": Kind(lambda value: _is_mapping_of(value, bool), "write a mapping of true and false, such as {name: true}", "mapping of booleans"),
     "dict[str, Any]": Kind(lambda value: isinstance(value, dict), "write a mapping, such as {name: value}", "mapping"),

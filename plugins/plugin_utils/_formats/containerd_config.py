@@ -116,7 +116,7 @@ def field_faults(path: FieldPath, value: Any) -> Iterator[Fault]:
     elif path in (("root",), ("state",)) and not (isinstance(value, str) and value.startswith("/")):
         yield f"has {where}, which is not an absolute path", "write one, such as /srv/containerd"
     elif path[0] in ("imports", "disabled_plugins", "required_plugins") and not isinstance(value, list):
-        yield f"has {where}, which is not a list", "write a list of texts"
+        yield f"has {where}, which is not a list", "write a list of strings"
     elif path in (("grpc", "address"), ("plugins", "io.containerd.server.v1.grpc", "address")) and value not in (SOCKET, f"/var{SOCKET}"):
         yield f"has {where}, and the kubelet connects to {SOCKET}", "leave it out"
     elif path == ("disabled_plugins",) and any(name in ("cri", CRI[1], IMAGES[1], RUNTIME[1]) for name in value):

@@ -136,7 +136,7 @@ class ClusterInputs(ProxyInputs, ChartInputs, NetworkInputs, SoftwareInputs, Ide
     )
     snapshot_directory: str = option(
         "",
-        "Directory on the controller for the archives that `snapshot` writes and `restore` reads.",
+        "Directory on the controller for the archives that `snapshot` writes.",
         check=_controller_path,
         convert=_expanded,
         example="/srv/snapshots",
@@ -181,7 +181,7 @@ class ClusterInputs(ProxyInputs, ChartInputs, NetworkInputs, SoftwareInputs, Ide
         effective=RECONFIGURED,
     )
     audit_log: bool = option(
-        False, "Whether API servers write an audit log to `/var/log/kubernetes/audit`, at most 1.1 GB on each control plane.", effective=RECONFIGURED
+        False, "Whether API servers write an audit log to `/var/log/kubernetes/audit` on each control plane.", effective=RECONFIGURED
     )
     audit_policy: dict[str, Any] = option(
         {},

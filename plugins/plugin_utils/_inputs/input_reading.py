@@ -59,7 +59,7 @@ def _written(value: Any) -> str:
 
 
 def _instead(definition: Field[Any], value: Any) -> str:
-    """What to write for a value of another type: the same as a text or a list of texts where that is right, else an example."""
+    """What to write for a value of another type: the same as a text or a list of strings where that is right, else an example."""
     check: Check = definition.metadata["check"] or (lambda _value: ())
     meant: Any = None
     if definition.type == "str":

@@ -1,7 +1,7 @@
 # Copyright: Quorum contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The procedure `guide`: the lab's tour of a cluster."""
+"""The procedure `guide`: give the lab's proxies the configuration of common guides, so that a drill can compare it with ours."""
 
 from __future__ import annotations
 

@@ -1093,7 +1093,7 @@ REFUSED = [
     ("no endpoint address", {"inputs": {"cluster_endpoint_address": ""}}, "cluster_endpoint_address", "is not set"),
     ("address with prefix", {"inputs": {"cluster_endpoint_address": "198.18.64.10/24"}}, "cluster_endpoint_address", "without prefix length"),
     ("list for a text", {"inputs": {"cluster_endpoint_address": ["198.18.64.10"]}}, "cluster_endpoint_address", 'is the list ["198.18.64.10"]'),
-    ("numbers in a list", {"inputs": {"cluster_extra_sans": [1]}}, "cluster_extra_sans", "write a list of texts"),
+    ("numbers in a list", {"inputs": {"cluster_extra_sans": [1]}}, "cluster_extra_sans", "write a list of strings"),
     ("boolean for a number", {"inputs": {"cluster_vrrp_router_id": True}}, "cluster_vrrp_router_id", "is the boolean true"),
     ("list for a mapping", {"inputs": {"cluster_kubelet_config": []}}, "cluster_kubelet_config", "write a mapping"),
     ("no port", {"inputs": {"cluster_endpoint_port": 70000}}, "cluster_endpoint_port", "1 to 65535"),
