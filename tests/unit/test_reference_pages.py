@@ -42,7 +42,7 @@ def test_every_playbook_is_covered():
 
 def test_every_variable_that_a_page_or_a_message_advises_is_listed():
     files = [path for pattern in ("docs/operations/*.md", "docs/configuration/*.md", "plugins/plugin_utils/**/*.py") for path in ROOT.glob(pattern)]
-    advised = {name for path in files for name in re.findall(r"-e (?!cluster_|ansible_|measured_)([a-z_]+)=", path.read_text(encoding="utf-8"))}
+    advised = {name for path in files for name in re.findall(r"-e (?!cluster_|ansible_|measured_|name=value)([a-z_]+)=", path.read_text(encoding="utf-8"))}
     assert "restore_over" in advised
     assert advised | set(reference_pages.MEANINGS) <= first_column("playbook-variables.md")
 
