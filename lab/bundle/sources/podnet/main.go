@@ -14,10 +14,12 @@ import (
 	"syscall"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/apimachinery/pkg/labels"
-	"k8s.io/client-go/informers"
-	"k8s.io/client-go/kubernetes"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/serializer"
 	corelisters "k8s.io/client-go/listers/core/v1"
+	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/cache"
 	"k8s.io/client-go/tools/clientcmd"
 	"k8s.io/client-go/util/workqueue"
@@ -46,20 +48,35 @@ func main() {
 	}
 }
 
-func run(ctx context.Context, kubeconfig, node, conflist, listen string) error {
+// nodeInformer knows only the core API group. The lab compiles podnet even where it downloads all else, and the clients of all groups take minutes.
+func nodeInformer(kubeconfig string) (cache.SharedIndexInformer, error) {
 	config, err := clientcmd.BuildConfigFromFlags("", kubeconfig)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	client, err := kubernetes.NewForConfig(config)
+	scheme := runtime.NewScheme()
+	if err := corev1.AddToScheme(scheme); err != nil {
+		return nil, err
+	}
+	config.APIPath, config.GroupVersion = "/api", &corev1.SchemeGroupVersion
+	config.NegotiatedSerializer = serializer.NewCodecFactory(scheme).WithoutConversion()
+	config.UserAgent = rest.DefaultKubernetesUserAgent()
+	client, err := rest.RESTClientFor(config)
+	if err != nil {
+		return nil, err
+	}
+	return cache.NewSharedIndexInformer(cache.NewListWatchFromClient(client, "nodes", "", fields.Everything()), &corev1.Node{}, 0, nil), nil
+}
+
+func run(ctx context.Context, kubeconfig, node, conflist, listen string) error {
+	informer, err := nodeInformer(kubeconfig)
 	if err != nil {
 		return err
 	}
-	factory := informers.NewSharedInformerFactory(client, 0)
 	c := &controller{
 		node:     node,
 		conflist: conflist,
-		nodes:    factory.Core().V1().Nodes().Lister(),
+		nodes:    corelisters.NewNodeLister(informer.GetIndexer()),
 		queue:    workqueue.NewTypedRateLimitingQueue(workqueue.DefaultTypedControllerRateLimiter[string]()),
 	}
 	handler := cache.ResourceEventHandlerFuncs{
@@ -71,14 +88,14 @@ func run(ctx context.Context, kubeconfig, node, conflist, listen string) error {
 			}
 		},
 	}
-	if _, err := factory.Core().V1().Nodes().Informer().AddEventHandler(handler); err != nil {
+	if _, err := informer.AddEventHandler(handler); err != nil {
 		return err
 	}
 	if err := watchRoutes(ctx, c.reconcileSoon); err != nil {
 		return err
 	}
-	factory.Start(ctx.Done())
-	factory.WaitForCacheSync(ctx.Done())
+	go informer.RunWithContext(ctx)
+	cache.WaitForCacheSync(ctx.Done(), informer.HasSynced)
 	go c.work()
 
 	server := &http.Server{Addr: listen, Handler: http.HandlerFunc(c.readyz)}
