@@ -2,13 +2,15 @@
 
 from __future__ import annotations
 
+import gzip
 import hashlib
 import io
 import json
+import shutil
 import tarfile
 import tempfile
 from collections.abc import Iterator, Mapping, Sequence
-from contextlib import contextmanager
+from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass
 from pathlib import Path, PurePosixPath
 from typing import IO, Any
@@ -100,18 +102,29 @@ def write_archive(output: Path, reference: str, config: bytes, layers: Sequence[
 
 def from_docker_save(saved: Path, output: Path, reference: str) -> None:
     """Rewrite what `docker save` made of one image; its layout differs by Docker's version, its manifest.json does not."""
-    with tarfile.open(saved) as archive:
+    with tarfile.open(saved) as archive, ExitStack() as files:
 
         def member(name: str) -> IO[bytes]:
-            found = archive.extractfile(name)
+            found = archive.extractfile(name) if name in archive.getnames() else None
             if found is None:
-                raise ValueError(f"{saved}: {name} is not a file")
+                # https://github.com/moby/moby/issues/49473
+                raise ValueError(f"`docker save` left out {name}, as it may if another image has the same layer: remove Docker's unused images")
             return found
+
+        def layer(name: str) -> IO[bytes]:
+            """With containerd's image store, Docker saves a layer as the registry has compressed it."""
+            if member(name).read(2) != b"\x1f\x8b":
+                return member(name)
+            plain = files.enter_context(tempfile.TemporaryFile(dir=output.parent))
+            shutil.copyfileobj(gzip.GzipFile(fileobj=member(name), mode="rb"), plain)
+            return plain
 
         with member("manifest.json") as manifest:
             (image,) = json.load(manifest)
-        with member(image["Config"]) as config:
-            write_archive(output, reference, config.read(), [member(layer) for layer in image["Layers"]])
+        config, layers = member(image["Config"]).read(), [layer(name) for name in image["Layers"]]
+        if [_digest(one) for one in layers] != json.loads(config)["rootfs"]["diff_ids"]:
+            raise ValueError("the layers that Docker saved are damaged, or compressed by something other than gzip")
+        write_archive(output, reference, config, layers)
 
 
 def _json(value: Any) -> bytes:

@@ -2,12 +2,18 @@
 
 from __future__ import annotations
 
+import contextlib
+import http.client
+import os
 import platform
+import re
+import select
+import subprocess
 import tarfile
 import tempfile
 import threading
 import time
-import urllib.error
+import urllib.parse
 import urllib.request
 from collections.abc import Mapping
 from dataclasses import dataclass, field
@@ -15,12 +21,15 @@ from pathlib import Path
 
 from .assembly import place
 from .oci import from_docker_save, sha256
-from .progress import HEARTBEAT_SECONDS, BundleError, Progress, run, run_long
+from .progress import HEARTBEAT_SECONDS, BundleError, Progress, run
 from .versions import HELM, LATER_ETCD, LATER_ETCD_3_5, UPSTREAM, Release
 
 ARCHITECTURES = {"x86_64": "amd64", "aarch64": "arm64"}
 PROBE_SECONDS = 5.0
 STALL_SECONDS = 60.0
+ADVICE = """\
+Run the command again: what has arrived is kept. If it fails again, name a mirror in QUORUM_MIRRORS (see docs/development/lab.md),
+or compile the programs instead: QUORUM_BUNDLE=compile for make, --source compile for make_bundle.py."""
 
 
 @dataclass(frozen=True)
@@ -44,14 +53,14 @@ def architecture() -> str:
     return ARCHITECTURES[machine]
 
 
-def downloads(release: Release, arch: str, base: Mapping[str, str]) -> tuple[Download, ...]:
+def downloads(release: Release, arch: str, base: Mapping[str, str], lab: bool = False) -> tuple[Download, ...]:
     kubernetes = f"{base['kubernetes']}/v{release.kubernetes}/bin/linux/{arch}"
     containerd = f"{base['github']}/containerd/containerd/releases/download/v{release.containerd}/containerd-static-{release.containerd}-linux-{arch}.tar.gz"
     runc = f"{base['github']}/opencontainers/runc/releases/download/v{release.runc}"
     plugins = f"{base['github']}/containernetworking/plugins/releases/download/v{release.cni_plugins}/cni-plugins-linux-{arch}-v{release.cni_plugins}.tgz"
     crictl = f"{base['github']}/kubernetes-sigs/cri-tools/releases/download/v{release.cri_tools}/crictl-v{release.cri_tools}-linux-{arch}.tar.gz"
     helm = f"{base.get('helm', UPSTREAM['helm'])}/helm-v{HELM}-linux-{arch}.tar.gz"
-    return (
+    programs = (
         *(Download(f"{kubernetes}/{name}", f"bin/{name}", checksum=f"{kubernetes}/{name}.sha256") for name in ("kubeadm", "kubelet", "kubectl")),
         Download(
             containerd,
@@ -65,15 +74,23 @@ def downloads(release: Release, arch: str, base: Mapping[str, str]) -> tuple[Dow
             checksum=f"{plugins}.sha256",
         ),
         Download(crictl, members={"bin/crictl": "crictl"}, checksum=f"{crictl}.sha256"),
+    )
+    if lab:
+        return programs
+    return (
+        *programs,
         Download(helm, members={"bin/helm": f"linux-{arch}/helm"}, checksum=f"{helm}.sha256sum"),
         Download(f"{base['calico']}/v{release.calico}/manifests/calico.yaml", "manifests/calico.yaml"),
     )
 
 
-def images(release: Release) -> dict[str, str]:
-    """References by archive name."""
-    later = LATER_ETCD_3_5 if release.etcd.startswith("3.5.") else LATER_ETCD
-    return {**release.control_plane_images(), "etcd-later": later, "agnhost": release.agnhost_image, **release.calico_images()}
+def images(release: Release, lab: bool = False) -> dict[str, str]:
+    """References by archive name. The lab takes only those that a compiled bundle has too."""
+    later = {"etcd-later": LATER_ETCD_3_5 if release.etcd.startswith("3.5.") else LATER_ETCD}
+    common = {**release.control_plane_images(), "agnhost": release.agnhost_image}
+    if lab:
+        return common | later if release.later_etcd else common
+    return common | later | release.calico_images()
 
 
 def reachable(release: Release, base: Mapping[str, str]) -> bool:
@@ -85,7 +102,7 @@ def reachable(release: Release, base: Mapping[str, str]) -> bool:
         try:
             with urllib.request.urlopen(request, timeout=PROBE_SECONDS) as response:
                 answers.append(response.status)
-        except (OSError, ValueError):
+        except (OSError, ValueError, http.client.HTTPException):
             return
 
     thread = threading.Thread(target=ask, daemon=True)
@@ -94,23 +111,35 @@ def reachable(release: Release, base: Mapping[str, str]) -> bool:
     return answers == [200]
 
 
-def steps(release: Release, base: Mapping[str, str]) -> int:
-    return len(downloads(release, architecture(), base)) + len(images(release))
+def steps(release: Release, base: Mapping[str, str], lab: bool = False) -> int:
+    return len(downloads(release, architecture(), base, lab)) + len(images(release, lab))
 
 
-def fetch(release: Release, base: Mapping[str, str], cache: Path, staging: Path, progress: Progress) -> dict[str, str]:
+def fetch(release: Release, base: Mapping[str, str], cache: Path, staging: Path, progress: Progress, lab: bool = False) -> dict[str, str]:
     """Fill bin/, images/ and manifests/ of the staging directory."""
     kept = cache / "downloads" / release.kubernetes
     kept.mkdir(parents=True, exist_ok=True)
-    fetch_files(downloads(release, architecture(), base), kept, staging, progress)
-    release.check_images(staging / "bin/kubeadm")
-    for name, reference in images(release).items():
-        archive = kept / f"{name}.tar"
-        progress.begin(f"{reference}: {'fetched before' if archive.exists() else 'pulling'}")
-        if not archive.exists():
-            pull(reference, archive, cache / "logs" / f"{name}.log", progress)
-        place(archive, staging / "images" / archive.name)
+    files, wanted = downloads(release, architecture(), base, lab), images(release, lab)
+    try:
+        # The smallest image goes first: it shows at once whether Docker reaches the registry.
+        fetch_images({"pause": wanted.pop("pause")}, base, kept.parent, staging, progress)
+        fetch_files(files, kept, staging, progress)
+        release.check_images(staging / "bin/kubeadm")
+        fetch_images(wanted, base, kept.parent, staging, progress)
+    except BundleError as error:
+        raise BundleError(f"{error}\n{ADVICE}") from error
     return {}
+
+
+def fetch_images(wanted: Mapping[str, str], base: Mapping[str, str], kept: Path, staging: Path, progress: Progress) -> None:
+    for name, reference in wanted.items():
+        registry, _, path = reference.partition("/")
+        source = f"{base.get(registry, registry)}/{path}"
+        archive = kept / f"{urllib.parse.quote(reference, safe='')}.tar"
+        progress.begin(f"{source}: {'fetched before' if archive.exists() else 'pulling'}")
+        if not archive.exists():
+            fetch_image(source, reference, archive, progress)
+        place(archive, staging / "images" / f"{name}.tar")
 
 
 def fetch_files(wanted: tuple[Download, ...], kept: Path, staging: Path, progress: Progress) -> None:
@@ -134,17 +163,23 @@ def fetch_file(download: Download, file: Path, progress: Progress) -> None:
             with urllib.request.urlopen(download.checksum, timeout=STALL_SECONDS) as response:
                 expected = published_checksum(response.read().decode(), download.name)
         with urllib.request.urlopen(download.url, timeout=STALL_SECONDS) as response, partial.open("w+b") as output:
-            last = time.monotonic()
-            while chunk := response.read(1 << 20):
+            last, size = time.monotonic(), int(response.headers.get("Content-Length") or 0)
+            while chunk := response.read1(1 << 20):
                 output.write(chunk)
                 if time.monotonic() - last > HEARTBEAT_SECONDS:
                     last = time.monotonic()
-                    progress.say(f"      {output.tell() >> 20} of {int(response.headers.get('Content-Length') or 0) >> 20} MB")
+                    progress.say(f"      {output.tell() >> 20} of {size >> 20} MB")
+            if output.tell() < size:
+                raise BundleError(f"{download.url}: the connection was closed after {output.tell()} of {size} bytes")
             found = sha256(output)
-    except (OSError, ValueError) as error:
+    except TimeoutError as error:
+        raise BundleError(f"{download.url}: nothing has arrived for {STALL_SECONDS:g} s") from error
+    except http.client.IncompleteRead as error:
+        raise BundleError(f"{download.url}: the connection was closed before the end") from error
+    except (OSError, ValueError, http.client.HTTPException) as error:
         raise BundleError(f"{download.url}: {error}") from error
     if expected not in ("", found):
-        raise BundleError(f"{download.url} has SHA-256 {found}, published is {expected}: fetch it again, or mistrust the mirror")
+        raise BundleError(f"{download.url} has SHA-256 {found}, published is {expected}: it was damaged or replaced on its way")
     partial.chmod(0o755 if download.target.startswith("bin/") else 0o644)
     partial.rename(file)
 
@@ -172,11 +207,53 @@ def extract(archive: Path, wanted: Mapping[str, Path]) -> None:
         raise BundleError(f"{archive.name} lacks {', '.join(sorted(missing))}")
 
 
-def pull(reference: str, archive: Path, log: Path, progress: Progress) -> None:
+def fetch_image(source: str, reference: str, archive: Path, progress: Progress) -> None:
     """Docker fetches the image; the archive of it is ours, since Docker's own differs by its version."""
-    run_long(["docker", "pull", reference], log, lambda seconds: progress.say(f"      {seconds:.0f} s"))
-    with tempfile.TemporaryDirectory(dir=archive.parent) as directory:
-        saved, partial = Path(directory, "saved.tar"), Path(directory, "image.tar")
-        run(["docker", "save", "--output", saved, reference])
-        from_docker_save(saved, partial, reference)
-        partial.rename(archive)
+    was_there = run(["docker", "images", "--quiet", source]).strip()
+    pull(source, progress)
+    try:
+        with tempfile.TemporaryDirectory(dir=archive.parent) as directory:
+            saved, partial = Path(directory, "saved.tar"), Path(directory, "image.tar")
+            run(["docker", "save", "--output", saved, source])
+            from_docker_save(saved, partial, reference)
+            partial.rename(archive)
+    except ValueError as error:
+        raise BundleError(f"{source}: {error}") from error
+    finally:
+        # It takes space, and can make `docker save` leave out the layers that the next image shares with it.
+        if not was_there:
+            with contextlib.suppress(BundleError):
+                run(["docker", "rmi", source])
+
+
+def pull(source: str, progress: Progress) -> None:
+    """Docker waits for a stalled registry without a limit, and shows only to a terminal that it advances."""
+    ours, theirs = os.openpty()
+    command = ["docker", "pull", source]
+    with open(ours, "rb", buffering=0) as terminal, subprocess.Popen(command, stdout=theirs, stderr=subprocess.PIPE, text=True) as docker:
+        os.close(theirs)
+        seen: set[bytes] = set()
+        rest = b""
+        started = advanced = said = time.monotonic()
+        try:
+            while docker.poll() is None:
+                now = time.monotonic()
+                if now - advanced > 2 * STALL_SECONDS:
+                    raise BundleError(f"docker pull {source}: nothing has arrived for {2 * STALL_SECONDS:g} s")
+                if now - said > HEARTBEAT_SECONDS:
+                    said = now
+                    progress.say(f"      {now - started:.0f} s")
+                if select.select([terminal], [], [], 0.2)[0]:
+                    try:
+                        *lines, rest = re.split(rb"[\r\n]", rest + terminal.read(1 << 16))
+                    except OSError:  # Docker has closed the terminal
+                        break
+                    if not seen.issuperset(lines):
+                        advanced = now
+                        seen.update(lines)
+        except BaseException:
+            docker.kill()
+            raise
+        complaint = docker.communicate()[1]
+    if docker.returncode:
+        raise BundleError(f"docker pull {source}: {complaint.strip()}")

@@ -27,6 +27,7 @@ UPSTREAM: Mapping[str, str] = {
     "calico": "https://raw.githubusercontent.com/projectcalico/calico",
     "helm": "https://get.helm.sh",
 }
+REGISTRIES = ("registry.k8s.io", "quay.io")
 HELM = "4.3.2"
 
 
@@ -46,7 +47,7 @@ class Release:
     cri_tools: str = "1.37.0"
     podnet: str = "1.0.0"
     calico: str = "3.32.1"
-    # A later etcd that is compiled beside kubeadm's own, in the place of LATER_ETCD. etcd 3.7 asks for 3.6.11 or later
+    # A later etcd that is compiled beside kubeadm's own, that of LATER_ETCD for 3.6. etcd 3.7 asks for 3.6.11 or later
     # (https://etcd.io/docs/v3.7/upgrades/upgrade_3_7/) and etcd 3.6 for 3.5.26, and no kubeadm before them names one.
     later_etcd: str = ""
     sources: Mapping[str, str] = field(default_factory=dict)  # product: its directory below sources/, where it is not the product's name
@@ -110,8 +111,8 @@ RELEASES: Mapping[str, Release] = {
             etcd_image="3.6.8-0",
             coredns="1.14.2",
             pause="3.10.2",
-            later_etcd="3.6.14",
-            sources={"kubernetes": "kubernetes-1.36", "etcd": "etcd-3.6.8", "etcd-later": "etcd-3.6.14", "coredns": "coredns-1.14.2"},
+            later_etcd="3.6.11",
+            sources={"kubernetes": "kubernetes-1.36", "etcd": "etcd-3.6.8", "etcd-later": "etcd-3.6.11", "coredns": "coredns-1.14.2"},
         ),
         Release(
             kubernetes="1.35.8",
@@ -119,8 +120,8 @@ RELEASES: Mapping[str, Release] = {
             etcd_image="3.6.6-0",
             coredns="1.13.1",
             pause="3.10.1",
-            later_etcd="3.6.14",
-            sources={"kubernetes": "kubernetes-1.35", "etcd": "etcd-3.6.6", "etcd-later": "etcd-3.6.14", "coredns": "coredns-1.13.1"},
+            later_etcd="3.6.11",
+            sources={"kubernetes": "kubernetes-1.35", "etcd": "etcd-3.6.6", "etcd-later": "etcd-3.6.11", "coredns": "coredns-1.13.1"},
         ),
         Release(
             kubernetes="1.34.3",

@@ -52,11 +52,11 @@ class Sources:
         return self._declarations[package]
 
 
-def program(bundle: Path, name: str, scratch: Path) -> Path:
-    """Return a program of a bundle: from bin/, or extracted from the image of that name."""
+def program(bundle: Path, name: str, scratch: Path, image_name: str = "") -> Path:
+    """Return a program of a bundle: from bin/, or extracted from an image, by default that of its own name."""
     if (bundle / "bin" / name).exists():
         return bundle / "bin" / name
-    image = bundle / "images" / f"{name}.tar"
+    image = bundle / "images" / f"{image_name or name}.tar"
     with tarfile.open(image) as archive:
 
         def blob(descriptor: Any) -> IO[bytes]:

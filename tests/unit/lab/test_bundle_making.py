@@ -47,7 +47,7 @@ def test_a_later_etcd_is_compiled_and_has_an_image_beside_kubeadms_own() -> None
     release = RELEASES["1.36.5"]
     source = {item.name: item for item in compiled.products(release)}["etcd-later"].source
     assert f"\tgo.etcd.io/etcd/server/v3 v{release.later_etcd} " in (source / "go.mod").read_text()
-    assert release.etcds() == {"etcd": "registry.k8s.io/etcd:3.6.8-0", "etcd-later": "registry.k8s.io/etcd:3.6.14-0"}
+    assert release.etcds() == {"etcd": "registry.k8s.io/etcd:3.6.8-0", "etcd-later": "registry.k8s.io/etcd:3.6.11-0"}
     assert "etcd-later" not in release.control_plane_images(), "kubeadm does not list it"
     assert "etcd-later" in upstream.images(release)
     assert "etcd-later" not in PRODUCTS
@@ -292,7 +292,7 @@ def test_with_auto_a_finished_bundle_of_either_kind_is_enough(present: str, tmp_
 )
 def test_the_way_is_the_users_or_what_can_be_reached(asked: str, reachable: bool, made: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(upstream, "reachable", lambda *_: reachable)
-    monkeypatch.setattr(upstream, "fetch", lambda release, base, cache, staging, progress: fill(staging))
+    monkeypatch.setattr(upstream, "fetch", lambda release, base, cache, staging, progress, lab: fill(staging))
     monkeypatch.setattr(compiled, "build", lambda release, cache, staging, progress: fill(staging))
     assert cli.main(["--output", str(tmp_path / "b"), "--source", asked]) == 0
     assert assembly.finished(tmp_path / "b", {made: cli.fingerprints(RELEASE)[made]})
@@ -304,6 +304,7 @@ def test_the_way_is_the_users_or_what_can_be_reached(asked: str, reachable: bool
         (["--output", str(cli.CHECKOUT / "lab/bundle/out")], "is inside the checkout: name a directory outside of it"),
         (["--output", "/nowhere/b", "--base", "kubernets=https://mirror.test"], "write NAME=URL with one of kubernetes, github, calico"),
         (["--output", "/nowhere/b", "--base", "github"], "write NAME=URL"),
+        (["--output", "/nowhere/b", "--base", "github=mirror.test"], "begin the URL with https://"),
         (["--output", "/nowhere/b", "--version", "1.12.0"], "invalid choice"),
         ([], "--output"),
     ],
@@ -318,13 +319,47 @@ def test_what_cannot_be_made_is_refused(words: list[str], complaint: str, capsys
 def test_a_mirror_replaces_upstream(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     seen: list[Mapping[str, str]] = []
 
-    def fetch(_release: Release, base: Mapping[str, str], _cache: Path, staging: Path, _progress: Progress) -> dict[str, str]:
+    def fetch(_release: Release, base: Mapping[str, str], _cache: Path, staging: Path, _progress: Progress, _lab: bool) -> dict[str, str]:
         seen.append(base)
         return fill(staging)
 
     monkeypatch.setattr(upstream, "fetch", fetch)
+    monkeypatch.setenv("QUORUM_MIRRORS", "github=https://other.test helm=https://helm.test/, quay.io=https://images.test:5000/quay/")
     assert cli.main(["--output", str(tmp_path / "b"), "--source", "download", "--base", "github=https://mirror.test"]) == 0
-    assert seen == [{**UPSTREAM, "github": "https://mirror.test"}]
+    assert seen == [{**UPSTREAM, "github": "https://mirror.test", "helm": "https://helm.test", "quay.io": "images.test:5000/quay"}]
+
+
+def test_only_the_labs_download_needs_go_and_gets_podnet(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(upstream, "fetch", lambda *_: {})
+    monkeypatch.setattr(compiled, "find_go", lambda *_: pytest.fail("looked for Go"))
+    words = ["--output", str(tmp_path / "b"), "--source", "download"]
+    assert cli.main(words) == 0
+    (tmp_path / "podnet").write_bytes(b"program")
+    monkeypatch.setattr(compiled, "find_go", lambda *_: toolchain.Go(Path("go"), "1.26.8", "amd64", tmp_path))
+    monkeypatch.setattr(compiled, "compile_product", lambda *_: tmp_path)
+    assert cli.main([*words, "--lab"]) == 0
+    assert (tmp_path / "b/SHA256SUMS").read_text().split()[1::2] == ["bundle.json", "images/podnet.tar", "manifests/podnet.yaml"]
+
+
+@pytest.mark.parametrize("version", ["1.35.8", "1.36.5", "1.37.2"])
+def test_the_lab_downloads_the_images_that_it_would_compile(version: str) -> None:
+    release = RELEASES[version]
+    made = compiled.images(release, {product.name: Path() for product in compiled.products(release)}, {})
+    assert upstream.images(release, lab=True) == {name: image[0] for name, image in made.items()}
+
+
+def test_the_cluster_before_an_upgrade_names_the_published_etcd() -> None:
+    tag = upstream.images(RELEASES["1.36.5"], lab=True)["etcd-later"].rpartition(":")[2]
+    assert f"imageTag: {tag}}}" in (cli.CHECKOUT / "molecule/life/inputs/built.yml").read_text()
+
+
+def test_compiling_does_not_begin_on_a_full_disk(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.delenv("LAB_IGNORE_SIZE", raising=False)
+    monkeypatch.setattr(debian, "release_name", lambda: "debian-12")
+    monkeypatch.setattr(compiled, "find_go", lambda *_: pytest.fail("looked for Go"))
+    monkeypatch.setattr(compiled, "GO_CACHE_GB", 10**12)
+    with pytest.raises(BundleError, match="GB free: free some space"):
+        compiled.build(RELEASE, tmp_path, tmp_path, Progress(1))
 
 
 def test_a_failed_command_shows_the_end_of_its_log(tmp_path: Path) -> None:

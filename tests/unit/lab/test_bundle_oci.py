@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import gzip
 import hashlib
 import io
 import json
@@ -101,25 +102,38 @@ def layer_of(name: str) -> bytes:
     return content.getvalue()
 
 
-@pytest.mark.parametrize(
-    ("config_path", "layer_paths"),
-    [
-        pytest.param("0123.json", ["aaaa/layer.tar", "bbbb/layer.tar"], id="docker before 25"),
-        pytest.param("blobs/sha256/0123", ["blobs/sha256/aaaa", "blobs/sha256/bbbb"], id="docker 25 and later"),
-    ],
-)
-def test_what_docker_saved_becomes_the_same_kind_of_archive(tmp_path: Path, config_path: str, layer_paths: list[str]) -> None:
-    layers = [layer_of("first"), layer_of("second")]
-    config = json.dumps({"architecture": "amd64", "os": "linux", "config": {"User": "65532"}}).encode()
-    manifest = json.dumps([{"Config": config_path, "RepoTags": [REFERENCE], "Layers": layer_paths}]).encode()
-    saved = tmp_path / "saved.tar"
+LAYERS = [layer_of("first"), layer_of("second")]
+CONFIG = {"config": {"User": "65532"}, "rootfs": {"diff_ids": [f"sha256:{hashlib.sha256(layer).hexdigest()}" for layer in LAYERS]}}
+BLOBS = ["blobs/sha256/0123", "blobs/sha256/aaaa", "blobs/sha256/bbbb"]
+
+
+def save(saved: Path, paths: list[str], layers: list[bytes]) -> Path:
+    manifest = json.dumps([{"Config": paths[0], "RepoTags": [REFERENCE], "Layers": paths[1:]}]).encode()
     with tarfile.open(saved, "w") as archive:
-        for name, content in [*zip(layer_paths, layers, strict=True), (config_path, config), ("manifest.json", manifest)]:
+        for name, content in [*zip(paths, [json.dumps(CONFIG).encode(), *layers], strict=False), ("manifest.json", manifest)]:
             member = tarfile.TarInfo(name)
             member.size = len(content)
             archive.addfile(member, io.BytesIO(content))
-    from_docker_save(saved, tmp_path / "image.tar", REFERENCE)
+    return saved
+
+
+@pytest.mark.parametrize(
+    ("paths", "layers"),
+    [
+        pytest.param(["0123.json", "aaaa/layer.tar", "bbbb/layer.tar"], LAYERS, id="docker before 25"),
+        pytest.param(BLOBS, LAYERS, id="docker 25 and later"),
+        pytest.param(BLOBS, list(map(gzip.compress, LAYERS)), id="containerd's image store"),
+    ],
+)
+def test_what_docker_saved_becomes_the_same_kind_of_archive(tmp_path: Path, paths: list[str], layers: list[bytes]) -> None:
+    from_docker_save(save(tmp_path / "saved.tar", paths, layers), tmp_path / "image.tar", REFERENCE)
     entry, read_config, read_layers = unpack(tmp_path / "image.tar")
     assert entry["annotations"]["io.containerd.image.name"] == REFERENCE
-    assert read_config == json.loads(config)
-    assert read_layers == layers
+    assert read_config == CONFIG
+    assert read_layers == LAYERS
+
+
+@pytest.mark.parametrize(("layers", "complaint"), [(LAYERS[:1], "left out blobs/sha256/bbbb"), ([LAYERS[0], b"other"], "damaged")])
+def test_an_image_that_a_node_could_not_load_is_refused(tmp_path: Path, layers: list[bytes], complaint: str) -> None:
+    with pytest.raises(ValueError, match=complaint):
+        from_docker_save(save(tmp_path / "saved.tar", BLOBS, layers), tmp_path / "image.tar", REFERENCE)

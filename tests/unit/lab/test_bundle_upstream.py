@@ -36,6 +36,7 @@ class Server:
     def __init__(self) -> None:
         self.files: dict[str, bytes] = {}
         self.asked: list[str] = []
+        self.cut = ""
         outer = self
 
         class Handler(http.server.BaseHTTPRequestHandler):
@@ -46,7 +47,7 @@ class Server:
                 self.send_header("Content-Length", str(len(content or b"")))
                 self.end_headers()
                 if self.command == "GET":
-                    self.wfile.write(content or b"")
+                    self.wfile.write((content or b"")[: 5 if self.path == outer.cut else None])
 
             do_HEAD = do_GET
 
@@ -160,6 +161,40 @@ def test_a_file_that_is_not_what_was_published_is_refused_and_not_kept(server: S
         fetch(server, kept, staging)
     assert not (kept / "kubelet").exists()
     assert (kept / "kubeadm").exists()
+
+
+@pytest.mark.parametrize("path", [CALICO, f"{KUBERNETES}/kubelet", f"{KUBERNETES}/kubelet.sha256"])
+def test_a_file_that_is_cut_off_is_refused_with_or_without_a_checksum(server: Server, kept: Path, staging: Path, path: str) -> None:
+    server.cut = path
+    with pytest.raises(BundleError, match="the connection was closed"):
+        fetch(server, kept, staging)
+    assert not (kept / Path(path).name.removesuffix(".sha256")).exists()
+
+
+def test_a_stalled_download_ends(kept: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(upstream, "STALL_SECONDS", 0.1)
+    with socket.create_server(("127.0.0.1", 0)) as silent, pytest.raises(BundleError, match="kubelet: nothing has arrived for 0.1 s"):
+        upstream.fetch_file(upstream.Download(f"http://127.0.0.1:{silent.getsockname()[1]}/kubelet"), kept / "kubelet", Progress(1))
+
+
+@pytest.mark.parametrize(
+    ("pull", "patience", "complaint"),
+    [
+        ("echo manifest unknown >&2; exit 1", 60, "manifest unknown"),
+        ("for _ in $(seq 600); do printf 'Downloading 1MB/9MB\\r'; sleep 0.05; done", 0.2, "nothing has arrived"),
+    ],
+    ids=["failed", "stalled"],
+)
+def test_a_registry_that_fails_is_named_before_any_file_is_fetched(
+    server: Server, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, pull: str, patience: float, complaint: str
+) -> None:
+    (tmp_path / "docker").write_text(f'#!/bin/sh\nif [ "$1" = pull ]; then {pull}; fi\n')
+    (tmp_path / "docker").chmod(0o755)
+    monkeypatch.setenv("PATH", str(tmp_path), prepend=":")
+    monkeypatch.setattr(upstream, "STALL_SECONDS", patience)
+    with pytest.raises(BundleError, match=f"(?s)docker pull 127.0.0.1:.*/k8s/pause:3.10.2: {complaint}.*QUORUM_MIRRORS.*QUORUM_BUNDLE=compile"):
+        upstream.fetch(RELEASE, {**server.base, "registry.k8s.io": f"{server.url.removeprefix('http://')}/k8s"}, tmp_path, tmp_path, Progress(1))
+    assert server.asked == []
 
 
 def test_a_checksum_file_without_the_file_is_an_error(server: Server, kept: Path, staging: Path) -> None:

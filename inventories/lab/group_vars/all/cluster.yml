@@ -12,7 +12,7 @@ cluster_etcd_election_timeout: 500
 cluster_bundle_path: "{{ lab_state }}/bundles/{version}"
 cluster_containerd_source: bundle
 
-# A downloaded bundle contains Calico. A compiled one contains podnet, which routes between nodes of one segment: Calico is not available as Go modules.
+# The lab's bundles contain podnet, which routes between nodes of one segment. A bundle of your own may contain Calico instead.
 cluster_pod_network: "{{ (lab_podnet is file) | ternary('manifests', 'calico') }}"
 cluster_pod_network_manifests: "{{ [lab_podnet] if lab_podnet is file else [] }}"
 lab_podnet: "{{ lab_state }}/bundles/{{ cluster_kubernetes_version }}/manifests/podnet.yaml"

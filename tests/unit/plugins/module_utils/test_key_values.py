@@ -1,25 +1,24 @@
 # Copyright: Quorum contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A real etcd whose JSON gateway does not work. Runs with each etcd that the lab has compiled, and with an installed one."""
+"""A real etcd whose JSON gateway does not work. Runs with the etcd of each of the lab's bundles."""
 
 from __future__ import annotations
 
 import contextlib
-import shutil
 import socket
 import subprocess
 from pathlib import Path
 
 import pytest
+from ansible_collections.quorum.kubeadm.lab.schemas.release import program
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, wait_until
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd, external, key_values
 from ansible_collections.quorum.kubeadm.plugins.module_utils._metrics.collectors import etcd_samples
 
-COMPILED = (Path(__file__).parents[4] / "lab/.state/bundle").resolve().parent.glob("cache/products/etcd-*/server")
-PROGRAMS = [(str(server), str(server.with_name("etcdctl"))) for server in sorted(COMPILED)]
-PROGRAMS += [("etcd", "etcdctl")] if shutil.which("etcd") and shutil.which("etcdctl") else []
+BUNDLE = (Path(__file__).parents[4] / "lab/.state/bundle").resolve()
+BUNDLES = sorted({BUNDLE, *BUNDLE.parent.glob("1.*[0-9]")})
 GATEWAYS = {"works": None, "authentication": 400, "server certificate": 503, "off": 404}
 FILES = {"caFile": "/ca.crt", "certFile": "/client.crt", "keyFile": "/client.key"}
 
@@ -27,6 +26,12 @@ FILES = {"caFile": "/ca.crt", "certFile": "/client.crt", "keyFile": "/client.key
 @pytest.fixture(autouse=True)
 def impatient(monkeypatch):
     monkeypatch.setattr(key_values, "PATIENCE", 0)
+
+
+@pytest.fixture(scope="module", params=BUNDLES, ids=lambda bundle: bundle.name)
+def programs(request, tmp_path_factory):
+    scratch = tmp_path_factory.mktemp("etcd")
+    return [str(program(request.param, name, scratch, "etcd")) for name in ("etcd", "etcdctl")]
 
 
 def free_port():
@@ -70,7 +75,7 @@ def guard(named, root, prefix, *ignored):
     external.refuse_another_cluster({"etcd": {"external": named}, "apiServer": {"extraArgs": [{"name": "etcd-prefix", "value": prefix}]}}, root, *ignored)
 
 
-@pytest.mark.parametrize("programs", PROGRAMS)
+@pytest.mark.needs("bundle", "openssl")
 @pytest.mark.parametrize("gateway", GATEWAYS)
 def test_etcd_is_read_whatever_its_gateway_does(tmp_path, monkeypatch, gateway, programs):
     with running(tmp_path, gateway, *programs) as (named, etcdctl):
