@@ -18,7 +18,7 @@ import urllib.request
 
 import pytest
 from harness import by_hand, checks, client, in_use, machines
-from harness.commands import STATE, command
+from harness.commands import STATE
 from harness.inventory import PREVIOUS, PREVIOUS_VERSION, VERSION, load
 from harness.machines import NETWORK, Machine
 
@@ -109,7 +109,8 @@ def has_flag(node):
 @needs(BUILT, SMALL)
 def test_site_builds_a_cluster(cluster):
     checks.assert_version(PREVIOUS_VERSION, SMALL)
-    assert command(STATE / "bundle/bin/kubectl", f"--kubeconfig={KUBECONFIG}", "get", "nodes", "--output=name").split() == ["node/cp1", "node/w1"]
+    W1.write("/root/fetched", KUBECONFIG.read_text())
+    assert W1.run("kubectl", "--kubeconfig=/root/fetched", "get", "nodes", "--output=name").split() == ["node/cp1", "node/w1"]
     assert_works(SMALL)
 
 
@@ -118,7 +119,7 @@ def test_adopt_describes_it(cluster, vault, tmp_path):
     with no_bytecode_written():
         by_hand.start_adopt(cluster, tmp_path / "adopted", vault).succeeds()
     groups, inputs = load(tmp_path / "adopted/hosts.yml"), load(tmp_path / "adopted/group_vars/all/cluster.yml")
-    assert [list(groups[group]["hosts"]) for group in ("control_planes", "workers")] == [["cp1"], ["w1"]]
+    assert [list(groups[group]["hosts"]) for group in ("control_planes", "workers")] == [["cp1"], ["w1", "cp1"]]
     for name in ("kubernetes_version", "endpoint_name", "endpoint_port", "endpoint_second_address", "pod_subnets", "service_subnets"):
         assert inputs[f"cluster_{name}"] == BUILT[f"cluster_{name}"]
 
