@@ -131,7 +131,8 @@ def clear_stale_mark(root: Path, membership: Membership, check_mode: bool) -> bo
 def what_lives_here(root: Path) -> list[str]:
     """Return what a reset of this node would destroy although `init` alone did not make it; nothing when no API server is ready."""
     server = read_api_server(root)
-    if server is None or why_not_ready(root, server) is not None:
+    # An API server that is only slow still has something to lose.
+    if server is None or why_not_ready(root, server, timeout=20.0) is not None:
         return []
     try:
         return _look(root, server).beyond

@@ -52,7 +52,7 @@ class Cluster:
         self.objects: list[dict[str, Any]] = [*MADE, NODE, *OWN_PODS]
         self.asked: list[str] = []
 
-    def why_not_ready(self, root: Path, server: ApiServer) -> str | None:
+    def why_not_ready(self, root: Path, server: ApiServer, timeout: float = 2.0) -> str | None:
         self.asked.append(f"readyz of {server.url}")
         return None if self.ready else "it does not answer"
 
@@ -160,8 +160,8 @@ def test_a_worker_serves_nothing(cluster: Cluster, tmp_path: Path) -> None:
     assert cluster.asked == []
 
 
-@pytest.mark.parametrize("super_admin", [True, False])
-def test_the_strongest_kubeconfig_asks_the_own_api_server(super_admin: bool, monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
+@pytest.mark.parametrize(("super_admin", "delay"), [(True, 0), (False, 0), (True, 10)])
+def test_the_strongest_kubeconfig_asks_the_own_api_server(super_admin: bool, delay: int, monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
     asked: list[Sequence[str]] = []
 
     def runner(argv: Sequence[str], stdin: str | None, seconds: float) -> Result:
@@ -169,7 +169,7 @@ def test_the_strongest_kubeconfig_asks_the_own_api_server(super_admin: bool, mon
         return Result(0, json.dumps({"kind": "List", "items": [*MADE, NODE, WORK]}), "")
 
     monkeypatch.setattr(membership, "Kubectl", lambda kubeconfig, deadline, server: Kubectl(kubeconfig, deadline, runner, server=server))
-    monkeypatch.setattr(membership, "why_not_ready", lambda root, server: None)
+    monkeypatch.setattr(membership, "why_not_ready", lambda root, server, timeout=2.0: None if timeout > delay else "timed out")
     name = "super-admin.conf" if super_admin else "admin.conf"
     assert membership.what_lives_here(marked(tmp_path, {**CONTROL_PLANE, f"etc/kubernetes/{name}": "admin.conf"}, "init")) == ["pod default/shop"]
     assert asked[0][:4] == ["kubectl", "--kubeconfig", str(tmp_path / "etc/kubernetes" / name), "--server=https://198.18.79.11:6443"]
