@@ -44,7 +44,7 @@ check: check-tools ## Run ruff, shellcheck, mypy and the unit tests (needs only 
 	mypy
 	pytest --numprocesses=logical --dist=worksteal
 
-test: history setup-upgrade ## Run what CI runs: lint, docs, unit, two Molecule scenarios and test-cluster (needs root or sudo)
+test: setup-upgrade ## Run what CI runs: lint, docs, unit, two Molecule scenarios and test-cluster (needs root or sudo)
 	@$(MAKE) --no-print-directory --jobs=2 --old-file=setup-upgrade test-cluster beside-cluster
 	@echo "test: everything passed"
 
