@@ -93,6 +93,10 @@ bench: setup ## Run the benchmarks
 compat: check-tools ## Run the unit tests with each supported version of ansible-core and Python
 	tests/run_compat
 
+.PHONY: interfaces
+interfaces: check-tools ## Test the private interfaces of Ansible with the oldest and the newest ansible-core
+	tests/run_compat --interfaces
+
 docs: tools ## Build the HTML reference of modules, plugins and roles
 	tests/build_docs
 

@@ -19,6 +19,8 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_st
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import inventory_encoding, vault
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.ansible_values import plain, resolved
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction, registered
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.guards import interfaces
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.secret_modules import always_hidden
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift import drift
@@ -101,7 +103,7 @@ def _seen(plan: Mapping[str, Any], facts: Facts, task_vars: Mapping[str, Any]) -
 def _described(facts: Facts, description: Description) -> dict[str, Any]:
     """The description has the secrets, so Ansible never shows this result."""
     plan = steps.checked_plan(facts, description, _plan)
-    return {"description": asdict(description), "plan": plan, "files": list(hand_edits.named(facts, description)), "_ansible_no_log": True}
+    return always_hidden({"description": asdict(description), "plan": plan, "files": list(hand_edits.named(facts, description))})
 
 
 class ActionModule(ControllerAction):
@@ -119,6 +121,8 @@ class ActionModule(ControllerAction):
         return {"changed": False, **result}
 
     def _check(self, dest: Any, task_vars: dict[str, Any]) -> dict[str, Any]:
+        if unusable := interfaces.problems(self._loader):
+            raise RefusedAdoption(*unusable)
         if misread := inventory_encoding.problems(task_vars.get("ansible_inventory_sources", ())):
             raise RefusedAdoption(*misread)
         if not task_vars["groups"]["all"]:

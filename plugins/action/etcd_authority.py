@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.secret_modules import SecretAction
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.secret_modules import SecretAction, always_hidden
 
 
 class ActionModule(SecretAction):
@@ -17,4 +17,4 @@ class ActionModule(SecretAction):
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         result: dict[str, Any] = super().run(tmp, task_vars)
-        return {**result, **self.secretly("etcd_authority", self._task.args, task_vars), "_ansible_no_log": True}
+        return always_hidden({**result, **self.secretly("etcd_authority", self._task.args, task_vars)})

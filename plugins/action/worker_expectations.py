@@ -14,6 +14,7 @@ from ansible.utils.vars import load_extra_vars
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.expectations import Evaluation, Worker, as_worker
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.secret_modules import always_hidden
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.task_walk import Unpredictable
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.worker_view import variables_of
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.site.scope import not_compared
@@ -37,7 +38,7 @@ class ActionModule(ControllerAction):
             except Unpredictable as task:
                 Display().vvv(f'"{task}" is evaluated for each worker: {task.__cause__ or "it would run"}')
         # The arguments contain secrets.
-        return {"changed": False, "expected": expected, "not_compared": left_out, "_ansible_no_log": True}
+        return always_hidden({"changed": False, "expected": expected, "not_compared": left_out})
 
     def _models(self, hosts: set[str], task_vars: dict[str, Any]) -> list[Worker]:
         """One of each set of members that are alike. A worker that is like no other is evaluated in its own task, in parallel."""

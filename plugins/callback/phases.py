@@ -95,10 +95,10 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # the base class is u
     def _count(self, result: Any, failed: bool = False) -> None:
         phase = self.phases[-1]
         phase.results += 1
-        phase.changed += bool(result._result.get("changed", False))
+        phase.changed += bool(result.result.get("changed", False))
         phase.failed += failed
-        if result._task._uuid not in self._seen:
-            self._seen.add(result._task._uuid)
+        if result.task._uuid not in self._seen:
+            self._seen.add(result.task._uuid)
             phase.tasks += 1
 
     def v2_runner_on_ok(self, result: Any) -> None:

@@ -49,6 +49,7 @@ from ansible.release import __version__
 from ansible.utils.display import Display
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import inventory_encoding, inventory_groups
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.guards import interfaces
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.encodings import SAVE_AS_UTF8, decoded
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import Groups
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
@@ -100,7 +101,8 @@ class LookupModule(LookupBase):  # type: ignore[misc]  # the base class is untyp
             encodings = inventory_encoding.problems(started.sources)
             # The groups of a file that was misread say nothing.
             misread = [problem for problem in encodings if problem.wrong != inventory_encoding.BECOMES_A_HOST]
-            problems = [*version_problems(__version__), *(misread or inventory_groups.problems(groups, started)), *self._unreadable(groups, started.sources)]
+            of_ansible = list(version_problems(__version__)) or interfaces.problems(self._loader)
+            problems = [*of_ansible, *(misread or inventory_groups.problems(groups, started)), *self._unreadable(groups, started.sources)]
             if problems:
                 heading = "The run cannot start; nothing on any host was changed."
                 Display().display("\n".join([heading, *(f"- {problem}" for problem in problems)]), color=constants.COLOR_ERROR)

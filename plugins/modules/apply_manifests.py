@@ -144,7 +144,7 @@ def main() -> None:
         changed=any(change.result != "unchanged" for change in changes),
         objects=[{"kind": name.kind, "namespace": name.namespace, "name": name.name, "result": result} for name, result, _before, _after in changes],
         workloads=workloads(documents),
-        **({"diff": difference(changes)} if module._diff else {}),  # pylint: disable=protected-access
+        **({"diff": difference(changes)} if getattr(module, "_diff", False) else {}),
     )
 
 

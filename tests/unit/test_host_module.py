@@ -60,6 +60,7 @@ def caches_after(directory, hosts, tasks, *options):
     return {path.stem for path in directory.glob("*.cache")}
 
 
+@pytest.mark.interfaces
 def test_a_module_gets_its_defaults_and_fills_the_cache_where_it_is_on(tmp_path):
     values = {"typed": "Yes", "off": "{{ 'no' }}", "wrong": "never"}
     hosts = {"default": {}, "verified": {READ_ONLY: True}, **{host: {"cluster_bytecode_cache": value} for host, value in values.items()}}

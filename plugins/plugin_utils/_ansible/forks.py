@@ -5,11 +5,11 @@
 
 from __future__ import annotations
 
+import contextlib
 import functools
 import gc
+import importlib
 import os
-
-from ansible.module_utils.common.json import Direction, get_module_decoder, get_module_encoder
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import read_inputs
 
@@ -20,6 +20,8 @@ def prepare() -> None:
     # Otherwise a fork's garbage collector goes through all inherited objects, and so copies the memory that it shares with the main process.
     os.register_at_fork(after_in_child=gc.freeze)
     # These load code and the tables of Kubernetes' fields on first use.
-    get_module_encoder("legacy", Direction.CONTROLLER_TO_MODULE)
-    get_module_decoder("legacy", Direction.MODULE_TO_CONTROLLER)
+    with contextlib.suppress(Exception):  # whatever Ansible has changed here, forks then load it themselves
+        codecs = importlib.import_module("ansible.module_utils.common.json")
+        codecs.get_module_encoder("legacy", codecs.Direction.CONTROLLER_TO_MODULE)
+        codecs.get_module_decoder("legacy", codecs.Direction.MODULE_TO_CONTROLLER)
     read_inputs({"": {"cluster_kubelet_config": {"maxPods": 110}}})

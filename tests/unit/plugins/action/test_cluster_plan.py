@@ -113,6 +113,7 @@ def inventory(**variables: Any) -> dict[str, Any]:
     }
 
 
+@pytest.mark.interfaces
 def test_in_check_mode(site: Site) -> None:
     """Templates are resolved as each host sees them, secrets are read and not returned, and variables of the play count for all."""
     of_another = ["{{ hostvars['cp2'].ansible_host }}"]

@@ -5,6 +5,8 @@
 
 from __future__ import annotations
 
+import pytest
+
 from ansible_collections.quorum.kubeadm.plugins.action import host_packages
 
 from .conftest import run_action
@@ -31,6 +33,7 @@ def test_apt_costs_one_module():
     assert calls == {"apt_packages": [{"packages": ["haproxy"], "state": "present", "optional": False}]}
 
 
+@pytest.mark.interfaces
 def test_dnf_runs_after_the_wait_on_a_host_that_is_asked_for_its_format():
     done, calls = install({"packages": ["haproxy"], "disable_excludes": "kubernetes"}, node_info={"node": {"system": {"packages": "rpm"}}})
     assert done["changed"] and list(calls) == ["node_info", "package_manager", "setup", "dnf"] and calls["package_manager"] == [{"wait": True}]

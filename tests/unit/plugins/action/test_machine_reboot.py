@@ -20,6 +20,7 @@ def reboot(command: list[str], seconds: int = 10, **stubs: Any) -> dict[str, Any
     return run_action(machine_reboot, {"command": command, "reboot_timeout": seconds}, **stubs)
 
 
+@pytest.mark.interfaces
 def test_the_command_is_run_before_another_boot_is_waited_for(tmp_path: Any) -> None:
     mark = tmp_path / "rebooted"
     waited = MagicMock(side_effect=lambda *_, **__: {"rebooted": mark.exists()})

@@ -127,6 +127,7 @@ def trouble(tmp_path_factory):
     return run(tmp_path_factory.mktemp("trouble"), TROUBLE, hosts=["w1", "w2", "w3", "w4", "lost1", "lost2"])
 
 
+@pytest.mark.interfaces
 def test_each_error_is_shown_once(trouble):
     status, output, _result = trouble
     assert status == 4
@@ -136,12 +137,14 @@ def test_each_error_is_shown_once(trouble):
     assert re.search(r"\nFailed after \d+:\d\d: 6 hosts, 2 changed; failed: w1, w2, w3, w4; unreachable: lost1, lost2\.\n$", output)
 
 
+@pytest.mark.interfaces
 def test_there_is_no_json_excerpt_secret_or_control_character(trouble):
     _status, output, result = trouble
     assert not re.search(r'\{"|Origin:|play\.yml|PLAY|TASK|[\x00-\x09\x0b-\x1f]', output)
     assert SECRET not in output + json.dumps(result)
 
 
+@pytest.mark.interfaces
 def test_messages_and_diffs_are_shown_once(trouble):
     _status, output, _result = trouble
     assert output.count("hello") == output.count("\n+a\\x1b[2Jb\n") == 1
@@ -153,6 +156,7 @@ def test_a_phase_without_changes_is_only_in_the_result(trouble):
     assert [phase["name"] for phase in result["phases"]] == ["Change", "Batches", "Batches", "Break"]
 
 
+@pytest.mark.interfaces
 def test_the_result_of_a_failed_run(trouble):
     _status, _output, result = trouble
     assert (result["status"], result["playbook"], result["check_mode"]) == ("failed", "play.yml", False)
