@@ -44,7 +44,7 @@ check: check-tools ## Run ruff, shellcheck, mypy and the unit tests (needs only 
 	mypy
 	pytest --numprocesses=logical --dist=worksteal
 
-test: setup-upgrade ## Run what CI runs: lint, docs, unit, two Molecule scenarios and test-cluster (needs root or sudo)
+test: setup-upgrade ## Run what CI runs: lint, docs, unit, a Molecule scenario and test-cluster (needs root or sudo)
 	@$(MAKE) --no-print-directory --jobs=2 --old-file=setup-upgrade test-cluster beside-cluster
 	@echo "test: everything passed"
 
@@ -57,7 +57,7 @@ test-cluster: setup-upgrade ## Run every playbook on a cluster of four container
 # Uses the CPU time that the cluster leaves. Its output is printed in one piece.
 beside-cluster:
 	@echo "test: the other tests run meanwhile, and log to lab/.state/test.log"
-	@{ tests/run_molecule haproxy keepalived && MAKEFLAGS= nice -n 19 make --no-print-directory --old-file=setup linters unit sanity docs interfaces; } \
+	@{ tests/run_molecule keepalived && MAKEFLAGS= nice -n 19 make --no-print-directory --old-file=setup linters unit sanity docs interfaces; } \
 	    > lab/.state/test.log 2>&1; status=$$?; cat lab/.state/test.log; exit $$status
 
 test-long: history setup ## Run the long tests, which take hours (TESTS="restore owner" selects some)

@@ -188,6 +188,46 @@ def test_reconfigure_applies_a_flag_and_a_name(cluster):
 
 
 @needs(RECONFIGURED, SMALL)
+def test_reboot_restarts_one_node(cluster):
+    before = {node: node.booted_at() for node in SMALL}
+    run_measured(cluster, "reboot", "--limit=w1", reboot_all="yes")
+    assert [node for node in SMALL if node.booted_at() != before[node]] == [W1]
+    assert_works(SMALL)
+
+
+def take_snapshot(cluster, vault, directory):
+    cluster.run("snapshot", vault, cluster_snapshot_directory=directory)
+    (archive,) = directory.glob("*.tar")
+    return archive
+
+
+@needs(RECONFIGURED, SMSMALL)
+def test_snapshot_writes_an_encrypted_archive(cluster, vault, tmp_path):
+    with tarfile.open(take_snapshot(cluster, vault, tmp_path / "snapshots")) as archive:
+        files = {member.name: archive.extractfile(member).read() for member in archive if member.isfile()}
+    assert {content[:14] for name, content in files.items() if name.startswith(("files/", "secrets"))} == {b"$ANSIBLE_VAULT"}
+    database = next(content for name, content in files.items() if name.startswith("etcd/"))
+    with pytest.raises(gzip.BadGzipFile):
+        gzip.decompress(database)
+
+
+@needs(RECONFIGURED, SMSMALL)
+def test_restore_replaces_the_running_cluster(cluster, vault, tmp_path):
+    client.kubectl("create", "secret", "generic", "before")
+    archive = take_snapshot(cluster, vault, tmp_path / "snapshots")
+    client.kubectl("delete", "secret", "before")
+    client.kubectl("create", "secret", "generic", "after")
+    ledger = W1.run("crictl", "ps", "--quiet", "--name=ledger")
+    assert ledger
+
+    cluster.run("restore", vault, restore=archive, restore_over="kubernetes")
+    assert client.names("secrets") == ["before"]
+    CP1.shell("test -s /var/lib/quorum.kubeadm/replaced/*/etcd/member/snap/db")
+    assert W1.run("crictl", "ps", "--quiet", "--name=ledger") == ledger
+    assert_works(SMSMALL)
+
+
+@needs(RECONFIGURED, SMALL)
 def test_site_joins_two_control_planes(cluster):
     machines.create(CP2, CP3)
     cluster.inventory.reset(RECONFIGURED, ALL)
@@ -218,18 +258,10 @@ def test_renew_certificates_renews_those_of_one_node(cluster):
 
 
 @needs(UPGRADED, ALL)
-def test_reboot_restarts_one_node(cluster):
-    before = {node: node.booted_at() for node in ALL}
-    run_measured(cluster, "reboot", "--limit=w1", reboot_all="yes")
-    assert [node for node in ALL if node.booted_at() != before[node]] == [W1]
-    assert_works(ALL)
-
-
-@needs(UPGRADED, ALL)
 def test_drill_moves_the_virtual_ip(cluster):
     # `make drill` has the real limits.
     budgets = {"cluster_failover_budget": 60, "drill_write_budget": 60}
-    (fault,) = checks.assert_drill_holds(cluster, drill_faults=["active_router_powered_off"], drill_repeats=1, **budgets)
+    (fault,) = checks.assert_drill_holds(cluster, drill_faults=["haproxy_killed"], drill_repeats=1, **budgets)
     assert (fault["rounds"], fault["lost_writes"]) == (1, 0)
     assert fault["moves"] >= 1
     assert_works(ALL)
@@ -243,15 +275,6 @@ def test_verify_passes(cluster):
 
 
 @needs(UPGRADED, ALL)
-def test_site_changes_only_what_differs(cluster):
-    unchanged = in_terminal(cluster, "site").says("4 hosts, none changed")
-    assert unchanged.lines("  ✓ |^Corrected") == []
-    CP3.run("systemctl", "disable", "keepalived.service")
-    in_terminal(cluster, "site").says("^Corrected:$", "^  cp3 .*enable keepalived.service$")
-    assert CP3.status("systemctl", "is-enabled", "keepalived.service") == 0
-
-
-@needs(UPGRADED, ALL)
 def test_remove_node_removes_a_control_plane(cluster):
     run_measured(cluster, "remove_node", remove="cp3")
     cluster.inventory.reset(UPGRADED, SHRUNK)
@@ -261,38 +284,13 @@ def test_remove_node_removes_a_control_plane(cluster):
     assert_works(SHRUNK)
 
 
-def take_snapshot(cluster, vault, directory):
-    cluster.run("snapshot", vault, cluster_snapshot_directory=directory)
-    (archive,) = directory.glob("*.tar")
-    return archive
-
-
 @needs(UPGRADED, SHRUNK)
-def test_snapshot_writes_an_encrypted_archive(cluster, vault, tmp_path):
-    with tarfile.open(take_snapshot(cluster, vault, tmp_path / "snapshots")) as archive:
-        files = {member.name: archive.extractfile(member).read() for member in archive if member.isfile()}
-    assert {content[:14] for name, content in files.items() if name.startswith(("files/", "secrets"))} == {b"$ANSIBLE_VAULT"}
-    database = next(content for name, content in files.items() if name.startswith("etcd/"))
-    with pytest.raises(gzip.BadGzipFile):
-        gzip.decompress(database)
-
-
-@needs(UPGRADED, SHRUNK)
-def test_restore_replaces_the_running_cluster(cluster, vault, tmp_path):
-    client.kubectl("create", "secret", "generic", "before")
-    archive = take_snapshot(cluster, vault, tmp_path / "snapshots")
-    client.kubectl("delete", "secret", "before")
-    client.kubectl("create", "secret", "generic", "after")
-    ledger = W1.run("crictl", "ps", "--quiet", "--name=ledger")
-    assert ledger
-
-    cluster.run("restore", vault, restore=archive, restore_over="kubernetes")
-    for node in (CP1, CP2):
-        assert client.kubectl_at(node, "get", "secrets", "--output=name").split() == ["secret/before"]
-        node.shell("test -s /var/lib/quorum.kubeadm/replaced/*/etcd/member/snap/db")
-    assert etcd_voters() == ["cp1", "cp2"]
-    assert W1.run("crictl", "ps", "--quiet", "--name=ledger") == ledger
-    assert_works(SHRUNK)
+def test_site_changes_only_what_differs(cluster):
+    unchanged = in_terminal(cluster, "site").says("3 hosts, none changed")
+    assert unchanged.lines("  ✓ |^Corrected") == []
+    CP2.run("systemctl", "disable", "keepalived.service")
+    in_terminal(cluster, "site").says("^Corrected:$", "^  cp2 .*enable keepalived.service$")
+    assert CP2.status("systemctl", "is-enabled", "keepalived.service") == 0
 
 
 @pytest.mark.needs(UPGRADED, SHRUNK)

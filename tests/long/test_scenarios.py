@@ -11,6 +11,7 @@ SCENARIOS = {
     "dnf": "dnf",
     "endpoints-node_local": "node_local",
     "endpoints-external": "external",
+    "haproxy": "haproxy",
     "life": "life",
     "cloud": "cloud",
     "balancer_test": "balancer_test",
