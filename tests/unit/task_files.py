@@ -27,7 +27,7 @@ FILES = [ROOT / "site.yml", *sorted(ROOT.glob("playbooks/**/*.yml")), *sorted(RO
 
 @cache
 def read(path: Path) -> list[dict[str, Any]]:
-    return yaml.safe_load(path.read_text(encoding="utf-8"))
+    return yaml.load(path.read_text(encoding="utf-8"), yaml.CSafeLoader)
 
 
 def tasks(entries: list[dict[str, Any]]) -> Iterator[dict[str, Any]]:

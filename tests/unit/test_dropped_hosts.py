@@ -11,7 +11,7 @@ from typing import Any
 import pytest
 import yaml
 
-from .ansible_programs import run_in
+from .ansible_programs import CONFIGURATION, run_in
 
 ROOT = Path(__file__).parents[2]
 PLAN = {
@@ -64,7 +64,7 @@ def test_the_run_fails_for_all(tmp_path: Path, before: dict[str, Any], playbook:
     files = {
         "play.yml": yaml.safe_dump([{"hosts": "workers", **before}, play, after]),
         "hosts.yml": yaml.safe_dump(INVENTORY),
-        "ansible.cfg": "[defaults]\ngathering = explicit\n",
+        "ansible.cfg": CONFIGURATION + "gathering = explicit\n",
         "ssh": SSH,
     }
     for file, text in files.items():

@@ -370,7 +370,12 @@ def test_a_failed_command_shows_the_end_of_its_log(tmp_path: Path) -> None:
 def test_a_long_command_shows_that_it_lives(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(progress, "HEARTBEAT_SECONDS", 0.05)
     beats: list[float] = []
-    progress.run_long(["sleep", "0.3"], tmp_path / "log", beats.append)
+
+    def alive(seconds: float) -> None:
+        beats.append(seconds)
+        (tmp_path / f"beat{len(beats)}").touch()
+
+    progress.run_long(["sh", "-c", "for _ in $(seq 1200); do [ -e beat2 ] && break; sleep 0.1; done"], tmp_path / "log", alive, cwd=tmp_path)
     assert len(beats) >= 2
 
 

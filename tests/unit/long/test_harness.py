@@ -97,6 +97,7 @@ def test_a_moment_that_does_not_come_during_the_run_fails(start):
         start("pass").wait_for("the moment", lambda: None, pause=0.01)
 
 
+@pytest.mark.needs("ps", "linux")
 def test_a_run_is_killed_with_a_worker_in_another_session(start):
     run = start("import subprocess; worker = subprocess.Popen(['sleep', '600'], start_new_session=True); print(worker.pid); worker.wait()")
     worker = int(run.wait_for("the worker", lambda: run.lines(r"^\d+$"), pause=0.01)[0])

@@ -52,7 +52,8 @@ INPUTS: dict[str, Any] = {
     "cluster_endpoint_name": "api.lab.test",
     "cluster_endpoint_address": "198.18.64.10",
     "cluster_statistics_password": "not-for-print",
-    "cluster_snapshot_directory": "/srv/snapshots",
+    # Nothing is written there, but whoever runs the tests must be allowed to.
+    "cluster_snapshot_directory": "/var/tmp/quorum-snapshots",
 }
 
 
