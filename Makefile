@@ -3,6 +3,7 @@ SHELL := /bin/bash
 export PATH := $(CURDIR)/.venv/bin:$(PATH)
 export ANSIBLE_COLLECTIONS_PATH := $(CURDIR)/collections
 export MOLECULE_GLOB := molecule/*/molecule.yml
+LESS_GC := PYTHONPATH="$(CURDIR)/tests/startup"
 
 .DEFAULT_GOAL := help
 .PHONY: help check demo vm drill audit clean test test-cluster beside-cluster setup-upgrade test-long lint linters sanity unit adoption molecule bench setup build files compat docs tables minor
@@ -42,7 +43,7 @@ history:
 check: check-tools ## Run ruff, shellcheck, mypy and the unit tests (needs only Python and make)
 	tests/run_linters
 	mypy
-	pytest --numprocesses=logical --dist=worksteal
+	$(LESS_GC) pytest --numprocesses=logical --dist=worksteal
 
 test: setup-upgrade ## Run what CI runs: lint, docs, unit, a Molecule scenario and test-cluster (needs root or sudo)
 	@$(MAKE) --no-print-directory --jobs=2 --old-file=setup-upgrade test-cluster beside-cluster
@@ -67,17 +68,17 @@ lint: linters sanity ## Run all linters, ansible-test sanity and Galaxy's import
 
 linters: tools
 	yamllint --strict .
-	ansible-lint
+	$(LESS_GC) ansible-lint
 	tests/run_linters
 	mypy
 	antsibull-changelog lint
 
 sanity: tools
 	tests/run_sanity
-	tests/import_to_galaxy
+	$(LESS_GC) tests/import_to_galaxy
 
 unit: setup ## Run the unit tests, and skip none (needs root or sudo)
-	QUORUM_NO_SKIPS=1 PATH="$$PATH:/usr/sbin:/sbin" pytest
+	$(LESS_GC) QUORUM_NO_SKIPS=1 PATH="$$PATH:/usr/sbin:/sbin" pytest
 
 adoption: setup ## Test the adoption of a control plane that was built by hand
 	pytest tests/long -k test_the_readmes_four_commands --no-replace -rs
@@ -98,7 +99,7 @@ interfaces: check-tools ## Test the private interfaces of Ansible with the oldes
 	tests/run_compat --interfaces
 
 docs: tools ## Build the HTML reference of modules, plugins and roles
-	tests/build_docs
+	$(LESS_GC) tests/build_docs
 
 build: check-tools ## Build the collection's tarball in dist/
 	python tests/build_collection.py dist
