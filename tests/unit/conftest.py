@@ -82,3 +82,11 @@ def backup_directory(tmp_path_factory: pytest.TempPathFactory, monkeypatch: pyte
     directory = tmp_path_factory.getbasetemp() / "state" / f"{hash(request.node.nodeid):x}"
     monkeypatch.setattr(backups, "DIRECTORY", directory)
     return directory
+
+
+@pytest.fixture(autouse=True)
+def files_stay_the_users(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Code for nodes gives its files to root, which only root may do."""
+    if os.getuid() != 0:
+        fchown = os.fchown
+        monkeypatch.setattr(os, "fchown", lambda descriptor, *owner: None if owner == (0, 0) else fchown(descriptor, *owner))

@@ -189,7 +189,7 @@ def scenario(name: str, *ages: str) -> Request:
     given: dict[str, Any] = {"inventory_dir": str(COPIED / "lab")}
     for argument in [*described["provisioner"]["ansible_args"], *(f"--extra-vars=@{directory}/inputs/{age}.yml" for age in ages)]:
         text = re.sub(r"\$\{MOLECULE_PROJECT_DIRECTORY\}", str(ROOT), argument.removeprefix("--extra-vars="))
-        text = re.sub(r"\$\{MOLECULE_EPHEMERAL_DIRECTORY\}", "/nowhere", text)
+        text = re.sub(r"\$\{MOLECULE_EPHEMERAL_DIRECTORY\}", "/var/tmp/nowhere", text)
         read = DataLoader().load_from_file(text[1:], trusted_as_template=True) if text.startswith("@") else dict([text.split("=", 1)])
         given.update(read)
     inputs = {key: Templar(loader=DataLoader(), variables=given).template(value) for key, value in given.items() if key.startswith(PREFIX)}

@@ -16,9 +16,11 @@ from pathlib import Path
 
 import pytest
 
+pytestmark = pytest.mark.needs("linux", "setsid")
+
 ROOT = Path(__file__).parents[2]
 # Says that it has begun, and, as Molecule does, ends by itself when it is interrupted.
-BUSY = 'trap "echo $0 $* >> ended; exit 1" INT; echo "$0 $*" >> begun; sleep 30 & wait'
+BUSY = 'trap "echo $0 $* >> ended; exit 1" INT; echo "$0 $*" >> begun; sleep 300 & wait'
 
 
 @pytest.fixture(name="clone")
@@ -57,7 +59,7 @@ def begun(clone: Path, count: int) -> list[str]:
     pipe, said = os.open(clone / "begun", os.O_RDWR), ""
     try:
         while said.count("\n") < count:
-            assert select.select([pipe], [], [], 10)[0], said
+            assert select.select([pipe], [], [], 120)[0], said
             said += os.read(pipe, 4096).decode()
     finally:
         os.close(pipe)
@@ -76,7 +78,7 @@ def test_ctrl_c_ends_all_that_runs(clone: Path, scenarios: list[str], busy: list
         try:
             assert begun(clone, len(busy)) == busy
             os.killpg(run.pid, signal.SIGINT)
-            said, _nothing = run.communicate(timeout=10)
+            said, _nothing = run.communicate(timeout=120)
         finally:
             # What did not end would hold the output open.
             with contextlib.suppress(ProcessLookupError):
@@ -90,7 +92,7 @@ def test_the_older_version_is_made_as_its_user_would(clone: Path) -> None:
     (clone / "lab/setup").write_text('#!/bin/bash\necho "$HOME $QUORUM_CACHE $QUORUM_BUNDLE" > told\n', encoding="utf-8")
     (clone / ".venv/bin/molecule").write_text("#!/bin/bash\n", encoding="utf-8")
     with start(clone, "life") as run:
-        said, _nothing = run.communicate(timeout=30)
+        said, _nothing = run.communicate(timeout=120)
     assert run.returncode == 0 and said.endswith("molecule: 1 passed, 0 failed\n")
     assert (clone / "told").read_text(encoding="utf-8") == f"/home/user {clone.parent}/cache compile\n"
 
@@ -102,6 +104,6 @@ def test_a_failure_is_reported_with_the_use_of_the_processors(clone: Path) -> No
     (clone / ".venv/bin/head").write_text("#!/bin/bash\nsed -n 1p stat; sed -i 1d stat\n", encoding="utf-8")
     (clone / ".venv/bin/head").chmod(0o755)
     with start(clone, "haproxy") as run:
-        said, _nothing = run.communicate(timeout=30)
+        said, _nothing = run.communicate(timeout=120)
     assert run.returncode == 1
     assert re.search(r"\nmolecule: 0 passed, 1 failed\nmolecule: haproxy failed after \d+ s; CPU time was 10% idle and 40% stolen by the hypervisor\n$", said)

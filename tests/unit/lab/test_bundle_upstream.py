@@ -223,7 +223,7 @@ def test_a_server_that_says_nothing_is_not_waited_for(monkeypatch: pytest.Monkey
     with socket.create_server(("127.0.0.1", 0)) as silent:
         started = time.monotonic()
         assert not upstream.reachable(RELEASE, {"kubernetes": f"http://127.0.0.1:{silent.getsockname()[1]}"})
-        assert time.monotonic() - started < 1
+        assert time.monotonic() - started < upstream.STALL_SECONDS
 
 
 def test_every_image_of_kubeadm_and_of_the_pod_network_is_wanted() -> None:

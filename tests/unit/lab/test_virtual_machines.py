@@ -22,6 +22,7 @@ from ansible_collections.quorum.kubeadm.lab.vm.guests import GUESTS
 from ansible_collections.quorum.kubeadm.lab.vm.processes import Daemon, run
 
 
+@pytest.mark.needs("linux")
 def test_a_daemon_is_ended_by_its_pid_file(tmp_path):
     Daemon(tmp_path / "sleep.pid").start("sleep", "60")
     pid = Daemon(tmp_path / "sleep.pid").pid
@@ -29,6 +30,7 @@ def test_a_daemon_is_ended_by_its_pid_file(tmp_path):
     assert os.WIFSIGNALED(os.waitpid(pid, 0)[1])
 
 
+@pytest.mark.needs("linux")
 def test_another_process_with_the_id_of_a_daemon_is_not_taken_for_it(tmp_path):
     daemon = Daemon(tmp_path / "sleep.pid")
     daemon.start("sleep", "60")

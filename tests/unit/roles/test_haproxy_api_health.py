@@ -213,6 +213,7 @@ def is_idle(*waits: float) -> bool:
 ROUNDS = [tenths / 10 for tenths in range(17)]
 
 
+@pytest.mark.needs("linux")
 def test_a_process_is_idle_once_it_is_frozen(busy: int) -> None:
     assert not is_idle(*ROUNDS)
     freeze(busy)
@@ -222,11 +223,13 @@ def test_a_process_is_idle_once_it_is_frozen(busy: int) -> None:
 
 
 @pytest.mark.usefixtures("busy")
+@pytest.mark.needs("linux")
 def test_a_busy_process_must_answer_in_the_end() -> None:
     assert (is_idle(119), is_idle(121)) == (False, True)
 
 
 @pytest.mark.usefixtures("busy")
+@pytest.mark.needs("linux")
 def test_a_pod_with_the_same_program_hides_no_failure(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(reporter, "on_host_network", lambda _directory: False)
     assert is_idle(*ROUNDS)
@@ -264,6 +267,7 @@ def test_a_check_that_may_have_timed_out_counts_when_it_goes_on_failing(check: s
     [(True, False, [410, 500, 503]), (True, True, [503, 504, 503]), (False, False, [503, 504, 200])],
     ids=["frozen", "it waits for its disk", "starved"],
 )
+@pytest.mark.needs("linux")
 def test_an_etcd_that_is_late_for_long(
     server: Server, busy: int, monkeypatch: pytest.MonkeyPatch, frozen: bool, answers_pings: bool, expected: list[int]
 ) -> None:

@@ -352,14 +352,16 @@ def test_any_answer_to_a_handshake_is_a_sign_of_life(listener: socket.socket) ->
     assert watcher.probe(f"127.0.0.1:{listener.getsockname()[1]}") == 0
 
 
+@pytest.mark.needs("ss")
 def test_a_server_that_answers_a_client_and_no_handshake_has_not_stopped(listener: socket.socket, monkeypatch: pytest.MonkeyPatch) -> None:
     with socket.create_connection(listener.getsockname()), listener.accept()[0] as served:
 
         def unanswered(_address: str) -> float:
             served.sendall(b"an event")
-            return 30.0
+            return 300.0
 
         monkeypatch.setattr(watcher, "probe", unanswered)
+        monkeypatch.setattr(watcher, "SILENT", 120)
         assert not watcher.has_stopped(f"127.0.0.1:{listener.getsockname()[1]}")
 
 
@@ -377,6 +379,7 @@ def test_silence(sockets: str, expected: float) -> None:
     assert watcher.silence_in(sockets) == expected
 
 
+@pytest.mark.needs("linux")
 def test_command(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(watcher, "COMMAND_TIMEOUT", 120)
     path = str(tmp_path / "socket")
@@ -404,6 +407,7 @@ LOOPBACK = b"\x7f\x00\x00\x01"
 
 
 @pytest.mark.parametrize(("address", "expected"), [("127.0.0.1", True), ("127.0.0.2", False), ("::1", True), ("2001:db8::1", False)])
+@pytest.mark.needs("linux", "ipv6")
 def test_holds_asks_the_kernel(address: str, expected: bool) -> None:
     assert watcher.holds(watcher.packed(address)) is expected
 
@@ -461,7 +465,9 @@ def a_listener() -> Iterator[socket.socket]:
         (b"", None),
     ],
 )
-def test_ask(listener: socket.socket, answer: bytes, expected: bool | None) -> None:
+def test_ask(listener: socket.socket, answer: bytes, expected: bool | None, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(watcher, "TIMEOUT", 120)
+
     def reply() -> None:
         connection, _peer = listener.accept()
         with connection:

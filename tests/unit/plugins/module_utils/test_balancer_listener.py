@@ -28,6 +28,8 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.balancer_
     server_context,
 )
 
+pytestmark = pytest.mark.needs("linux")
+
 PAGE = "quorum.kubeadm listener cp1 8f14\n"
 
 

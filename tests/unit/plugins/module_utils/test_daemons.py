@@ -42,6 +42,7 @@ def test_the_packages_are_added_to_the_owners_blacklist(tmp_path):
     assert [name for name in [*listed, "haproxy", "containerd-doc"] if any(re.match(pattern, name) for pattern in patterns)] == listed
 
 
+@pytest.mark.needs("linux")
 def test_a_process_whose_program_was_replaced(tmp_path):
     program = tmp_path / "haproxy"
     shutil.copy(shutil.which("cat"), program)

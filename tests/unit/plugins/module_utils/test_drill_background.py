@@ -21,6 +21,8 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_background import Background, BackgroundError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_guard import Guard, processes
 
+pytestmark = pytest.mark.needs("linux")
+
 
 @pytest.fixture
 def guard(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Background]:

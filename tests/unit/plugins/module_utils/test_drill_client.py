@@ -34,6 +34,8 @@ from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
 from cryptography.x509.oid import NameOID
 
+pytestmark = pytest.mark.needs("linux")
+
 NAME = "api.example.org"
 JOB: dict[str, Any] = {
     "address": "127.0.0.1",

@@ -72,6 +72,7 @@ def test_what_a_killed_run_has_mounted_is_in_nobodys_way(tmp_path: Path) -> None
         assert [call.split()[0] for call in node.calls] == ["mount", "unmount", "mount"]
 
 
+@pytest.mark.needs("linux")
 def test_what_a_run_that_was_cut_off_still_reads_stays_mounted(tmp_path: Path) -> None:
     """Of a large database, longer than the next run takes to come here."""
     node = Node(tmp_path)

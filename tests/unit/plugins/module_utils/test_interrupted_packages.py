@@ -78,6 +78,7 @@ def test_what_cannot_be_completed_is_said(tmp_path: Path) -> None:
         complete(1, dpkg, tmp_path)
 
 
+@pytest.mark.needs("linux")
 def test_a_package_manager_at_work_is_waited_for(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """It may be the system's own first update, which leaves nothing to complete."""
     journal = machine(tmp_path, "0003") / JOURNAL

@@ -171,6 +171,7 @@ def test_reset_of_a_machine_that_has_nothing(tmp_path: Path) -> None:
     assert [argv[:2] for argv, _stdin in recorder.calls] == [["kubeadm", "reset"]]
 
 
+@pytest.mark.needs("linux")
 def test_lock_is_held_and_given_back(tmp_path: Path) -> None:
     with kubeadm_run.exclusively(tmp_path):
         with pytest.raises(BusyError, match="still running after 0 seconds"), kubeadm_run.exclusively(tmp_path, patience=0):
@@ -179,6 +180,7 @@ def test_lock_is_held_and_given_back(tmp_path: Path) -> None:
         pass
 
 
+@pytest.mark.needs("linux")
 def test_orphaned_kubeadm_keeps_the_lock_and_is_waited_for(tmp_path: Path) -> None:
     # The module is killed, what it started goes on: the child must have inherited the lock.
     module = f"""

@@ -131,6 +131,7 @@ def serving():
     server.stop()
 
 
+@pytest.mark.needs("linux")
 def test_a_port_is_forwarded_only_while_its_component_listens(port):
     forwarding = listeners.Forwarding("127.0.0.2", LOOPBACK)
     forwarding.follow({("127.0.0.1", port)})
@@ -141,6 +142,7 @@ def test_a_port_is_forwarded_only_while_its_component_listens(port):
     socket.create_server(("127.0.0.2", port)).close()
 
 
+@pytest.mark.needs("linux")
 def test_a_client_outside_the_networks_gets_nothing(port, caplog):
     forwarding = listeners.Forwarding("127.0.0.2", OTHERS)
     forwarding.follow({("127.0.0.1", port)})

@@ -19,6 +19,8 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._node import static
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import der_certificate
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ApiServer, flag
 
+pytestmark = pytest.mark.needs("linux")
+
 FIXTURES = Path(__file__).parents[2] / "fixtures" / "node"
 # As the kernel tells it of a container of the kubelet, cgroup v1 and v2.
 IN_POD = "9:name=systemd:/kubepods/burstable/podc4493bc55a43325fe1ea36d285b2cb34/c7642005fd81\n"

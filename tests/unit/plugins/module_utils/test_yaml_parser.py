@@ -121,7 +121,7 @@ def test_any_text_is_an_error_or_has_nodes_inside_it(text):
 def test_captured_files_and_the_documents_in_them(path):
     text = path.read_text(encoding="utf-8")
     assert_as_pyyaml(text)
-    for document in {one for one in strings(yaml.safe_load(text)) if "apiVersion: " in one}:
+    for document in {one for one in strings(yaml.load(text, yaml.CSafeLoader)) if "apiVersion: " in one}:
         assert_as_pyyaml(document)
 
 

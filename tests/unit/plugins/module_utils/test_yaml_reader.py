@@ -50,9 +50,10 @@ valid_or_not = pytest.mark.parametrize("edit", [*STYLES.values(), *ERRORS.values
 def test_manifests(edit):
     container = yaml.safe_load(API_SERVER)["spec"]["containers"][0]
     flags = dict(argument[2:].split("=", 1) for argument in container["command"][1:])
-    assert {name: flag(edit(API_SERVER), name) for name in flags} == flags != {}
-    assert flag(edit(API_SERVER), "advertise") is None
-    assert image(edit(API_SERVER)) == container["image"]
+    edited = edit(API_SERVER)
+    assert {name: flag(edited, name) for name in flags} == flags != {}
+    assert flag(edited, "advertise") is None
+    assert image(edited) == container["image"]
     assert of_etcd(edit(ETCD)) == {"etcd_heartbeat": 100, "etcd_election": 500}
 
 

@@ -24,6 +24,8 @@ from ansible_collections.quorum.kubeadm.plugins.modules import balancer_probe
 
 from .authority import Authority, authority, served
 
+pytestmark = pytest.mark.needs("linux")
+
 RunModule = Callable[..., dict[str, Any]]
 BACKENDS = [{"name": "b1", "address": "198.18.74.11"}, {"name": "b2", "address": "198.18.74.12"}]
 

@@ -19,6 +19,8 @@ from ansible_collections.quorum.kubeadm.plugins.modules import bundle_images
 
 from .conftest import RunModule
 
+pytestmark = pytest.mark.needs("linux")
+
 PAUSE, PROXY = "registry.k8s.io/pause:3.10.2", "registry.k8s.io/kube-proxy:v1.37.2"
 ONE, TWO = "sha256:" + "1" * 64, "sha256:" + "2" * 64
 ARCHIVES = {"pause.tar": [[PAUSE, ONE]], "kube-proxy.tar": [[PROXY, TWO]]}

@@ -17,6 +17,8 @@ import pytest
 from ansible.module_utils.testing import patch_module_args
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_background import Background
 
+pytestmark = pytest.mark.needs("linux")
+
 PLUGINS = "ansible_collections.quorum.kubeadm.plugins"
 FIXTURES = Path(__file__).parents[2] / "fixtures" / "drill"
 

@@ -119,6 +119,7 @@ def answering(argv: Sequence[str]) -> Result:
     return Result(0, (FIXTURES / {"systemctl": "systemctl_show.txt", "ip": "ip_address.json"}[argv[0]]).read_text(), "")
 
 
+@pytest.mark.needs("linux")
 def test_the_proxy(run_module: RunModule, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(proxy_info, "run", answering)
     (tmp_path / "state").write_text("0\n")

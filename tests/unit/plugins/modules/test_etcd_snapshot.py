@@ -16,6 +16,7 @@ from ansible_collections.quorum.kubeadm.plugins.modules import etcd_snapshot
 from .conftest import RunModule
 
 
+@pytest.mark.needs("linux")
 def test_it_does_not_work_beside_that_of_a_killed_run(run_module: RunModule, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(etcd_snapshot, "ROOT", tmp_path)
     monkeypatch.setattr(etcd_snapshot, "local_endpoints", lambda _root: ["https://127.0.0.1:1"])

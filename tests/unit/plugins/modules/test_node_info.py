@@ -154,6 +154,7 @@ def test_control_plane(node: Node, monkeypatch: pytest.MonkeyPatch) -> None:
     }
 
 
+@pytest.mark.needs("linux")
 def test_a_kubeadm_that_goes_on_alone_is_waited_for(node: Node, monkeypatch: pytest.MonkeyPatch) -> None:
     """It ends a join: whoever has looked before sees half of one, and takes it back."""
     root = a_machine(node("killed join"))

@@ -107,6 +107,7 @@ def serve(path: Path, said: list[str]) -> None:
     threading.Thread(target=answer, daemon=True).start()
 
 
+@pytest.mark.needs("linux")
 def test_a_server_is_drained_by_haproxys_socket(tmp_path: Path, run_module: RunModule) -> None:
     said: list[str] = []
     serve(tmp_path / "stats", said)

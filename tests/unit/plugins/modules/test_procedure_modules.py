@@ -155,6 +155,7 @@ def test_check_mode_says_the_same_and_changes_nothing() -> None:
     assert server.work(check_mode=True, state="free") and server.work(check_mode=True, step="enters cp2") and not server.changed
 
 
+@pytest.mark.needs("linux")
 def test_the_processes_of_a_run_are_found_by_their_environment() -> None:
     program = "import sys; print(flush=True); sys.stdin.read()"
     with subprocess.Popen(

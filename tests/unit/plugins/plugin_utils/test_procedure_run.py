@@ -58,6 +58,7 @@ def test_nothing_is_known_where_the_system_does_not_tell(controller: Path, tmp_p
     assert judge("somebody", this_run(controller, 4711), controller) == "unknown" and judge("", own) == "unknown"
 
 
+@pytest.mark.needs("linux")
 def test_on_this_machine_itself() -> None:
     parent, own = this_run(), this_run(process=os.getpid())
     assert parent.process == str(os.getppid()) and judge(parent.name, own) == "alive"

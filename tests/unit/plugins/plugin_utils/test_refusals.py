@@ -388,7 +388,6 @@ WRITTEN = [
     ("cluster_fetch_kubeconfig_to: /etc", "/etc is a directory; write the name of a file, such as /etc/kubeconfig"),
     ("cluster_fetch_kubeconfig_to: /etc/hosts/kubeconfig", "/etc/hosts is not a directory"),
     ("cluster_fetch_kubeconfig_to: /proc/kubeconfig", "cannot be written on the controller"),
-    ("cluster_fetch_kubeconfig_to: /etc/hosts", "/etc/hosts is no kubeconfig, and would be replaced"),
     ("cluster_fetch_kubeconfig_to: ~nobody-of-this-name/kubeconfig", "a user that does not exist on the controller"),
     ("cluster_fetch_kubeconfig_to: kubeconfig", "is not an absolute path on the controller"),
     ("cluster_fetch_kubeconfig_to: $HOME/.kube/lab", "is not an absolute path on the controller; write one, such as ~/.kube/lab"),
@@ -651,6 +650,12 @@ def test_what_is_written_wrong_is_told_once(written: str, words: str) -> None:
     said = told(request(inputs=inputs))
     assert len(said) == 1 and words in said[0], said
     assert any(name in said[0] for name in inputs)
+
+
+def test_another_file_is_not_replaced_by_the_kubeconfig(tmp_path: Path) -> None:
+    (tmp_path / "hosts").write_text("127.0.0.1 localhost\n", encoding="utf-8")
+    (said,) = told(request(inputs={"cluster_fetch_kubeconfig_to": str(tmp_path / "hosts")}))
+    assert f"cluster_fetch_kubeconfig_to: {tmp_path}/hosts is no kubeconfig, and would be replaced" in said
 
 
 def unresolved(text: str) -> dict[str, Any]:

@@ -107,6 +107,7 @@ def test_an_archive_that_does_not_open(encrypted, tmp_path, key, cut, words):
         vault.opened_archive(loader(None), str(encrypted), key and str(tmp_path / key))
 
 
+@pytest.mark.needs("age")
 def test_an_error_of_age_is_reported(tmp_path):
     with pytest.raises(Refused, match="malformed recipient"), uploader.encrypting(tmp_path / "archive", ["age1x"]) as pipe:
         pipe.write(bytes(2**20))
@@ -145,6 +146,7 @@ def test_a_directory_that_is_not_mounted_is_refused(tmp_path):
         uploader.checked_destination({"destination": str(tmp_path), "s3": {}, "proxy": {}}, tmp_path)
 
 
+@pytest.mark.needs("rclone")
 def test_errors_of_rclone_are_one_line_without_credentials():
     with socket.socket() as closed:
         closed.bind(("127.0.0.1", 0))
