@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import importlib.util
 import math
 import socket
@@ -328,12 +329,22 @@ def test_a_server_whose_kernel_alone_accepts_has_stopped(listener: socket.socket
     ids=["starved", "frozen", "a reporter of an earlier release", "the reporter is frozen too"],
 )
 def test_the_reporter_is_asked_about_a_silent_server(listener: socket.socket, monkeypatch: pytest.MonkeyPatch, report: bytes, stopped: bool) -> None:
+    replied = threading.Event()
+
+    @contextlib.contextmanager
+    def asking(host, real=watcher.asking_reporter):
+        with real(host) as works:
+            assert replied.wait(120)
+            yield works
+
+    monkeypatch.setattr(watcher, "asking_reporter", asking)
     with socket.create_server(("127.0.0.1", 0)) as reporter:
 
         def reply() -> None:
             with reporter.accept()[0] as connection:
                 if connection.recv(100).startswith(b"GET /working "):
                     connection.sendall(report)
+                replied.set()
                 connection.recv(1)
 
         threading.Thread(target=reply, daemon=True).start()
@@ -341,7 +352,9 @@ def test_the_reporter_is_asked_about_a_silent_server(listener: socket.socket, mo
         assert watcher.has_stopped(f"127.0.0.1:{listener.getsockname()[1]}") is stopped
 
 
-def test_any_answer_to_a_handshake_is_a_sign_of_life(listener: socket.socket) -> None:
+def test_any_answer_to_a_handshake_is_a_sign_of_life(listener: socket.socket, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(watcher, "SILENT", 120)
+
     def reply() -> None:
         connection, _peer = listener.accept()
         with connection:
