@@ -84,9 +84,11 @@ def backup_directory(tmp_path_factory: pytest.TempPathFactory, monkeypatch: pyte
     return directory
 
 
-@pytest.fixture(autouse=True)
-def files_stay_the_users(monkeypatch: pytest.MonkeyPatch) -> None:
+@pytest.fixture(autouse=True, scope="session")
+def files_stay_the_users():
     """Code for nodes gives its files to root, which only root may do."""
-    if os.getuid() != 0:
-        fchown = os.fchown
-        monkeypatch.setattr(os, "fchown", lambda descriptor, *owner: None if owner == (0, 0) else fchown(descriptor, *owner))
+    fchown = os.fchown
+    with pytest.MonkeyPatch.context() as patch:
+        if os.getuid() != 0:
+            patch.setattr(os, "fchown", lambda descriptor, *owner: None if owner == (0, 0) else fchown(descriptor, *owner))
+        yield

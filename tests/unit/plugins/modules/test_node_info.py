@@ -24,7 +24,6 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command impor
 from ansible_collections.quorum.kubeadm.plugins.modules import node_info
 
 from ...machines import DEBIAN, lay_out, nothing_special
-from ...needs import need
 
 FIXTURES = Path(__file__).parents[2] / "fixtures" / "node"
 PIN = "sha256:1428bdb174c5554a24f7c98fa30f25066859370d868ce873809d0fcca3462d64"
@@ -389,9 +388,8 @@ def test_ordinary_user_is_told_to_become(run_module: Callable[..., dict[str, Any
     assert "become: true" in run_module("node_info")["msg"]
 
 
-def test_main_on_this_machine(run_module: Callable[..., dict[str, Any]], monkeypatch: pytest.MonkeyPatch) -> None:
-    need("ip")
-    monkeypatch.setattr(os, "geteuid", lambda: 0)
+@pytest.mark.needs("root", "linux", "ip")
+def test_main_on_this_machine(run_module: Callable[..., dict[str, Any]]) -> None:
     answer = run_module("node_info", check_mode=True)
     assert answer["changed"] is False
     assert set(json.loads(json.dumps(answer["node"]))) >= {"state", "listening", "ca_hash", "system"}
