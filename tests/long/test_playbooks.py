@@ -201,7 +201,7 @@ def take_snapshot(cluster, vault, directory):
     return archive
 
 
-@needs(RECONFIGURED, SMSMALL)
+@needs(RECONFIGURED, SMALL)
 def test_snapshot_writes_an_encrypted_archive(cluster, vault, tmp_path):
     with tarfile.open(take_snapshot(cluster, vault, tmp_path / "snapshots")) as archive:
         files = {member.name: archive.extractfile(member).read() for member in archive if member.isfile()}
@@ -211,7 +211,7 @@ def test_snapshot_writes_an_encrypted_archive(cluster, vault, tmp_path):
         gzip.decompress(database)
 
 
-@needs(RECONFIGURED, SMSMALL)
+@needs(RECONFIGURED, SMALL)
 def test_restore_replaces_the_running_cluster(cluster, vault, tmp_path):
     client.kubectl("create", "secret", "generic", "before")
     archive = take_snapshot(cluster, vault, tmp_path / "snapshots")
@@ -224,7 +224,7 @@ def test_restore_replaces_the_running_cluster(cluster, vault, tmp_path):
     assert client.names("secrets") == ["before"]
     CP1.shell("test -s /var/lib/quorum.kubeadm/replaced/*/etcd/member/snap/db")
     assert W1.run("crictl", "ps", "--quiet", "--name=ledger") == ledger
-    assert_works(SMSMALL)
+    assert_works(SMALL)
 
 
 @needs(RECONFIGURED, SMALL)

@@ -38,6 +38,7 @@ spec:
           readinessProbe:
             httpGet: {path: /hostname, port: 8080}
             periodSeconds: 1
+            timeoutSeconds: 5
           lifecycle:
             preStop:
               sleep: {seconds: 8}
