@@ -95,8 +95,8 @@ compat: check-tools ## Run the unit tests with each supported version of ansible
 	tests/run_compat
 
 .PHONY: interfaces
-interfaces: check-tools ## Test the private interfaces of Ansible with the oldest and the newest ansible-core
-	tests/run_compat --interfaces
+interfaces: check-tools ## Test the private interfaces of Ansible with the oldest and the newest ansible-core (needs root or sudo)
+	QUORUM_NO_SKIPS=1 tests/run_compat --interfaces
 
 docs: tools ## Build the HTML reference of modules, plugins and roles
 	$(LESS_GC) tests/build_docs

@@ -112,6 +112,7 @@ def test_the_vault_passwords_of_the_run():
     assert encrypted.startswith(b"$ANSIBLE_VAULT;1.2;AES256;ops\n") and vault.decrypt(loader, encrypted) == b"hunter2"
 
 
+@pytest.mark.needs("root")
 def test_transfers_diff_mode_templates_and_the_count_of_tasks(tmp_path, monkeypatch):
     monkeypatch.setenv("ANSIBLE_CALLBACKS_ENABLED", "quorum.kubeadm.phases")
     monkeypatch.setenv("QUORUM_PHASES_FILE", "phases.json")
