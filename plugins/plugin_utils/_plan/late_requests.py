@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import bisect
+import math
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import NamedTuple
@@ -53,32 +54,34 @@ class Evidence:
     """What one client has seen of the speed of the API servers and of its own machine."""
 
     def __init__(self, records: Sequence[Record], visits: Mapping[str, Span]) -> None:
-        self._visits = visits
         self._asleep = Periods((one[1] - one[2], one[1]) for one in records if one[0] == "l")
         # Only an answer shows that a server was slow: silence is also what a firewall or a dead host gives.
         answered = [one for one in records if one[0] == "d" and (one[3] is None or SERVER_TIMEOUT.fullmatch(one[3]))]
         slow = [(one[4], one[1] - (REMEMBERED if one[3] else 0), one[2]) for one in answered if one[3] or one[2] - one[1] > SLOW]
         self._slow = {host: Periods((start, end) for server, start, end in slow if server == host) for host in {one[4] for one in answered}}
+        # A control plane that was removed does not return to service.
+        returned = {one[4] for one in answered if one[4] in visits and one[2] > visits[one[4]][1]}
+        self._visits = {host: (began, ended if host in returned else math.inf) for host, (began, ended) in visits.items()}
 
-    def _cluster_was_slow(self, start: float, end: float) -> bool:
-        """Whether the endpoint had no API server in service that would have been in time."""
+    def _cluster_was_slow(self, start: float, end: float, seconds: float = SLOW) -> bool:
+        """Whether every API server in service was slow for more than so many seconds of this time."""
         visited = {host for host, (began, ended) in self._visits.items() if began < end and start < ended}
         in_service = [slow for host, slow in self._slow.items() if host not in visited]
         if not in_service and len(self._slow) > 1:
             # A procedure that works on all at once, as the rotation of a key does, takes none out of service.
             in_service = list(self._slow.values())
-        return bool(in_service) and all(slow.within(start, end) > SLOW for slow in in_service)
+        return bool(in_service) and all(slow.within(start, end) > seconds for slow in in_service)
 
     def excuses(self, kind: str, start: float, end: float, error: str) -> bool:
         """Whether an attempt was only late, and not through the endpoint's or the Service's fault."""
         timeout = CLIENT_TIMEOUT.fullmatch(error)
         if not timeout:
             return kind != "p" and bool(SERVER_TIMEOUT.fullmatch(error)) and self._cluster_was_slow(start - REMEMBERED, end)
-        asleep = self._asleep.within(start, end)
-        if asleep and end - start - asleep < float(timeout["seconds"]) / 2:
+        asleep, half = self._asleep.within(start, end), float(timeout["seconds"]) / 2
+        if asleep and end - start - asleep < half:
             return True
         # A pod's kernel accepts a connection under any load: those packets went nowhere.
-        return (kind, timeout["step"]) != ("p", "connect") and self._cluster_was_slow(start, end)
+        return (kind, timeout["step"]) != ("p", "connect") and self._cluster_was_slow(start, end, half)
 
 
 def judged(records: Sequence[Record], visits: Mapping[str, Span]) -> Iterator[Judged]:

@@ -36,6 +36,7 @@ def counts(*records, **more):
         pytest.param(controls(3), 1, id="late"),
         pytest.param(controls(1.9), 1, id="barely in time"),
         pytest.param(controls(0.02) + controls(2, start=10.4), 1, id="the stall began just after the first control"),
+        pytest.param(controls(0.01) + controls(0.6, start=11), 0, id="too short a stall to explain it"),
         pytest.param(controls(3, start=7.1), 0, id="slow before"),
         pytest.param(controls(0.02, NO_ETCD, start=11), 1, id="the servers' own timeout"),
         pytest.param([], 0, id="missing"),
@@ -77,6 +78,12 @@ def test_the_only_control_plane_excuses_nothing_while_it_is_visited():
     records = [["r", 10, 12, LATE, None], *controls(3, hosts=["cp1"])]
     assert counts(*records, before=BEFORE[:3]) == (1, 0, 0)
     assert counts(*records, before=BEFORE[:3], visits=[Visit(("w1",), 5, 20)]) == (0, 0, 1)
+
+
+def test_a_removed_control_plane_stays_out_of_service():
+    records, visits = [["r", 10, 12, LATE, None], *controls(4)], [Visit(("cp1",), 1, 5)]
+    assert counts(*records, *controls(0, "reset", ["cp1"]), visits=visits) == (0, 0, 1)
+    assert counts(*records, *controls(0.02, hosts=["cp1"]), visits=visits) == (1, 0, 0)
 
 
 def test_control_planes_that_are_all_visited_at_once_stay_in_service():
