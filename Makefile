@@ -10,7 +10,7 @@ LESS_GC := PYTHONPATH="$(CURDIR)/tests/startup"
 .PHONY: tools check-tools history
 
 help: ## List these commands
-	@awk -F ':.*## ' '/^[a-z-]+:.*## /{ printf "  make %-10s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
+	@awk -F ':.*## ' '/^[a-z-]+:.*## /{ printf "  make %-12s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
 demo: ## Build a highly available cluster in local containers
 	@lab/demo
@@ -45,21 +45,23 @@ check: check-tools ## Run ruff, shellcheck, mypy and the unit tests (needs only 
 	mypy
 	$(LESS_GC) pytest --numprocesses=logical --dist=worksteal
 
-test: setup-upgrade ## Run what CI runs: lint, docs, unit, a Molecule scenario and test-cluster (needs root or sudo)
+test: setup-upgrade ## Run what CI runs: lint, docs, unit, interfaces, a Molecule scenario and test-cluster (needs root or sudo)
 	@$(MAKE) --no-print-directory --jobs=2 --old-file=setup-upgrade test-cluster beside-cluster
 	@echo "test: everything passed"
 
 setup-upgrade:
 	@lab/setup --also 1.36.5
 
+# As root, because Ansible's workers restart containers, and have no terminal for sudo.
 test-cluster: setup-upgrade ## Run every playbook on a cluster of four containers (STEP=restore selects one)
-	LAB_NETWORK=test pytest tests/long/test_playbooks.py --exitfirst -k "$(STEP)"
+	lab/as_root env LAB_NETWORK=test python -B -m pytest tests/long/test_playbooks.py --exitfirst -k "$(STEP)"
 
 # Uses the CPU time that the cluster leaves. Its output is printed in one piece.
 beside-cluster:
 	@echo "test: the other tests run meanwhile, and log to lab/.state/test.log"
-	@{ tests/run_molecule keepalived && MAKEFLAGS= nice -n 19 make --no-print-directory --old-file=setup linters unit sanity docs interfaces; } \
-	    > lab/.state/test.log 2>&1; status=$$?; cat lab/.state/test.log; exit $$status
+	@status=0; { tests/run_molecule keepalived || status=1; \
+	    MAKEFLAGS= nice -n 19 make --no-print-directory --keep-going --old-file=setup linters unit sanity docs interfaces || status=1; \
+	} > lab/.state/test.log 2>&1; cat lab/.state/test.log; exit $$status
 
 test-long: history setup ## Run the long tests, which take hours (TESTS="restore owner" selects some)
 	tests/long/run $(TESTS)

@@ -20,7 +20,7 @@ from harness.lab import Lab, Needs
 from harness.rounds import VICTIMS
 from harness.runs import LIMIT, tail
 
-LOGS = STATE / "long"
+LOGS = STATE / ("long" if machines.NETWORK == machines.DEMO else "test")
 REPORTS = pytest.StashKey[list]()
 COMMIT = pytest.StashKey[str]()
 

@@ -25,7 +25,7 @@ from harness.machines import NETWORK, Machine
 CP1, CP2, CP3, W1 = ALL = machines.with_families("dual", *machines.CONTROL_PLANES, machines.W1)
 SMALL, SHRUNK = (CP1, W1), (CP1, CP2, W1)
 VIP = Machine("vip", f"{NETWORK.addresses}10")
-KUBECONFIG = STATE / "long/kubeconfig"
+KUBECONFIG = STATE / f"kubeconfig-playbooks-{NETWORK.name}"
 NEW_KEY = {"name": "second", "secret": base64.b64encode(b"not a secret either: a lab's key").decode()}
 BYTECODE = "/run/quorum.kubeadm.bytecode"
 COREDNS = ("deployment/coredns", "--namespace=kube-system")
@@ -73,7 +73,7 @@ def run_measured(cluster, playbook, *words, drained=False, **variables):
     """While clients use the API and a Service. `drained` is for a run that stops an API server."""
     run = checks.assert_no_request_lost(cluster.run(playbook, *words, measured_service_port=client.SERVED_PORT, **variables), drained=drained)
     # Requests in flight are reset when the VIP moves.
-    return run.says("^0 requests failed twice, [0-8] once", r"Of [1-9]\d+ requests to the Service, 0 failed twice")
+    return run.says(r"Counted as failed: [0-8] requests, [0-8] writes", r"Of [1-9]\d+ requests to the Service, 0 failed twice")
 
 
 def in_terminal(cluster, playbook):
