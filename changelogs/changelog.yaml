@@ -274,9 +274,9 @@ releases:
         ``helm upgrade``. ``-e discard_settings=yes`` overwrites them. ``verify``
         and ``adopt`` list them.'
       - '``upgrade`` and ``reconfigure`` keep edits of the objects of CoreDNS and
-        kube-proxy, such as a memory limit, which they used to reset silently.
-        ``adopt`` and ``verify`` name them. ``kubectl -n kube-system rollout history
-        deployment/coredns --revision=NUMBER`` shows what earlier runs have replaced.'
+        kube-proxy, such as a memory limit, which they used to reset silently. ``adopt``
+        and ``verify`` name them. ``kubectl -n kube-system rollout history deployment/coredns
+        --revision=NUMBER`` shows what earlier runs have replaced.'
       - '``upgrade`` finds a Corefile or a CoreDNS that kubeadm cannot migrate before
         it changes anything. ``cluster_ignore_preflight_errors`` accepts ``CoreDNSUnsupportedPlugins``
         and ``CoreDNSMigration``.'
@@ -419,12 +419,80 @@ releases:
         name: node_names
         namespace: null
     release_date: '2026-12-29'
+  0.15.0:
+    changes:
+      bugfixes:
+      - Check mode, ``adopt`` and ``verify`` no longer write the bytecode cache on
+        hosts.
+      - One late answer of etcd no longer fails the move of its leadership, or makes
+        a plan or ``verify`` call a member unhealthy.
+      - The clients of procedures and of the drill could not start, or did not check
+        for lost writes, if the cluster needed more than two seconds for a request.
+      - The sample inventories said that ``cluster_kubernetes_version`` can be deleted.
+        If you did, set it again, because the default may change with a release.
+      - '``make demo`` and ``make test`` use the same pod network and etcd whether
+        Kubernetes is downloaded or compiled. ``make test`` failed with a download.'
+      - '``make_bundle.py`` refuses a ``calico.yaml`` that was cut off, ends a stalled
+        pull, and reads the images of a Docker with containerd''s image store.'
+      - '``verify`` warns, and no longer fails, if HAProxy passes an API server over
+        only because its health checks are late.'
+      - kubeadm_init, kubeadm_join - before an unfinished node is reset, its API server
+        gets 20 seconds instead of 2 to show that it serves other nodes or pods.
+      - site - the comparison that skips unchanged hosts follows Ansible's precedence
+        of variables. It could skip a host on which ``set_fact`` had changed a variable
+        of a role.
+      - site, upgrade, restore - a refused input stops the plan before it downloads
+        a manifest, the index of a repository or an archive.
+      - terminal callback - a warning about the cluster, such as one about admission,
+        no longer begins with the name of a control plane.
+      minor_changes:
+      - In a clone, ``make check``, ``make build`` and ``make docs`` need only Python
+        and make, and no longer root, Docker or a bundle.
+      - Playbooks refuse to start on an ansible-core that would print secrets, or
+        that lacks a private interface which the collection needs.
+      - The lab and ``make_bundle.py`` take mirrors of files and registries from ``QUORUM_MIRRORS``.
+      - The lab says at once if its host cannot run it, and what to do instead.
+      - The links and pictures of the READMEs work in a clone. ``docs/reference/tested.md``
+        lists what is tested, and what has not run.
+      - The new input ``cluster_bytecode_cache`` turns off the cache in ``/run/quorum.kubeadm.bytecode``,
+        for all hosts or for some.
+      - The report also counts failed writes and connections that were still open
+        when their API server began to stop, and names the failed checks of ``/readyz``.
+      - The report of a rolling procedure tells a slow cluster from a failing endpoint.
+        Its clients also send control requests directly to the API servers, and a
+        request that was only late while those were slow too is shown apart, and no
+        longer counted in ``lost`` and ``lost_twice``.
+      - drill - if the virtual IP moves during a fault that must not move it, the
+        report says whether the active router was paused, or its keepalived waited
+        for a processor or was blocked, and quotes its log. The fault still fails.
+      - site - the summary lists what the run has corrected, or in check mode would
+        correct. The JSON result has it as ``corrections``.
+      - terminal callback - a phase that neither changed anything nor failed prints
+        no line.
+      release_summary: Reports tell a slow cluster from a failing endpoint, ``make
+        test`` runs every playbook, and ``make check`` needs only Python and make.
+    fragments:
+    - bytecode-cache.yml
+    - control-requests.yml
+    - drill-stalls.yml
+    - lab-download.yml
+    - make-check.yml
+    - manual.yml
+    - private-interfaces.yml
+    - slow-unfinished-node.yml
+    - summary.yml
+    - terminal.yml
+    modules:
+    - description: Record when keepalived cannot run during a drill
+      name: drill_stalls
+      namespace: ''
+    release_date: '2026-12-29'
   0.2.0:
     changes:
       breaking_changes:
       - HAProxy's backend ``patient_api_servers`` is now ``usable_api_servers``. Update
-        alerts and dashboards that use ``haproxy_server_status``. The default of
-        ``haproxy_dead_interval`` is 1000 instead of 300.
+        alerts and dashboards that use ``haproxy_server_status``. The default of ``haproxy_dead_interval``
+        is 1000 instead of 300.
       - On EL, containerd's repository is written to ``/etc/yum.repos.d/docker-ce.repo``,
         so that Docker's own file cannot override the held version. Delete ``containerd.repo``,
         which 0.1.0 wrote.
