@@ -88,6 +88,8 @@
     hostname: "{{ item.hostname | default(item.name) }}"
     image: "quorum-lab-node:{{ lookup('ansible.builtin.env', 'LAB_SUITE') | default('bookworm', true) }}"
     pull: never
+    # A killed `make test` leaves the demo paused.
+    paused: false
     env:
       LAB_FAMILIES: "{{ item.families | default('ipv4') }}"
     command_handling: correct
