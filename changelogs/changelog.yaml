@@ -424,6 +424,8 @@ releases:
       bugfixes:
       - Check mode, ``adopt`` and ``verify`` no longer write the bytecode cache on
         hosts.
+      - On a fast machine, ``upgrade`` could return a control plane to service just
+        before its new kubelet restarted the static pods.
       - One late answer of etcd no longer fails the move of its leadership, or makes
         a plan or ``verify`` call a member unhealthy.
       - The clients of procedures and of the drill could not start, or did not check

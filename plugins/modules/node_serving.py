@@ -77,19 +77,25 @@ ROOT = Path("/")
 # Whence the kubelet has it, too (machine/info.go of cAdvisor).
 BOOT = ROOT / "proc/sys/kernel/random/boot_id"
 PAUSE = 0.5
+# A kubelet of another version may give static pods new UIDs. It stops the old ones at its first housekeeping, two to four seconds after its start.
+SETTLING = 6.0
 
 
 def look(node: str, version: str, kubectl: Kubectl, ask: Ask | None) -> list[str]:
     """Say what is wrong now."""
+    asked, components = time.time(), [component for component in COMPONENTS if has(component, ROOT)]
     # Not by the conditions of their pods: after each start of the kubelet these are false for 10 to 20 seconds, until its startup probes have run again.
-    unhealthy = [reason for component in COMPONENTS if has(component, ROOT) and (reason := why_unhealthy(component, ROOT))]
+    unhealthy = [reason for component in components if (reason := why_unhealthy(component, ROOT))]
     if unhealthy:
         return unhealthy
     shown = run(["systemctl", "show", "--property=MainPID,ExecMainStartTimestamp", "kubelet.service"], extra_environment={"TZ": "UTC"})
     unit = next(iter(unit_properties(shown.stdout)), {})
     if unit.get("MainPID", "0") == "0":
         return ["its kubelet does not run"]
-    began, boot = when_started(unit, started(int(unit["MainPID"]))), BOOT.read_text(encoding="ascii").strip()
+    since = started(int(unit["MainPID"]))
+    if components and asked - since < SETTLING:
+        return ["its kubelet has only just started"]
+    began, boot = when_started(unit, since), BOOT.read_text(encoding="ascii").strip()
     said = node_problems(kubectl.objects("get", "node", node)[0], version, began, boot)
     return said + (behind(ask, list_members(ask, local_endpoints()), node, with_health) if ask else [])
 
