@@ -60,7 +60,7 @@ test-cluster: setup-upgrade ## Run every playbook on a cluster of four container
 beside-cluster:
 	@echo "test: the other tests run meanwhile, and log to lab/.state/test.log"
 	@status=0; { tests/run_molecule keepalived || status=1; \
-	    MAKEFLAGS= nice -n 19 make --no-print-directory --keep-going --old-file=setup linters unit sanity docs interfaces || status=1; \
+	    MAKEFLAGS= nice -n 19 make --no-print-directory -j2 -O --keep-going --old-file=setup sanity linters unit docs interfaces || status=1; \
 	} > lab/.state/test.log 2>&1; cat lab/.state/test.log; exit $$status
 
 test-long: history setup ## Run the long tests, which take hours (TESTS="restore owner" selects some)

@@ -73,7 +73,7 @@ class Kubeadm:
 @pytest.fixture(name="kubeadm")
 def fake_kubeadm(node: Node, monkeypatch: pytest.MonkeyPatch) -> Kubeadm:
     monkeypatch.setattr(kubeadm_init, "wait_ready", lambda *arguments, **options: None)
-    monkeypatch.setattr(membership, "why_not_ready", lambda root, server: "nobody is there")
+    monkeypatch.setattr(membership, "why_not_ready", lambda root, server, timeout=2.0: "nobody is there")
     return Kubeadm(node)
 
 

@@ -64,7 +64,7 @@ class Kubeadm:
 @pytest.fixture(name="kubeadm")
 def fake_kubeadm(node: Node, monkeypatch: pytest.MonkeyPatch) -> Kubeadm:
     monkeypatch.setattr(kubeadm_join, "wait_ready", lambda root, server, timeout: None)
-    monkeypatch.setattr(membership, "why_not_ready", lambda root, server: "nobody is there")
+    monkeypatch.setattr(membership, "why_not_ready", lambda root, server, timeout=2.0: "nobody is there")
     monkeypatch.setattr(kubeadm_join, "forget_own_member", lambda root, address, kubectl: "c310162780e4bb6b")
     return Kubeadm(node)
 
