@@ -161,6 +161,7 @@ class Client:
         self._controls = Controls(self, job.get("api_servers") or {})
         self._kept = KeptConnections(self)
         self._reading_since: list[float] = []
+        self._writing: dict[int, float] = {}
 
     def now(self) -> float:
         return round(self._epoch + time.monotonic(), 4)
@@ -293,22 +294,32 @@ class Client:
 
     async def write(self, number: int) -> None:
         """One measured write, which leaves a key of its own in an object."""
-        start, failed = self.now(), None
+        start, failed, path = self.now(), None, self._write_object
+
+        async def steps() -> None:
+            async with self.connection() as streams:
+                self._writing[number] = start
+                await self.body(streams[0], await self.ask(streams, "PATCH", path, {"data": {f"n{number}": "", "last": str(number)}}))
+
         try:
-            await asyncio.wait_for(self.once("PATCH", self._write_object, {"data": {f"n{number}": "", "last": str(number)}}), self.timeout)
+            await asyncio.wait_for(steps(), self.timeout)
         except FAILURES as error:
             failed = why(error, "write", self.timeout)
+        self._writing.pop(number, None)
         self.record("w", start, self.now(), failed, number)
 
     async def begin(self, what: str) -> None:
         """What is due."""
         if what == "write":
+            # Writes to one object conflict in etcd, and on a slow cluster would make each other late, which no control request shows.
+            if self._writing and self.job.get("api_servers"):
+                return
             self._number += 1
             await self.write(self._number)
         elif what == "service":
             await self.measure("p", self._ask_service_once)
         else:
-            self._controls.send(self._read_object, overdue=any(self.now() - start > QUICK for start in self._reading_since))
+            self._controls.send(self._read_object, overdue=any(self.now() - start > QUICK for start in (*self._reading_since, *self._writing.values())))
             # A new connection, and over it /readyz and the object.
             await self.measure("r", self._read_once)
 

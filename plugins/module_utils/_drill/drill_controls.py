@@ -47,8 +47,8 @@ class Client(Protocol):
 class Controls:
     """Control requests: with each read through the endpoint, one directly to an API server.
 
-    Handshakes are what costs, so the servers are asked in turn over connections that stay open. While a read is overdue all are asked, and the one whose
-    turn it is over a new connection. No server has more than one request at a time.
+    Handshakes are what costs, so the servers are asked in turn over connections that stay open. While a request is overdue all are asked, and the one
+    whose turn it is over a new connection. No server has more than one request at a time.
     """
 
     def __init__(self, client: Client, servers: Mapping[str, str]) -> None:

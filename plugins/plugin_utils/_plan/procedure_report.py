@@ -238,9 +238,12 @@ def doubts(client: str, records: Sequence[Record]) -> Iterator[str]:
 
 
 def failure_reasons(records: Mapping[str, Sequence[Record]], visits: Iterable[Visit] = ()) -> list[str]:
-    """A line with the most common errors of API requests; none if no request has failed."""
-    errors = Counter(" ".join(one.errors[0].split()) for one in _failures(records.values(), visits) if one.kind == "r" and one.errors)
-    return [f"Failed requests: {'; '.join(f'{count} × {error}' for error, count in errors.most_common(3))}"] if errors else []
+    """A line with the most common errors of reads, and one with those of writes, if any have failed."""
+    failures, found = [one for one in _failures(records.values(), visits) if one.errors], []
+    for kind, name in (("r", "requests"), ("w", "writes")):
+        if errors := Counter(" ".join(one.errors[0].split()) for one in failures if one.kind == kind):
+            found.append(f"Failed {name}: {'; '.join(f'{count} × {error}' for error, count in errors.most_common(3))}")
+    return found
 
 
 def lines(found: Costs) -> list[str]:

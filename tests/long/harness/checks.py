@@ -76,7 +76,7 @@ def assert_no_request_lost(run, drained=False):
 
     A request may fail once: those in flight are reset when the VIP moves. `drained`: the clients must have seen HAProxy close their connections.
     """
-    report(*run.lines(f"^ +node  |^[✓✗]  |^Failed requests|{wording.ONLY_LATE}|{wording.UNDRAINED}|{wording.FAILED_TWICE}"))
+    report(*run.lines(f"^ +node  |^[✓✗]  |^Failed (requests|writes)|{wording.ONLY_LATE}|{wording.UNDRAINED}|{wording.FAILED_TWICE}"))
     output = run.output
     sums = re.findall(rf"^(\d+) {wording.FAILED_TWICE}, (\d+) once, of (\d+); ([^;]*);", output, re.MULTILINE)
     assert sums, f"{run} has measured nothing"

@@ -535,6 +535,16 @@ def test_late_requests_count_only_if_the_servers_were_quick(tmp_path: Path, slow
     assert [total["excused"] > 0, total["writes_excused"] > 0] == [slow == "servers"] * 2
 
 
+def test_the_writes_of_a_procedure_do_not_conflict_with_each_other(certificate: tuple[Path, str], monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(drill_client, "CALM", 0)
+    monkeypatch.setattr(drill_client.Controls, "send", lambda *_, **__: None)
+    job = {"hosts": {}, "rate": 1, "write_rate": 2, "timeout": 2, "api_servers": {"cp1": "127.0.0.1"}}
+    _server, records = measure(certificate, 9, before=lambda server: setattr(server, "delay", 1.2), **job)
+    writes = of("w", records)
+    assert len(writes) > 3
+    assert all(one[2] <= following[1] for one, following in zip(writes, writes[1:]))
+
+
 @pytest.mark.parametrize("drained", [True, False])
 def test_only_a_kept_connection_shows_that_a_server_was_not_drained(tmp_path: Path, drained: bool) -> None:
     cluster = Cluster(tmp_path)

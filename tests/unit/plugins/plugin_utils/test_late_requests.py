@@ -107,6 +107,7 @@ def test_the_report_has_both_numbers():
     assert totals.startswith("0 requests failed twice, 1 once, of 4;")
     assert totals.endswith("0 failed twice, 2 once.")
     assert failure_reasons({"w1": BEFORE + records}, VISITS)[0].endswith(f": 1 \N{MULTIPLICATION SIGN} {RESET}")
+    assert failure_reasons({"w1": BEFORE + records}, VISITS)[1] == "Failed writes: 1 \N{MULTIPLICATION SIGN} write: reset"
 
 
 def test_the_report_says_what_is_not_known():
