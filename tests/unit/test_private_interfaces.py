@@ -44,7 +44,7 @@ CHANGES = {
 }
 
 
-def run(directory, playbook, tasks=READ_A_SECRET, option="-vvv", **variables):
+def run(directory, playbook, tasks=tuple(READ_A_SECRET), option="-vvv", **variables):
     (directory / "ssh").write_text(SSH)
     (directory / "ssh").chmod(0o755)
     (directory / "hosts.yml").write_text(yaml.safe_dump({"control_planes": {"hosts": {"cp1": {**HOST, **variables}}}}))

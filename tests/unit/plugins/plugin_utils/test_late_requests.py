@@ -20,7 +20,7 @@ def controls(seconds, error=None, hosts=("cp2", "cp3"), start=10):
     return [["d", start, start + seconds, error and f"control: {error}", host] for host in hosts]
 
 
-def report(*records, before=BEFORE, visits=VISITS):
+def report(*records, before=tuple(BEFORE), visits=tuple(VISITS)):
     return costs(visits, {"w1": [*before, *records, ["k", []], ["z", 99]]}, ["w1"])
 
 
