@@ -24,6 +24,7 @@ SECTIONS = {
     "pod_network": "Pod network",
     "charts": "Helm charts",
     "statistics_user": "HAProxy and keepalived",
+    "drain_job_timeout": "Applications in rolling procedures",
     "etcd_topology": "etcd and snapshots",
     "metrics_networks": "Metrics",
     "security_profile": "Security",
