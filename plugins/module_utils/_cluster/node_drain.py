@@ -20,6 +20,9 @@ EVICTED = f"{OURS}evicted"
 # Of a node: the DaemonSets, as namespace/name and separated by spaces, whose pods were ready there before the maintenance.
 DAEMON_SETS = f"{OURS}daemon-sets"
 MAINTENANCE_ANNOTATIONS = (MAINTENANCE, CORDONED_BY, EVICTED, DAEMON_SETS)
+# Of a pod that was taken out of its ReplicaSet to be replaced first, JSON: name and uid of the ReplicaSet, and the label REVISION.
+RELEASED = f"{OURS}released"
+REVISION = "pod-template-hash"
 MIRROR = "kubernetes.io/config.mirror"
 COUNTING = ("Deployment", "ReplicaSet", "StatefulSet", "ReplicationController")
 
@@ -44,9 +47,20 @@ class Pod(NamedTuple):
         return f"{self.namespace}/{self.name}"
 
 
+def released(thing: Mapping[str, Any]) -> dict[str, Any]:
+    """Return the metadata that a pod with the annotation RELEASED had before; nothing for any other."""
+    try:
+        found = json.loads(thing["metadata"]["annotations"][RELEASED])
+        owner = {"apiVersion": "apps/v1", "kind": "ReplicaSet", "name": str(found["name"]), "uid": str(found["uid"])}
+        return {"labels": {REVISION: str(found[REVISION])}, "ownerReferences": [{**owner, "controller": True, "blockOwnerDeletion": True}]}
+    except (ValueError, KeyError, TypeError):
+        return {}
+
+
 def controller(thing: Mapping[str, Any]) -> Mapping[str, Any] | None:
     """Return the owner that creates an object anew."""
-    return next((owner for owner in thing["metadata"].get("ownerReferences", []) if owner.get("controller")), None)
+    owners = [*thing["metadata"].get("ownerReferences", []), *released(thing).get("ownerReferences", [])]
+    return next((owner for owner in owners if owner.get("controller")), None)
 
 
 def controllers_of(things: Iterable[Mapping[str, Any]]) -> list[dict[str, str]]:
