@@ -1,11 +1,12 @@
 """Add Helm and add-ons to a copy of a bundle: their programs are compiled from Go modules, which also contain their charts.
 
-python -m lab.addons.make BUNDLE OUTPUT [metrics-server] [flannel] [cilium]
+python -m lab.addons.make BUNDLE OUTPUT [metrics-server] [flannel] [cilium] [cloudnative-pg] [cert-manager]
 """
 
 from __future__ import annotations
 
 import json
+import re
 import shutil
 import sys
 from collections.abc import Callable, Sequence
@@ -13,8 +14,8 @@ from pathlib import Path
 
 import yaml
 
-from ..bundle import assembly
-from ..bundle.compiled import Product, compile_product
+from ..bundle import assembly, debian
+from ..bundle.compiled import BASE_FILES, Product, compile_product
 from ..bundle.oci import File, Link, Tree, write_image
 from ..bundle.progress import BundleError, Progress, run
 from ..bundle.toolchain import find_go, needed_version
@@ -84,7 +85,47 @@ def cilium(maker: Maker) -> None:
     maker.image(f"quay.io/cilium/operator-generic:{tag}", {"usr/bin/cilium-operator-generic": File(built / "operator")}, "/usr/bin/cilium-operator-generic")
 
 
-ADDONS: dict[str, Callable[[Maker], None]] = {"metrics-server": metrics_server, "flannel": flannel, "cilium": cilium}
+def postgresql(maker: Maker) -> None:
+    """The distribution's, without JIT compilation and with the locale C only. CloudNativePG takes the tag for its version."""
+    run(debian.as_root("apt-get", "update", "--quiet"))
+    major = re.findall(r"Depends: postgresql-(\d+)", run(["env", "LC_ALL=C", "apt-cache", "depends", "postgresql"]))[0]
+    packages = ["bash", f"postgresql-{major}", f"postgresql-client-{major}", "tzdata", "zlib1g"]
+    files = of_packages(packages, maker.cache, shared=("postgresql", "zoneinfo"), without=("libllvm", "libz3"))
+    tree = {
+        **BASE_FILES,
+        **{path: entry for path, entry in files.items() if not re.search("/(bitcode/|gconv/|llvmjit)", path)},
+        "usr/local/bin": Link(f"../lib/postgresql/{major}/bin"),
+        "etc/passwd": File(b"postgres:x:26:26::/var/lib/postgresql:/bin/sh\n", 0o644),
+    }
+    maker.image(f"quorum.test/postgresql:{major}", tree, "postgres")
+
+
+def cloudnative_pg(maker: Maker) -> None:
+    """Its module has a manifest, and no chart."""
+    source = maker.module(products.CLOUDNATIVE_PG, "github.com/cloudnative-pg/cloudnative-pg")
+    version = source.name.rpartition("@v")[2]
+    shutil.copyfile(source / f"releases/cnpg-{version}.yaml", maker.output / "manifests/cloudnative-pg.yaml")
+    # The operator supports the architectures for which it finds such a file.
+    program = f"operator/manager_{maker.go.architecture}"
+    tree = {program: File(maker.compiled(products.CLOUDNATIVE_PG) / "manager"), "manager": Link(program)}
+    maker.image(f"ghcr.io/cloudnative-pg/cloudnative-pg:{version}", tree, "/manager")
+    postgresql(maker)
+
+
+def cert_manager(maker: Maker) -> None:
+    """Only its webhook. In the module, the chart has the version 0.0.0."""
+    program = File(maker.compiled(products.CERT_MANAGER) / "quorum-lab")
+    tag = maker.chart(maker.module(products.CERT_MANAGER, "github.com/cert-manager/cert-manager") / "deploy/charts/cert-manager")
+    maker.image(f"quay.io/jetstack/cert-manager-webhook:{tag}", {"webhook": program}, "/webhook")
+
+
+ADDONS: dict[str, Callable[[Maker], None]] = {
+    "metrics-server": metrics_server,
+    "flannel": flannel,
+    "cilium": cilium,
+    "cloudnative-pg": cloudnative_pg,
+    "cert-manager": cert_manager,
+}
 
 
 def make(bundle: Path, output: Path, addons: Sequence[str]) -> None:

@@ -19,3 +19,5 @@ CILIUM = Product(
     tags=("osusergo", "ipam_provider_operator"),
     variables={"github.com/cilium/cilium/pkg/version.ciliumVersion": "1.20.5"},
 )
+CLOUDNATIVE_PG = Product("cloudnative-pg", "cloudnative-pg", ("manager",), minutes=2)
+CERT_MANAGER = Product("cert-manager", "cert-manager", ("quorum-lab",), minutes=1, target=".")

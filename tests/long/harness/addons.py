@@ -24,13 +24,14 @@ CILIUM_VALUES = {
 CILIUM = {"cluster_pod_network": "cilium", "cluster_pod_network_manifests": [], "cluster_pod_network_values": CILIUM_VALUES}
 
 
-def bundle(*addons):
-    return STATE / "bundles" / "+".join([VERSION, *addons])
+def bundle(*addons, version=VERSION):
+    return STATE / "bundles" / "+".join([version, *addons])
 
 
-def make_bundle(*addons):
+def make_bundle(*addons, version=VERSION):
+    source, output = bundle(version=version), bundle(*addons, version=version)
     # As root, like the bundle, whose cache it uses.
-    command(AS_ROOT, "env", f"HOME={Path.home()}", ROOT / ".venv/bin/python", "-m", "lab.addons.make", bundle(), bundle(*addons), *addons, seconds=3600)
+    command(AS_ROOT, "env", f"HOME={Path.home()}", ROOT / ".venv/bin/python", "-m", "lab.addons.make", source, output, *addons, seconds=3600)
 
 
 def helm(*words):
