@@ -209,7 +209,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster import cluster_reading
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_reading import BUDGETS, all_nodes, cluster
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import unreachable
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.drain_facts import DrainFacts, read_drain_facts
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.drain_facts import DrainFacts, may_switch_over, read_drain_facts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.local_volumes import read_local_volumes
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError
@@ -230,9 +230,12 @@ calico_pools = cluster_reading.calico_pools
 def drain_facts(kubectl: Kubectl, obstacles_only: bool = False, drained: Sequence[str] = ()) -> DrainFacts:
     """Read what would stop the drain of a node."""
     nodes, active = all_nodes(kubectl), "status.phase!=Succeeded,status.phase!=Failed"
-    selectors = [f"spec.nodeName={name},{active}" for name in dict.fromkeys(drained)] if 0 < len(drained) <= len(nodes) * FEW else [active]
+    budgets = list(kubectl.pages(BUDGETS))
+    # A switchover depends on the pods of other nodes.
+    by_node = 0 < len(drained) <= len(nodes) * FEW and not may_switch_over(budgets)
+    selectors = [f"spec.nodeName={name},{active}" for name in dict.fromkeys(drained)] if by_node else [active]
     pods = (pod for selector in selectors for pod in kubectl.pages("/api/v1/pods", selector, PODS_PAGE))
-    return read_drain_facts(nodes, pods, kubectl.pages(BUDGETS), obstacles_only)
+    return read_drain_facts(nodes, pods, budgets, obstacles_only, kubectl.pages("/api/v1/persistentvolumes") if budgets else ())
 
 
 def main() -> None:

@@ -8,17 +8,19 @@ from __future__ import annotations
 import json
 import re
 import threading
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from fractions import Fraction
 from pathlib import Path
 from typing import Callable, NamedTuple, Optional
+from urllib.parse import urlencode
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import FAILURES, Answer, connection_to, send
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import administrators_context
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import read_control_plane
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import PAGE_ANSWER, RESTART, KubernetesObject
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import PAGE, PAGE_ANSWER, RESTART, KubernetesObject
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.quantities import quantity
 
 Transport = Callable[[str, str, Optional[str], Mapping[str, str]], Answer]
 """Sends method, path, body and headers."""
@@ -26,14 +28,11 @@ Transport = Callable[[str, str, Optional[str], Mapping[str, str]], Answer]
 METHODS = {"CREATE": "POST", "UPDATE": "PATCH", "DELETE": "DELETE"}
 KUBELET = "system:node:"
 METADATA_ONLY = {"Accept": "application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1"}
+METADATA_LIST = {"Accept": "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1"}
 PAUSE = 1.0
 # An API server that is busy or starting, or whose etcd elects a leader.
 _PASSING = re.compile(r"Too many requests, please|etcdserver: |not yet ready to handle|storage is \(re\)initializing|apiserver is shutting down")
 _QUOTA = re.compile(r"exceeded quota: \S+, requested: (\S+), used: (\S+), limited: (\S+)$")
-_UNITS = {
-    **{unit: Fraction(1000) ** power for power, unit in enumerate(("n", "u", "m", "", *"kMGTPE"), -3)},
-    **{f"{unit}i": Fraction(1024) ** power for power, unit in enumerate("KMGTPE", 1)},
-}
 
 
 class Request(NamedTuple):
@@ -72,7 +71,7 @@ def path_of(api_version: str, resource: str, namespace: str = "", name: str = ""
 
 
 def _quantities(text: str) -> list[Fraction]:
-    return [Fraction(number) * _UNITS[unit] for number, unit in re.findall(r"=([\d.]+(?:e-?\d+)?)([a-zA-Z]*)", text)]
+    return [quantity(amount) for amount in re.findall(r"=([\d.]+(?:e-?\d+)?[a-zA-Z]*)", text)]
 
 
 def _fits_without_the_old_one(message: str) -> bool:
@@ -113,7 +112,10 @@ class Api:
 
     def get(self, path: str, metadata_only: bool = False) -> KubernetesObject | None:
         """Return an object or a list; None if there is none."""
-        answer = self._transport("GET", path, None, METADATA_ONLY if metadata_only else {})
+        return self._read(path, METADATA_ONLY if metadata_only else {})
+
+    def _read(self, path: str, headers: Mapping[str, str]) -> KubernetesObject | None:
+        answer = self._transport("GET", path, None, headers)
         if answer.status not in (200, 404):
             raise Refused(f"{path} cannot be read: {_status(answer)['message']}")
         found: KubernetesObject | None = json.loads(answer.text) if answer.status == 200 else None
@@ -122,6 +124,14 @@ class Api:
     def items(self, path: str) -> list[KubernetesObject]:
         """Return the objects of a list that is short."""
         return (self.get(path) or {}).get("items") or []
+
+    def pages(self, path: str, field_selector: str = "", metadata_only: bool = False) -> Iterator[KubernetesObject]:
+        """Yield the objects of a list of any size, with one page in memory. They have no `kind`."""
+        query = {"limit": str(PAGE), **({"fieldSelector": field_selector} if field_selector else {})}
+        while query.get("continue") != "":
+            page = self._read(f"{path}?{urlencode(query)}", METADATA_LIST if metadata_only else {}) or {}
+            yield from page.get("items") or []
+            query["continue"] = page.get("metadata", {}).get("continue") or ""
 
     def dry_run(self, request: Request) -> Objection | None:
         """Return what speaks against a request."""

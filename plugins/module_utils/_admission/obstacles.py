@@ -16,9 +16,9 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._admission.kubeadm_
 from ansible_collections.quorum.kubeadm.plugins.module_utils._admission.webhook_loss import ServedWebhooks
 from ansible_collections.quorum.kubeadm.plugins.module_utils._admission.webhooks import Webhook
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import CONTROL_PLANE_LABEL, LEASE
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.drain_facts import can_move
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.node_drain import identity, is_ready, leaves
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import KubernetesObject
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.placement import Placement
 
 SIDE_BY_SIDE = 8
 # The search ends after so many failed calls of webhooks: each may have cost a timeout.
@@ -86,7 +86,8 @@ def _of_webhooks(
     """Pods of webhooks that can move are evicted one at a time (see drain_guard.py); the others are gone for the whole visit."""
     name, serving = node["metadata"]["name"], served.pods
     own = {str(identity(pod)): pod for pod in evicted if str(identity(pod)) in serving}
-    stranded = {key for key, pod in own.items() if not can_move(pod, nodes)}
+    placement = Placement(nodes)
+    stranded = {key for key, pod in own.items() if not any(placement.destinations(placement.needs(pod)))}
     for key in own:
         stuck = served.deadlocked({key, *stranded})
         needed = "its own new pods" if len({one["service"] for one in stuck}) == 1 else "the new pods of another webhook that has to admit its own"

@@ -5,19 +5,19 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
 from itertools import islice
-from typing import Any, TypedDict
+from typing import Any, NamedTuple, TypedDict
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import MAINTENANCE, strict_budgets
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import strict_budgets
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.node_drain import controller, is_ready, leaves, lost_for_ever
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import KubernetesObject
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.node_drain import CORDONED_BY, controller, is_ready, leaves, lost_for_ever
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.label_selectors import selects
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster import placement as scheduling
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.placement import Needs, Placement, is_instance_manager, occupies
 
-HOSTNAME = "kubernetes.io/hostname"
-CORDON = "node.kubernetes.io/unschedulable"
-# The taints by which the control plane keeps pods from a node that is down.
-DOWN = ("node.kubernetes.io/not-ready", "node.kubernetes.io/unreachable")
+# Kept for importers.
+CORDON, DOWN = scheduling.CORDON, scheduling.DOWN
 # A list of all would grow with the pods times the nodes.
 ENOUGH_DESTINATIONS = 20
 
@@ -34,9 +34,13 @@ class ProtectedPods(TypedDict):
     destinations: list[str]
     """The nodes that the scheduler could choose for their replacements while this node is cordoned; at most ENOUGH_DESTINATIONS."""
     pinned: bool
-    """Whether their nodeSelector names this node."""
+    """Whether their selector, node affinity or volumes allow no other node."""
     operated: bool
     """Whether the budget has a controller, which may change it during the drain."""
+    released: bool
+    """Whether their operator is expected to lift a budget that allows no eviction, once the node is cordoned."""
+    reason: str
+    """Why there is no destination, in the scheduler's words."""
 
 
 class DrainFacts(TypedDict):
@@ -47,84 +51,74 @@ class DrainFacts(TypedDict):
     protected: list[ProtectedPods]
 
 
-def _tolerates(tolerations: Iterable[Mapping[str, Any]], taint: Mapping[str, Any]) -> bool:
-    """ToleratesTaint in k8s.io/api/core/v1/toleration.go; an operator other than Equal counts as a match."""
-    return any(
-        one.get("effect", "") in ("", taint["effect"])
-        and one.get("key", "") in ("", taint["key"])
-        and (one.get("operator", "Equal") != "Equal" or one.get("value", "") == taint.get("value", ""))
-        for one in tolerations
+class _Pod(NamedTuple):
+    needs: Needs
+    ready: bool
+    owner: Mapping[str, Any]
+
+
+def may_switch_over(budgets: Iterable[KubernetesObject]) -> set[str]:
+    """Return the uids of the controllers with just one budget that allows no eviction. A second one means that the replicas are not well."""
+    owners = Counter((controller(budget) or {}).get("uid") for budget in budgets if strict_budgets([budget]))
+    return {uid for uid, count in owners.items() if uid and count == 1}
+
+
+def _switches_over(budget: KubernetesObject, pods: Sequence[_Pod], ready_on: Mapping[str, set[str]]) -> bool:
+    """CloudNativePG's budget covers only the primary, and that role goes to an instance on another node."""
+    uid = (controller(budget) or {}).get("uid", "")
+    return len(pods) == 1 and pods[0].ready and pods[0].owner.get("uid") == uid and len(ready_on.get(uid, ())) > 1
+
+
+def _protected(budget: KubernetesObject, there: Sequence[_Pod], spare: int, placement: Placement, switches_over: bool) -> ProtectedPods:
+    needs, operated = [pod.needs for pod in there], controller(budget) is not None
+    if operated or not spare:
+        # Such a budget waits for an operator rather than for replacements. It is hopeless only if the application may use no other node.
+        needs = [one._replace(with_volumes=one.selected, requests={}, ports=[], anti_affinity=[]) for one in needs]
+    destinations = dict.fromkeys(name for one in needs for name in islice(placement.destinations(one), ENOUGH_DESTINATIONS))
+    return ProtectedPods(
+        budget=f"{budget['metadata']['namespace']}/{budget['metadata']['name']}",
+        node=needs[0].node,
+        ready=sum(pod.ready for pod in there),
+        spare=spare,
+        destinations=list(destinations)[:ENOUGH_DESTINATIONS],
+        pinned=all(placement.is_bound(pod.needs) for pod in there),
+        operated=operated,
+        released=switches_over or all(pod.ready and is_instance_manager(pod.owner) for pod in there),
+        reason="" if destinations else placement.explain(needs[0]),
     )
 
 
-def _accepts(node: KubernetesObject, pod: KubernetesObject) -> bool:
-    """Tell whether taints and nodeSelector let a pod's replacement onto a node. Affinity and resources are left to the scheduler."""
-    metadata, spec = node["metadata"], node.get("spec", {})
-    annotations = metadata.get("annotations", {})
-    # A node that an interrupted run has left out of service is put back first.
-    passing = (CORDON, *(DOWN if MAINTENANCE in annotations else ()))
-    taints = [taint for taint in spec.get("taints", []) if taint["effect"] != "PreferNoSchedule" and taint["key"] not in passing]
-    if metadata["name"] == pod["spec"]["nodeName"] or (spec.get("unschedulable") and CORDONED_BY not in annotations):
-        taints.append({"key": CORDON, "effect": "NoSchedule"})
-    selected = selects({"matchLabels": pod["spec"].get("nodeSelector", {})}, metadata.get("labels", {}))
-    return selected and all(_tolerates(pod["spec"].get("tolerations", []), taint) for taint in taints)
-
-
-def _destinations(nodes: Iterable[KubernetesObject], pods: Sequence[KubernetesObject]) -> list[str]:
-    return list(islice((node["metadata"]["name"] for node in nodes if any(_accepts(node, pod) for pod in pods)), ENOUGH_DESTINATIONS))
-
-
-def can_move(pod: KubernetesObject, nodes: Iterable[KubernetesObject]) -> bool:
-    """Tell whether any node accepts a pod's replacement while its own node is cordoned."""
-    return any(_accepts(node, pod) for node in nodes)
-
-
-def _candidates(selector: Mapping[str, Any] | None, by_label: Mapping[object, list[KubernetesObject]]) -> list[KubernetesObject]:
-    """Return the pods that have the selector's rarest label: comparing each budget with each pod of its namespace takes too long."""
-    return min((by_label.get(label, []) for label in (None, *(selector or {}).get("matchLabels", {}).items())), key=len)
-
-
-def _essentials(pod: KubernetesObject) -> KubernetesObject:
-    """Return what is read of a pod afterwards: whole pods of a large cluster take gigabytes."""
-    spec = {name: pod["spec"][name] for name in ("nodeName", "nodeSelector", "tolerations") if name in pod["spec"]}
-    ready = [one for one in pod.get("status", {}).get("conditions", []) if one["type"] == "Ready"]
-    return {"metadata": {"labels": pod["metadata"].get("labels", {})}, "spec": spec, "status": {"conditions": ready}}
-
-
 def read_drain_facts(
-    nodes: Sequence[KubernetesObject], pods: Iterable[KubernetesObject], budgets: Iterable[KubernetesObject], obstacles_only: bool = False
+    nodes: Sequence[KubernetesObject],
+    pods: Iterable[KubernetesObject],
+    budgets: Iterable[KubernetesObject],
+    obstacles_only: bool = False,
+    volumes: Iterable[KubernetesObject] = (),
 ) -> DrainFacts:
     """Read the Nodes, and the Pods and PodDisruptionBudgets of all namespaces. `obstacles_only` leaves out the pods that their budget lets go."""
+    placement, budgets = Placement(nodes, volumes), list(budgets)
     unmanaged: dict[str, list[str]] = {}
-    # By namespace and label; all pods of a namespace are under None.
-    index: dict[str, dict[object, list[KubernetesObject]]] = {}
-    for pod in pods:
-        if leaves(pod) and pod["spec"].get("nodeName") and not pod["metadata"].get("deletionTimestamp"):
-            kept, by_label = _essentials(pod), index.setdefault(pod["metadata"]["namespace"], {})
-            for label in (None, *kept["metadata"]["labels"].items()):
-                by_label.setdefault(label, []).append(kept)
+    evicted: dict[str, _Pod] = {}
+    ready_on: dict[str, set[str]] = {uid: set() for uid in may_switch_over(budgets)}
+    for pod in filter(occupies, pods):
+        kept = _Pod(placement.add(pod), is_ready(pod), controller(pod) or {})
+        if leaves(pod):
+            evicted[kept.needs.name] = kept
+            if kept.ready and kept.owner.get("uid") in ready_on:
+                ready_on[kept.owner["uid"]].add(kept.needs.node)
             for name in lost_for_ever([pod]):
-                unmanaged.setdefault(pod["spec"]["nodeName"], []).append(name)
+                unmanaged.setdefault(kept.needs.node, []).append(name)
     protected = []
     for budget in budgets:
-        metadata, status = budget["metadata"], budget.get("status", {})
-        by_node: dict[str, list[KubernetesObject]] = {}
-        for pod in _candidates(budget["spec"].get("selector"), index.get(metadata["namespace"], {})):
-            if selects(budget["spec"].get("selector"), pod["metadata"].get("labels", {})):
-                by_node.setdefault(pod["spec"]["nodeName"], []).append(pod)
+        covered = [evicted[one.name] for one in placement.pods(budget["metadata"]["namespace"], budget["spec"].get("selector")) if one.name in evicted]
+        by_node: dict[str, list[_Pod]] = {}
+        for kept in covered:
+            by_node.setdefault(kept.needs.node, []).append(kept)
+        status = budget.get("status", {})
         spare = max(0, status.get("expectedPods", 0) - status.get("desiredHealthy", 0))
-        is_strict = bool(strict_budgets([budget]))
         protected += [
-            ProtectedPods(
-                budget=f"{metadata['namespace']}/{metadata['name']}",
-                node=name,
-                ready=sum(map(is_ready, there)),
-                spare=spare,
-                destinations=_destinations(nodes, there),
-                pinned=all(HOSTNAME in pod["spec"].get("nodeSelector", {}) for pod in there),
-                operated=controller(budget) is not None,
-            )
-            for name, there in by_node.items()
-            if not obstacles_only or is_strict or sum(map(is_ready, there)) > spare
+            _protected(budget, there, spare, placement, _switches_over(budget, covered, ready_on))
+            for there in by_node.values()
+            if not obstacles_only or strict_budgets([budget]) or sum(one.ready for one in there) > spare
         ]
     return DrainFacts(unmanaged=unmanaged, protected=protected)

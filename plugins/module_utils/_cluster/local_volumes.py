@@ -28,15 +28,15 @@ class LocalVolume(TypedDict):
     nodes: list[str]
 
 
-class _Nodes:
+class NodeIndex:
     """Evaluates node selectors by an index: there may be thousands of both nodes and volumes."""
 
-    def __init__(self, nodes: Sequence[Node]) -> None:
-        self.names = {node["name"] for node in nodes}
+    def __init__(self, labels: Mapping[str, Mapping[str, str]]) -> None:
+        self.names = set(labels)
         self._labelled: dict[str, dict[str, set[str]]] = defaultdict(lambda: defaultdict(set))
-        for node in nodes:
-            for key, value in {**node["labels"], NAME_FIELD: node["name"]}.items():
-                self._labelled[key][value].add(node["name"])
+        for name, own in labels.items():
+            for key, value in {**own, NAME_FIELD: name}.items():
+                self._labelled[key][value].add(name)
 
     def matching(self, requirement: Mapping[str, Any]) -> set[str]:
         by_value, operator, values = self._labelled[requirement["key"]], requirement["operator"], requirement.get("values")
@@ -47,7 +47,7 @@ class _Nodes:
         return self.names - found if operator in ("NotIn", "DoesNotExist") else found
 
 
-def _by_affinity(spec: Mapping[str, Any], nodes: _Nodes) -> Iterator[str]:
+def _by_affinity(spec: Mapping[str, Any], nodes: NodeIndex) -> Iterator[str]:
     for term in spec.get("nodeAffinity", {}).get("required", {}).get("nodeSelectorTerms", []):
         requirements = [*term.get("matchExpressions", []), *term.get("matchFields", [])]
         names_node = any(NODE_KEY.search(one["key"]) or not nodes.names.isdisjoint(one.get("values", [])) for one in requirements)
@@ -71,7 +71,7 @@ def _is_ephemeral(claim: KubernetesObject) -> bool:
 
 def read_local_volumes(kubectl: Kubectl, nodes: Sequence[Node]) -> list[LocalVolume]:
     """Leaves out volumes that were never claimed, that are being reclaimed, or that end with their pod."""
-    index, found = _Nodes(nodes), []
+    index, found = NodeIndex({node["name"]: node["labels"] for node in nodes}), []
     mounted: dict[str, dict[str, set[str]]] = {}
     for volume in kubectl.pages("/api/v1/persistentvolumes"):
         spec, released = volume["spec"], volume.get("status", {}).get("phase") in ("Released", "Failed")

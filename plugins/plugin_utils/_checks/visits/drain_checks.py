@@ -48,7 +48,7 @@ def _without_destination(situation: Situation, drained: Sequence[Host]) -> Itera
     hosts = {host.name: host for host in drained}
     for pods in facts["protected"]:
         # An operator changes such a budget when the node is cordoned.
-        if situation.said(DESPITE_BUDGETS) and not pods["spare"]:
+        if (situation.said(DESPITE_BUDGETS) and not pods["spare"]) or pods.get("released"):
             continue
         has_nowhere = usable.isdisjoint(pods["destinations"]) and len(pods["destinations"]) < ENOUGH_DESTINATIONS
         if pods["node"] in hosts and pods["ready"] > pods["spare"] and has_nowhere:
@@ -67,21 +67,22 @@ def _allowance(pods: ProtectedPods) -> str:
 def check_destinations(situation: Situation, drained: Sequence[Host]) -> Iterator[Problem]:
     """Pods that their budget keeps for good. Pinned ones often hold data, which only the budget protects, so the advice does not bypass it."""
     movable = f"add or uncordon a node, or relax the budget; or add -e {SKIP_DRAIN}=yes, which drains no node and interrupts the pods where they are"
-    pinned = "their nodeSelector names this node, so move or retire them by the application's own means, or relax the budget"
+    pinned = "their nodeSelector, affinity or volumes bind them to this node, so move or retire them by the application's own means, or relax the budget"
     for host, pods in _without_destination(situation, drained):
         if not _may_be_released(situation, host, pods):
             wrong = f"cannot be drained: {_allowance(pods)}, and no other node can run their replacements"
+            wrong += f" ({pods['reason']})" if pods.get("reason") else ""
             yield Problem(host.host, wrong, pinned if pods.get("pinned") else movable)
 
 
 def strict_budgets(situation: Situation, drained: Sequence[Host]) -> list[Budget]:
-    """The budgets that allow no eviction now, and have a pod on a node that is drained; not those whose pods are all on a node that is left behind."""
+    """The budgets that allow no eviction now, and have a pod on a node that is drained; not those that an operator lifts at the cordon."""
     facts, living = _facts(situation), situation.request.cluster
     names = {host.name for host in drained if host.in_run and not situation.said(SKIP_DRAIN)}
     strict = living["strict_budgets"] if living and names else []
     if facts is None:
         return strict
-    concerned = {pods["budget"] for pods in facts["protected"] if pods["node"] in names}
+    concerned = {pods["budget"] for pods in facts["protected"] if pods["node"] in names and not pods.get("released")}
     return [budget for budget in strict if f"{budget['namespace']}/{budget['name']}" in concerned]
 
 
