@@ -52,6 +52,7 @@
         objects: "{{ written_objects | default([]) }}"
       delegate_to: "{{ plan.primary }}"
       run_once: true
+      register: admitted
 
     - name: Lock out other procedures
       run_once: true

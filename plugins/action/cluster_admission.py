@@ -1,7 +1,7 @@
 # Copyright: Quorum contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Controller side of cluster_admission: refuses a run whose requests the API server would refuse."""
+"""Controller side of cluster_admission: refuses a run whose requests the API server would refuse, and says what it will interrupt."""
 
 from __future__ import annotations
 
@@ -13,6 +13,7 @@ from ansible.utils.display import Display
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.node_drain import CORDONED_BY
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.ansible_values import plain
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.host_action import HostAction
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.visits import interruptions
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import IGNORE_ADMISSION
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan import admission
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import RefusedPlan
@@ -44,4 +45,14 @@ class ActionModule(HostAction):
         if problems:
             Display().display(f"{RefusedPlan(problems, procedure)}\n{admission.WAY_OUT}", color=constants.COLOR_ERROR)
             return {**result, "failed": True, "msg": f"{len(problems)} problem{'s' if len(problems) > 1 else ''}; see the messages above"}
-        return {**result, "obstacles": told["obstacles"], "warnings": warnings}
+        result.update(obstacles=told["obstacles"], warnings=warnings)
+        visits = interruptions.questions(plan, procedure, given["hosts"])
+        if visits is None:
+            return result
+        told = self._execute_module(module_name="quorum.kubeadm.workload_info", module_args=plain(visits), task_vars=task_vars)
+        if told.get("failed"):
+            return {**result, **told}
+        found = told["interruptions"]
+        for line in interruptions.lines(found, plan):
+            Display().display(line)
+        return {**result, "interruptions": found, "down": sorted({one["workload"] for one in found if one["down"]})}

@@ -14,6 +14,7 @@ author: Quorum contributors (@quorum)
 description:
   - Runs M(quorum.kubeadm.admission_info) on a control plane for the plan that is registered as C(planned), and fails with one message about all obstacles.
   - It only warns with C(ignore_admission), and if the run has to uncordon a node that an earlier run has left cordoned.
+  - If the run stops pods, it then prints what M(quorum.kubeadm.workload_info) says will be interrupted.
 extends_documentation_fragment:
   - quorum.kubeadm.attributes.reads
   - quorum.kubeadm.internal
@@ -49,4 +50,16 @@ obstacles:
   returned: when dry runs were made
   type: list
   elements: dict
+interruptions:
+  description: As RV(quorum.kubeadm.workload_info#module:interruptions), with those that are not printed.
+  returned: when the run stops pods
+  type: list
+  elements: dict
+  version_added: 0.16.0
+down:
+  description: The workloads that will be left without a ready pod.
+  returned: when the run stops pods
+  type: list
+  elements: str
+  version_added: 0.16.0
 """

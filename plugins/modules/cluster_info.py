@@ -180,8 +180,8 @@ cluster:
       description:
         - C(unmanaged) has the pods without a controller, by node.
         - C(protected) has an entry for each C(budget) and C(node) with pods of it - how many of them are C(ready), how many the budget can C(spare), and
-          the C(destinations), up to 20 nodes whose taints and labels admit their replacements. The pods are C(pinned) if their nodeSelector names the node,
-          and the budget is C(operated) if it has a controller.
+          the C(destinations), up to 20 nodes that accept their replacements, or the C(reason) why there is none. The pods are C(pinned) if their selector,
+          affinity or volumes allow no other node. The budget is C(operated) if it has a controller, and C(released) if an operator lifts it at the cordon.
       returned: with O(drain_facts)
       type: dict
       sample: {unmanaged: {w1: [shop/debug]}, protected: [{budget: shop/web, node: w1, ready: 2, spare: 1, destinations: [w2], pinned: false, operated: false}]}

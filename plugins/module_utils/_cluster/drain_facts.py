@@ -16,6 +16,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl impor
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster import placement as scheduling
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.placement import Needs, Placement, is_instance_manager, occupies
 
+HOSTNAME = "kubernetes.io/hostname"
 # Kept for importers.
 CORDON, DOWN = scheduling.CORDON, scheduling.DOWN
 # A list of all would grow with the pods times the nodes.
@@ -34,7 +35,7 @@ class ProtectedPods(TypedDict):
     destinations: list[str]
     """The nodes that the scheduler could choose for their replacements while this node is cordoned; at most ENOUGH_DESTINATIONS."""
     pinned: bool
-    """Whether their selector, node affinity or volumes allow no other node."""
+    """Whether their nodeSelector names this node, or their node affinity or volumes allow no other."""
     operated: bool
     """Whether the budget has a controller, which may change it during the drain."""
     released: bool
@@ -55,6 +56,13 @@ class _Pod(NamedTuple):
     needs: Needs
     ready: bool
     owner: Mapping[str, Any]
+    pinned: bool
+
+
+def _is_pinned(spec: Mapping[str, Any], needs: Needs, placement: Placement) -> bool:
+    """Another nodeSelector that only one node happens to match is no sign that the pod has data there."""
+    judged = needs if "nodeAffinity" in spec.get("affinity", {}) else needs._replace(selected=needs.with_volumes)
+    return HOSTNAME in spec.get("nodeSelector", {}) or placement.is_bound(judged)
 
 
 def may_switch_over(budgets: Iterable[KubernetesObject]) -> set[str]:
@@ -81,7 +89,7 @@ def _protected(budget: KubernetesObject, there: Sequence[_Pod], spare: int, plac
         ready=sum(pod.ready for pod in there),
         spare=spare,
         destinations=list(destinations)[:ENOUGH_DESTINATIONS],
-        pinned=all(placement.is_bound(pod.needs) for pod in there),
+        pinned=all(pod.pinned for pod in there),
         operated=operated,
         released=switches_over or all(pod.ready and is_instance_manager(pod.owner) for pod in there),
         reason="" if destinations else placement.explain(needs[0]),
@@ -101,7 +109,8 @@ def read_drain_facts(
     evicted: dict[str, _Pod] = {}
     ready_on: dict[str, set[str]] = {uid: set() for uid in may_switch_over(budgets)}
     for pod in filter(occupies, pods):
-        kept = _Pod(placement.add(pod), is_ready(pod), controller(pod) or {})
+        needs = placement.add(pod)
+        kept = _Pod(needs, is_ready(pod), controller(pod) or {}, _is_pinned(pod["spec"], needs, placement))
         if leaves(pod):
             evicted[kept.needs.name] = kept
             if kept.ready and kept.owner.get("uid") in ready_on:

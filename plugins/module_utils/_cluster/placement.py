@@ -306,9 +306,10 @@ class Placement:
         own = self._bit.get(needs.node, 0)
         return self._members(self.places(needs) & ~own | (own & needs.tolerated & needs.selected if needs.tolerates_cordon else 0))
 
-    def is_bound(self, needs: Needs) -> bool:
-        """Tell whether a pod's own selector, node affinity or volumes allow no other node."""
-        return len(self._names) > 1 and not needs.selected & needs.with_volumes & ~self._bit.get(needs.node, 0)
+    def is_bound(self, needs: Needs, without: int = 0) -> bool:
+        """Tell whether a pod's own selector, node affinity or volumes allow no node other than its own and those `without`."""
+        allowed = needs.selected & needs.with_volumes
+        return allowed != self._all and not allowed & ~(without | self._bit.get(needs.node, 0))
 
     def reasons(self, needs: Needs, without: int = 0) -> Counter[str]:
         """Return how many nodes each reason rules out; nothing if a node other than the pod's own and those `without` accepts it."""

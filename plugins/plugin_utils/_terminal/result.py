@@ -35,6 +35,7 @@ class Result:
         self._checks: list[Any] = []
         self._costs: list[Any] = []
         self._corrections: list[Any] = []
+        self._interruptions: list[Any] = []
 
     def record(self, outcome: Outcome) -> None:
         """A task has ended on a host."""
@@ -46,6 +47,8 @@ class Result:
             self._costs.append(outcome.result["cost"])
         if outcome.task.action == "quorum.kubeadm.cluster_summary":
             self._corrections += outcome.result.get("corrections", [])
+        if outcome.task.action == "quorum.kubeadm.cluster_admission":
+            self._interruptions += outcome.result.get("interruptions", [])
 
     def document(self, status: Status, now: float) -> dict[str, Any]:
         """The document, `now` seconds after the start."""
@@ -80,6 +83,7 @@ class Result:
             "warnings": list(dict.fromkeys(self.warnings)),
             "output": self.output,
             "corrections": self._corrections,
+            "interruptions": self._interruptions,
             "checks": self._checks,
             "costs": self._costs,
         }

@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads.survey import ZONE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import NO_HOST, NOT_CHECKED, Check, Evidence, _judge, _listed
 
 # The share of its quota that a database may take.
@@ -51,6 +52,21 @@ def _etcd(evidence: Evidence) -> Iterator[Check]:
     judged = _judge(name, problems, f"{len(voters)} voters, no learner, all healthy" if len(voters) > 1 else "1 voter, no learner")
     # The API servers are ready, and someone else's members need not be within their reach.
     yield judged._replace(passed=True, warning=True) if problems and not topology["ours"] else judged
+
+
+def _zones(evidence: Evidence) -> Iterator[Check]:
+    """Only stacked members have Nodes, and so labels. A zone with half of the voters takes the majority with it too."""
+    members = _members(evidence)[0] if evidence.cluster.get("reachable") and _topology(evidence)["stacked"] else []
+    voters, nodes = [member["name"] for member in members if not member["learner"]], evidence.nodes
+    zones: dict[str, list[str]] = {}
+    for voter in voters:
+        zones.setdefault(nodes.get(voter, {}).get("labels", {}).get(ZONE, ""), []).append(voter)
+    needed = [f"zone {zone} has {len(own)} of {len(voters)} voters ({_listed(own)})" for zone, own in zones.items() if zone and 2 * len(own) >= len(voters)]
+    name = "etcd keeps its quorum if a zone fails"
+    if needed and len(voters) > 1:
+        yield Check(name, True, f"{' and '.join(needed)}: spread the control planes evenly over three zones", warning=True)
+    elif len(zones) > 1 and "" not in zones:
+        yield Check(name, True, f"{len(voters)} voters in {len(zones)} zones")
 
 
 ALARMS = {

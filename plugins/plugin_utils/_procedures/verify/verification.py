@@ -14,7 +14,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.charts import _charts
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.edits import _edits
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.endpoint import _backends, _balancer, _endpoint, _name, _proxies, _vip
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.etcd import NEARLY_FULL, _etcd, _room, _snapshots
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.etcd import NEARLY_FULL, _etcd, _room, _snapshots, _zones
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import BELOW, Check, Evidence, _judge
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.extensions import _apis, _exemptions, _webhooks
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.monitoring import _metrics, _uploads
@@ -64,6 +64,13 @@ JUDGES: dict[Callable[[Evidence], Iterator[Check]], list[Line]] = {
         ),
         Line("etcd has a voter on every etcd host", fails="the same", only_if="etcd is dedicated"),
         Line("The external etcd is healthy", warns="a member is unhealthy or a learner", only_if="etcd is external"),
+    ],
+    _zones: [
+        Line(
+            "etcd keeps its quorum if a zone fails",
+            warns="one zone has half of the voters or more",
+            only_if="etcd is stacked and has several voters, whose nodes have the label `topology.kubernetes.io/zone`",
+        )
     ],
     _room: [
         Line(

@@ -718,3 +718,19 @@ def test_a_backend_that_is_only_slow_is_a_warning(reason, slow):
     world.proxies["cp2"]["haproxy"]["backends"][2].update(up=False, check_status="L7STS", check_result=f"Layer7 wrong status: {reason}", last_change=9)
     (check,) = (one for one in world.verdict() if one.name == NAMES[9])
     assert (check.passed, check.warning) == (slow, slow)
+
+
+@pytest.mark.parametrize(
+    ("zones", "expected"),
+    [
+        ("", []),
+        ("a", []),
+        ("abc", [(False, "3 voters in 3 zones")]),
+        ("aba", [(True, "zone a has 2 of 3 voters (cp1, cp3): spread the control planes evenly over three zones")]),
+    ],
+)
+def test_a_zone_with_the_majority_of_etcd(zones: str, expected: list[tuple[bool, str]]) -> None:
+    world = healthy()
+    for name, zone in zip(CONTROL_PLANES, zones):
+        world.node(name)["labels"] = {"topology.kubernetes.io/zone": zone}
+    assert [(check.warning, check.detail) for check in world.verdict() if check.passed and "zone" in check.name] == expected

@@ -1,0 +1,84 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What the visits of some nodes will interrupt, however carefully they are drained."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterator, Sequence
+from typing import NamedTuple, TypedDict
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.placement import Placement
+from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads.model import Owner
+from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads.survey import Reading, Replica
+
+# The causes for which ready pods stop before their replacements run.
+_STOPPING = ("bound", "no_place", "not_drained", "unmanaged", "single", "replaceable")
+
+
+class Visits(NamedTuple):
+    """What happens to the nodes."""
+
+    nodes: frozenset[str]
+    drain: bool = True
+    remove: bool = False
+    replace_first: bool = False
+
+
+class Interruption(TypedDict):
+    """The pods of one workload that are affected for one cause. The module workload_info describes the keys."""
+
+    workload: str
+    cause: str
+    nodes: list[str]
+    pods: int
+    down: bool
+    reason: str
+
+
+def _cause(owner: Owner, pod: Replica, ready: int, visits: Visits, placement: Placement, gone: int) -> str:
+    if owner.is_job:
+        return "job"
+    # What is broken already is not interrupted, but it can still lose its only node.
+    if not pod.ready:
+        return "bound" if visits.remove and placement.is_bound(pod.needs, gone) else ""
+    if not visits.drain and not visits.remove:
+        return "not_drained"
+    if owner.kind == "Pod" and pod.needs.name == f"{owner.namespace}/{owner.name}":
+        return "unmanaged"
+    if placement.reasons(pod.needs, gone):
+        return "bound" if placement.is_bound(pod.needs, gone) else "no_place"
+    if not visits.drain:
+        return "not_drained"
+    if ready == 1 and pod.may_replace_first:
+        return "replaced_first" if visits.replace_first else "replaceable"
+    return "single" if ready == 1 else ""
+
+
+def _of_workload(owner: Owner, replicas: Sequence[Replica], visits: Visits, placement: Placement, gone: int) -> Iterator[Interruption]:
+    ready = sum(pod.ready for pod in replicas)
+    affected: dict[str, list[Replica]] = {}
+    for pod in (one for one in replicas if one.needs.node in visits.nodes):
+        # An emptyDir on disk survives a reboot.
+        loses_data = bool(pod.empty_dirs) if visits.drain or visits.remove else "Memory" in pod.empty_dirs
+        for cause in filter(None, [_cause(owner, pod, ready, visits, placement, gone), "empty_dir" if loses_data else ""]):
+            affected.setdefault(cause, []).append(pod)
+    # The pods that are missing at the same time: those of one node, or of all that are removed.
+    missing = Counter("" if visits.remove else pod.needs.node for cause in _STOPPING for pod in affected.get(cause, []) if pod.ready)
+    for cause, pods in affected.items():
+        yield Interruption(
+            workload=str(owner),
+            cause=cause,
+            nodes=sorted({pod.needs.node for pod in pods}),
+            pods=len(pods),
+            down=cause in _STOPPING and ready in missing.values(),
+            reason=placement.explain(pods[0].needs, gone) if cause in ("bound", "no_place") else "",
+        )
+
+
+def find_interruptions(reading: Reading, visits: Visits) -> list[Interruption]:
+    """Judge each node as if it were the only one out of service, except that removed nodes stay away."""
+    placement = reading.placement
+    gone = placement.bits(visits.nodes) if visits.remove else 0
+    return [found for owner in sorted(reading.workloads) for found in _of_workload(owner, reading.workloads[owner], visits, placement, gone)]
