@@ -14,8 +14,11 @@ author: Quorum contributors (@quorum)
 description:
   - Marks a node as under maintenance, cordons it, and evicts its pods through the eviction API, which honours PodDisruptionBudgets. DaemonSet pods, static
     pods, and pods that return despite the cordon stay.
-  - If a pod is not gone within O(timeout), the module fails and names the pod and the budget that blocks it. If a pod has no controller, it fails before any
-    change, unless O(evict_unmanaged) is set.
+  - A workload without a budget loses one ready pod at a time, or a Deployment's C(maxUnavailable), and never all of several. Unready pods leave at once.
+    Pods that no other node can run leave together.
+  - If no pod can leave for O(timeout) seconds, the module fails and names the pods and what keeps them. It fails within seconds if a replacement is
+    unschedulable and the workload would lose its last ready pod. If a pod has no controller, it fails before any change, unless O(evict_unmanaged) is set.
+  - It waits up to two minutes for the CSI volumes of the evicted pods to be detached, and warns of those that are not.
   - It also fails before any change if M(quorum.kubeadm.admission_info) would find a pod that cannot be evicted or replaced. The last ready pod of a webhook
     that has to admit its own pods stays until another one is ready.
   - An annotation records that this collection cordoned the node, so that the next run can uncordon it after an interrupted one. A cordon without the
@@ -36,7 +39,8 @@ options:
     description:
       - V(entered) only marks the node as under maintenance. V(drained) cordons it as well, and evicts its pods.
       - V(left) reverts this collection's changes, waits until the evicted workloads run again, and then removes the mark.
-      - V(moved) only waits until the evicted workloads run on other nodes. Use it before draining the next node when this one leaves the cluster.
+      - V(moved) only waits until the evicted workloads run on other nodes. Use it before this one leaves the cluster. An unschedulable pod is only a
+        warning if its workload has a ready pod on a node that stays, or if it can run on none of those.
     type: str
     choices: [entered, drained, left, moved]
     required: true
@@ -53,6 +57,33 @@ options:
     type: bool
     default: false
     version_added: 0.14.0
+  wave:
+    description:
+      - The names of the nodes that are drained at the same time with the same O(run). Their drains wait up to 20 seconds for each other's cordon, and share
+        what each workload tolerates.
+      - With O(state=moved), all nodes that leave the cluster.
+    type: list
+    elements: str
+    default: []
+    version_added: 0.16.0
+  job_timeout:
+    description: Seconds from the cordon that running pods of Jobs get to finish before they are evicted.
+    type: float
+    default: 60
+    version_added: 0.16.0
+  replace_first:
+    description:
+      - Whether a Deployment of one replica gets its replacement before its pod is evicted, if its strategy and volumes allow that.
+      - The pod loses its label C(pod-template-hash) meanwhile. A failure and O(state=left) put the label back.
+    type: bool
+    default: false
+    version_added: 0.16.0
+  interrupted:
+    description: Workloads, such as V(Deployment default/shop), whose last ready pod is evicted even if the replacements are unschedulable.
+    type: list
+    elements: str
+    default: []
+    version_added: 0.16.0
   booted:
     description:
       - With O(state=left), when the node booted, in seconds since the epoch by its own clock.
@@ -93,248 +124,21 @@ cordoned_by_others:
   type: bool
 """
 
-import json
-import time
-from concurrent.futures import ThreadPoolExecutor
-from typing import Any, Callable, Sequence
-
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._admission.drain_guard import DrainGuard
 from ansible_collections.quorum.kubeadm.plugins.module_utils._admission.dry_run import Api, local_transport
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts, backoff
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import MAINTENANCE, parse_node
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.daemon_pods import unready_daemon_pods, with_ready_daemon_sets
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain import drain as unpaced
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.paced_drain import PacedDrain, Settings
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError, KubernetesObject, as_list
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.node_drain import (
-    CORDONED_BY,
-    COUNTING,
-    DAEMON_SETS,
-    EVICTED,
-    MAINTENANCE_ANNOTATIONS,
-    Pod,
-    Workload,
-    controller,
-    controllers_of,
-    eviction,
-    identity,
-    last_warning,
-    leaves,
-    lost_for_ever,
-    merged,
-    noted,
-    not_again,
-    why_kept,
-    workloads,
-)
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import KubectlError
 
-PAUSE = 1.0
-SIDE_BY_SIDE = 4
-# The deadline is for the pods; what is asked afterwards, to say what keeps them, has a bound of its own.
-LAST_QUESTION = 15.0
-# Not longer: a DaemonSet pod may need a pod that can run only on this node, as calico-node needs Typha.
-DAEMONS_BEFORE_UNCORDON = 60.0
-
-DrainError = Refused  # its name in earlier releases
-
-
-class Drain:
-    """One node."""
-
-    def __init__(self, node: str, run: str, kubectl: Kubectl, sleep: Callable[[float], None] = time.sleep, guard: DrainGuard | None = None) -> None:
-        self.node, self.run = node, run
-        self._kubectl, self._sleep, self._guard = kubectl, sleep, guard
-
-    def look(self) -> KubernetesObject:
-        """Return the Node."""
-        return self._kubectl.at_least(LAST_QUESTION).objects("get", "node", self.node)[0]
-
-    def annotations(self, node: KubernetesObject) -> dict[str, str]:
-        """Return the Node's annotations."""
-        found: dict[str, str] = node["metadata"].get("annotations", {})
-        return found
-
-    def patch(self, annotations: dict[str, str | None], **spec: Any) -> None:
-        """Change the Node's annotations, and fields of its spec, in one request."""
-        body = {"metadata": {"annotations": annotations}, **({"spec": spec} if spec else {})}
-        self._kubectl("patch", "node", self.node, "--type=merge", "--patch", json.dumps(body))
-
-    def cordon(self, node: KubernetesObject, marks: dict[str, str | None] | None = None) -> None:
-        """Keep new pods away, and remember that it was us; a cordon that somebody else has set is not ours to remember."""
-        ours: dict[str, str | None] = dict(marks or {MAINTENANCE: self.run})
-        taken = node["spec"].get("unschedulable") and CORDONED_BY not in self.annotations(node)
-        if not taken:
-            ours[CORDONED_BY] = self.run
-        self.patch(ours, **({} if taken else {"unschedulable": True}))
-
-    def all_pods(self) -> list[KubernetesObject]:
-        """Return the pods of the node."""
-        return self._kubectl.at_least(LAST_QUESTION).objects("get", "pods", "--all-namespaces", f"--field-selector=spec.nodeName={self.node}")
-
-    def pods(self) -> list[KubernetesObject]:
-        """Return the pods that have to leave."""
-        return [pod for pod in self.all_pods() if leaves(pod)]
-
-    def evict(self, pod: Pod) -> str:
-        """Ask the API server to evict a pod; return why it does not."""
-        path = f"/api/v1/namespaces/{pod.namespace}/pods/{pod.name}/eviction"
-        done = self._kubectl.attempt("create", "--raw", path, "-f", "-", stdin=json.dumps(eviction(pod)), seconds=LAST_QUESTION)
-        gone = done.rc == 0 or "NotFound" in done.stderr or "Precondition failed" in done.stderr
-        return "" if gone else f"the API server does not evict it: {done.stderr.strip()}"
-
-    def by_name(self, wanted: Sequence[Any]) -> list[KubernetesObject]:
-        """Return those of these workloads that exist."""
-        versions = {kind: "v1" if kind == "ReplicationController" else "apps/v1" for kind in COUNTING}
-        asked = [
-            {"apiVersion": versions[one["kind"]], "kind": one["kind"], "metadata": {"name": one["name"], "namespace": one["namespace"]}} for one in wanted
-        ]
-        return self._kubectl.at_least(LAST_QUESTION).objects("get", "--ignore-not-found", "-f", "-", stdin=as_list(asked)) if asked else []
-
-    def note(self, pods: Sequence[KubernetesObject], annotations: dict[str, str]) -> None:
-        """Remember what has to run again."""
-        owners = self.by_name(controllers_of(pods))
-        # The Deployments of the ReplicaSets.
-        owners += self.by_name(controllers_of(owners))
-        wanted = merged(noted(annotations.get(EVICTED)), workloads(pods, owners))
-        self.patch({EVICTED: json.dumps(wanted)})
-
-    def drain(self) -> list[str]:
-        """Evict every pod that leaves, and wait until all are gone; return their names."""
-        refused: dict[Pod, str] = {}
-        evicted: dict[Pod, None] = {}
-        leaving = {identity(pod) for pod in self.pods()}
-        # By the uid of their controllers, those that have created a pod here since.
-        persistent = {""}
-        while True:
-            node, pods = self.look(), self.pods()
-            # One may have been on its way when the node was cordoned. What comes again does so in spite of the cordon, and would for ever: it tolerates all
-            # taints, and an empty node is what the scheduler likes best, or its controller says on which node it runs.
-            arrived = {identity(pod): (controller(pod) or {"uid": ""})["uid"] for pod in pods if identity(pod) not in leaving}
-            leaving.update(pod for pod, owner in arrived.items() if owner not in persistent)
-            persistent.update(arrived.values())
-            left = [pod for pod in pods if identity(pod) in leaving]
-            if not parse_node(node)["ready"]:
-                left = [pod for pod in left if not pod["metadata"].get("deletionTimestamp")]
-            if not left:
-                return [str(pod) for pod in evicted]
-            if self.annotations(node).get(MAINTENANCE) != self.run:
-                raise Refused(f"{self.node}: another run has taken it over, so this one evicts nothing more")
-            if not self._kubectl.deadline.left:
-                break
-            waiting = [identity(pod) for pod in left if not pod["metadata"].get("deletionTimestamp")]
-            allowed, refused = self._guard.divide(waiting) if self._guard else (waiting, {})
-            with ThreadPoolExecutor(max_workers=SIDE_BY_SIDE) as side_by_side:
-                refused.update(zip(allowed, side_by_side.map(self.evict, allowed)))
-            evicted.update(dict.fromkeys(pod for pod, why in refused.items() if not why))
-            self._sleep(backoff(self._kubectl.deadline, PAUSE))
-        late = self._kubectl.attempt("get", "poddisruptionbudgets", "--all-namespaces", "--output=json", seconds=LAST_QUESTION, late=True)
-        budgets = json.loads(late.stdout)["items"] if late.rc == 0 else []
-        kept = "; ".join(why_kept(left, budgets, refused))
-        raise Refused(
-            f"{self.node} is not drained after {self._kubectl.deadline.seconds:g} s. {kept}. Nothing is forced: satisfy the budget, with more replicas or by "
-            "changing it, allow more time, work on fewer nodes at the same time, or delete these pods yourself"
-        )
-
-    def enter(self, drain: bool, check_mode: bool, evict_unmanaged: bool = False) -> dict[str, Any]:
-        """Mark the node, and drain it if so wanted."""
-        node = self.look()
-        annotations = self.annotations(node)
-        others = bool(node["spec"].get("unschedulable")) and CORDONED_BY not in annotations
-        present = self.all_pods()
-        pods = [pod for pod in present if drain and leaves(pod)]
-        bare = lost_for_ever(pods)
-        if bare and not evict_unmanaged:
-            raise Refused(
-                f"{self.node}: no controller would recreate {', '.join(bare)}, so nothing is evicted. Delete what is not needed, or let a Deployment or "
-                "another workload have it"
-            )
-        try:
-            given_up = self._guard.check() if self._guard and pods else set()
-        except Refused:
-            if check_mode or CORDONED_BY not in annotations:
-                raise
-            # A webhook that an interrupted drain has evicted may have no other node.
-            self.patch({CORDONED_BY: None}, unschedulable=None)
-            return self.enter(drain, check_mode, evict_unmanaged)
-        if not check_mode:
-            marks = {MAINTENANCE: self.run, DAEMON_SETS: with_ready_daemon_sets(annotations.get(DAEMON_SETS, ""), present) or None}
-            if drain:
-                self.cordon(node, marks)
-                if pods:
-                    self.note([pod for pod in pods if str(identity(pod)) not in given_up], annotations)
-                return {"changed": True, "evicted": self.drain(), "cordoned_by_others": others}
-            self.patch(marks)
-        would = bool(pods) or annotations.get(MAINTENANCE) != self.run
-        return {"changed": would, "evicted": [str(identity(pod)) for pod in pods], "cordoned_by_others": others}
-
-    def missing(self, wanted: Sequence[Any]) -> list[str]:
-        """Say what does not run again yet."""
-        return not_again(wanted, self.by_name(wanted))
-
-    def missing_at_last(self, annotations: dict[str, str]) -> list[str]:
-        """Wait until all that was evicted runs again; say what does not."""
-        wanted = noted(annotations.get(EVICTED))
-        for _attempt in attempts(self._kubectl.deadline, PAUSE, self._sleep, eager=True):
-            if not self.missing(wanted):
-                return []
-        found = self.by_name(wanted)
-        return [f"{text}{self.warning_about(one)}" for one in wanted for text in not_again([one], found)]
-
-    def warning_about(self, workload: Workload) -> str:
-        """Return the cluster's own words on why a workload lacks pods, in brackets."""
-        asked = ("get", "events", f"--namespace={workload['namespace']}", "--field-selector=type=Warning", "--output=json")
-        late = self._kubectl.attempt(*asked, seconds=LAST_QUESTION, late=True)
-        said = last_warning(workload, json.loads(late.stdout)["items"] if late.rc == 0 else [])
-        return f" ({said})" if said else ""
-
-    def unready_daemons(self, annotations: dict[str, str], booted: float, deadline: Deadline) -> list[Pod]:
-        """Wait until the DaemonSet pods that were ready are ready again; return those that are not."""
-        wanted = annotations.get(DAEMON_SETS, "")
-        for _attempt in attempts(deadline, PAUSE, self._sleep, eager=True):
-            unready = unready_daemon_pods(wanted, self.all_pods(), booted) if wanted else []
-            if not unready:
-                break
-        return unready
-
-    def moved(self, check_mode: bool) -> dict[str, Any]:
-        """Wait until what was evicted runs elsewhere."""
-        node = self.look()
-        missing = [] if check_mode else self.missing_at_last(self.annotations(node))
-        if missing:
-            raise Refused(
-                f"after {self._kubectl.deadline.seconds:g} s not all pods evicted from {self.node} are running elsewhere: {'; '.join(missing)}. "
-                "The other nodes may have no room for it"
-            )
-        return {"changed": False, "evicted": [], "cordoned_by_others": bool(node["spec"].get("unschedulable")) and CORDONED_BY not in self.annotations(node)}
-
-    def leave(self, check_mode: bool, booted: float = 0.0) -> dict[str, Any]:
-        """Let pods back, wait for those that were evicted and for the DaemonSets, and take the marks off."""
-        node = self.look()
-        annotations = self.annotations(node)
-        ours = CORDONED_BY in annotations
-        others = bool(node["spec"].get("unschedulable")) and not ours
-        changed = any(name in annotations for name in MAINTENANCE_ANNOTATIONS)
-        if changed and not check_mode:
-            deadline = self._kubectl.deadline
-            unready = self.unready_daemons(annotations, booted, deadline.anew(min(DAEMONS_BEFORE_UNCORDON, deadline.seconds / 2)))
-            if ours:
-                self.patch({CORDONED_BY: None}, unschedulable=None)
-            if unready and (unready := self.unready_daemons(annotations, booted, deadline)):
-                raise Refused(
-                    f"{self.node} is {'cordoned' if others else 'not cordoned'}, and after {deadline.seconds:g} s these DaemonSet pods are not ready "
-                    f"there again: {', '.join(map(str, unready))}. See `kubectl describe pod -n {unready[0].namespace} {unready[0].name}`. To continue "
-                    f"without them, run `kubectl annotate node {self.node} {DAEMON_SETS}-` and repeat the run"
-                )
-            missing = self.missing_at_last(annotations)
-            if missing:
-                raise Refused(
-                    f"{self.node} is uncordoned, but after {self._kubectl.deadline.seconds:g} s not all evicted pods are running again: "
-                    f"{'; '.join(missing)}. Correct that, and repeat the run"
-                )
-            self.patch({MAINTENANCE: None, EVICTED: None, DAEMON_SETS: None})
-        return {"changed": changed, "evicted": [], "cordoned_by_others": others}
+# Names of earlier releases.
+DrainError = Refused
+Drain = unpaced.Drain
+PAUSE, SIDE_BY_SIDE, LAST_QUESTION, DAEMONS_BEFORE_UNCORDON = unpaced.PAUSE, unpaced.SIDE_BY_SIDE, unpaced.LAST_QUESTION, unpaced.DAEMONS_BEFORE_UNCORDON
 
 
 def main() -> None:
@@ -346,6 +150,10 @@ def main() -> None:
             "run": {"type": "str", "default": "by hand"},
             "evict_unmanaged": {"type": "bool", "default": False},
             "ignore_admission": {"type": "bool", "default": False},
+            "wave": {"type": "list", "elements": "str", "default": []},
+            "job_timeout": {"type": "float", "default": 60},
+            "replace_first": {"type": "bool", "default": False},
+            "interrupted": {"type": "list", "elements": "str", "default": []},
             "booted": {"type": "float", "default": 0},
             "timeout": {"type": "float", "default": 600},
         },
@@ -353,9 +161,9 @@ def main() -> None:
     )
     given = module.params
     try:
-        kubectl = local_kubectl(Deadline(given["timeout"]))
-        guard = DrainGuard(given["node"], kubectl, Api(local_transport()), given["ignore_admission"]) if given["state"] == "drained" else None
-        drain = Drain(given["node"], given["run"], kubectl, guard=guard)
+        kubectl, transport = local_kubectl(Deadline(given["timeout"])), local_transport()
+        guard = DrainGuard(given["node"], kubectl, Api(transport), given["ignore_admission"], wave=given["wave"])
+        drain = PacedDrain(given["node"], given["run"], kubectl, transport, Settings(*(given[name] for name in Settings._fields)), guard=guard)
         if given["state"] == "left":
             result = drain.leave(module.check_mode, given["booted"])
         elif given["state"] == "moved":
@@ -364,6 +172,8 @@ def main() -> None:
             result = drain.enter(given["state"] == "drained", module.check_mode, given["evict_unmanaged"])
     except (Refused, KubectlError, NoControlPlane, OSError) as error:
         module.fail_json(msg=str(error))
+    for warning in drain.warnings.values():
+        module.warn(warning)
     module.exit_json(**result)
 
 

@@ -28,6 +28,7 @@ LAYERS = [
     "module_utils._cluster",
     "module_utils._admission",
     "module_utils._workloads",
+    "module_utils._drain",
     "module_utils._recovery",
     "module_utils._node",
     "module_utils._uploads",

@@ -48,6 +48,8 @@ INPUTS = {
     **dict.fromkeys(["containerd_repository_url", "containerd_repository_key_url", "repository_url", "repository_key_url", "image_repository"], ""),
     "measure": False,
     "drain_timeout": 1,
+    "drain_job_timeout": 1,
+    "drain_replace_first": False,
     "pod_network_timeout": 1,
     "pod_subnets": [],
     "containerd_version": "2.3.9",
@@ -155,6 +157,12 @@ def test_a_node_that_was_not_taken_out_of_service_completely_is_returned_at_once
     assert done.calls["0"] == [*ENTER, "etcd_defragment", *LEAVE], done.output
     assert {number: done.calls[str(number)] for number in lost} == {number: ENTER[:number] + LEAVE for number in lost}
     assert_reported(done, lost)
+
+
+def test_a_node_is_not_reset_unless_its_pods_were_seen_elsewhere(tmp_path: Path) -> None:
+    number = len(ENTER) + 1
+    done = run(tmp_path, [visits("remove_node")], inventory([number], enters=True))
+    assert done.calls[str(number)] == [*ENTER, "node_drain:moved"], done.output
 
 
 def test_a_node_stays_out_of_service_after_lost_work_and_a_lost_proxy_leaves_none_cordoned(tmp_path: Path) -> None:

@@ -6,6 +6,17 @@
   vars:
     leaving: "{{ plan.leaving[inventory_hostname] }}"
   block:
+    # Before anything irreversible: the node can still take its pods back.
+    - name: Wait until the evicted pods run on other nodes
+      quorum.kubeadm.node_drain:
+        node: "{{ visit.name }}"
+        state: moved
+        wave: "{{ plan.leaving | map('extract', plan.visits, 'name') }}"
+        timeout: "{{ plan.inputs.drain_timeout }}"
+      delegate_to: "{{ visit.serving }}"
+      when: visit.enters
+      register: __visit_moved
+
     - name: Move the virtual IP to another host
       quorum.kubeadm.address_handover:
         address: "{{ visit.address }}"
@@ -41,16 +52,6 @@
     - name: Reset the host
       ansible.builtin.include_tasks: ../nodes/reset.yml
       when: not leaving.dead
-
-    # The next one may have the other pods of the same workloads. Whoever runs this again goes on without them.
-    - name: Wait until the evicted pods run on other nodes
-      quorum.kubeadm.node_drain:
-        node: "{{ visit.name }}"
-        state: moved
-        timeout: "{{ plan.inputs.drain_timeout }}"
-      delegate_to: "{{ visit.serving }}"
-      when: visit.enters and inventory_hostname != walk.visits.nodes | last
-      register: __visit_moved
 
     - name: Delete the Node object
       quorum.kubeadm.lost_node:

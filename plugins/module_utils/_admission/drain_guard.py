@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from typing import Callable
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._admission.dry_run import Api, path_of
@@ -29,7 +29,10 @@ SETTLING = 10.0
 class DrainGuard:
     """The guard of one node. With `ignore`, obstacles stop nothing."""
 
-    def __init__(self, node: str, kubectl: Kubectl, api: Api, ignore: bool = False, sleep: Callable[[float], None] | None = None) -> None:
+    def __init__(
+        self, node: str, kubectl: Kubectl, api: Api, ignore: bool = False, sleep: Callable[[float], None] | None = None, *, wave: Collection[str] = ()
+    ) -> None:
+        self._wave = wave
         self._node, self._kubectl, self._api, self._ignore, self._sleep = node, kubectl, api, ignore, sleep
         self._served = ServedWebhooks(api, [])
         self._given_up: set[str] = set()
@@ -49,8 +52,12 @@ class DrainGuard:
         said = ". ".join(f"{subjects}: {problem}; {advice}" for subjects, problem, advice in grouped(certain))
         raise Refused(f"nothing is evicted from {self._node}. {said}")
 
-    def _is_drained_too(self, node: str) -> bool:
+    def _is_drained_too(self, node: str, pod: str) -> bool:
         """Of workers that are drained at the same time, the first by name keeps its pod, so the others can count on that."""
+        if node < self._node and node in self._wave:
+            # It has waited for this node's cordon. Should it have given up, the pod shows its eviction at once.
+            found = self._api.get(path_of("v1", "pods", *pod.split("/")), metadata_only=True)
+            return found is None or "deletionTimestamp" in found["metadata"]
         if node == self._node or (node < self._node and not self._settling.left):
             return False
         found = self._api.get(path_of("v1", "nodes", name=node), metadata_only=True)
@@ -69,7 +76,7 @@ class DrainGuard:
         self._served.update(one for one in read_webhooks(self._kubectl.at_least(ANSWER)) if not one["conditional"])
         # The EndpointSlices may still list what was evicted a moment ago.
         evicted = self._leaving - set(map(str, waiting))
-        gone = {pod for pod, node in self._served.pods.items() if (node == self._node and pod in evicted) or self._is_drained_too(node)}
+        gone = {pod for pod, node in self._served.pods.items() if (node == self._node and pod in evicted) or self._is_drained_too(node, pod)}
         held = {}
         for pod in filter(self._serves, waiting):
             stuck = [one for one in self._served.deadlocked({*gone, str(pod)}) if one not in self._served.deadlocked(gone)]

@@ -271,7 +271,7 @@ class ClusterInputs(MaintenanceInputs, ProxyInputs, ChartInputs, NetworkInputs, 
     )
     drain_timeout: int = option(
         600,
-        "Timeout in seconds for draining a node in a rolling procedure, such as `upgrade`, and again for the evicted pods and the node's DaemonSet pods "
+        "Timeout in seconds for a drain in which no pod can leave, and again for the evicted pods and the node's DaemonSet pods "
         "to be ready afterwards. If a PodDisruptionBudget still blocks the drain, the procedure stops; a budget is never overridden.",
         check=_positive,
     )

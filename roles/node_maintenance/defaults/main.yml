@@ -8,7 +8,11 @@ node_maintenance_absent: []
 node_maintenance_drain: true
 node_maintenance_evict_unmanaged: false
 node_maintenance_ignore_admission: false
+node_maintenance_replace_first: false
+node_maintenance_wave: []
+node_maintenance_interrupted: []
 # Seconds.
+node_maintenance_job_timeout: 60
 node_maintenance_drain_timeout: 600
 node_maintenance_timeout: 300
 node_maintenance_run: by hand

@@ -38,8 +38,30 @@ argument_specs:
         description: Whether pods are evicted although dry runs show that they cannot be replaced.
         type: bool
         default: false
+      node_maintenance_replace_first:
+        description: Whether a Deployment of one replica gets its replacement before its pod is evicted, if its strategy and volumes allow that.
+        type: bool
+        default: false
+        version_added: 0.16.0
+      node_maintenance_wave:
+        description: The names of the nodes that are drained at the same time. Their drains share what each workload tolerates.
+        type: list
+        elements: str
+        default: []
+        version_added: 0.16.0
+      node_maintenance_interrupted:
+        description: Workloads, such as C(Deployment default/shop), whose last ready pod is evicted even if the replacements are unschedulable.
+        type: list
+        elements: str
+        default: []
+        version_added: 0.16.0
+      node_maintenance_job_timeout:
+        description: Seconds that running pods of Jobs get to finish before they are evicted.
+        type: int
+        default: 60
+        version_added: 0.16.0
       node_maintenance_drain_timeout:
-        description: Timeout in seconds for evicting the pods, and again for them and the node's DaemonSet pods to be ready afterwards.
+        description: Timeout in seconds for a drain in which no pod can leave, and again for the evicted pods and the node's DaemonSet pods to be ready.
         type: int
         default: 600
       node_maintenance_timeout:

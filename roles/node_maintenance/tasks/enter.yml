@@ -31,6 +31,10 @@
         timeout: "{{ node_maintenance_drain_timeout }}"
         evict_unmanaged: "{{ node_maintenance_evict_unmanaged }}"
         ignore_admission: "{{ node_maintenance_ignore_admission }}"
+        wave: "{{ node_maintenance_wave }}"
+        job_timeout: "{{ node_maintenance_job_timeout }}"
+        replace_first: "{{ node_maintenance_replace_first }}"
+        interrupted: "{{ node_maintenance_interrupted }}"
       delegate_to: "{{ node_maintenance_serving }}"
       become: true
       register: __node_maintenance_enter_drained

@@ -240,6 +240,19 @@ def test_of_two_drains_at_once_only_one_evicts_its_pod_of_the_webhook(node, rele
     assert guard.divide([pod])[0] == [pod] * released
 
 
+@pytest.mark.parametrize("evicted", [False, True])
+def test_in_a_wave_the_peers_pod_is_read_and_nothing_has_to_settle(evicted):
+    cluster = Cluster()
+    cluster.webhooks[0]["namespaceSelector"] = {}
+    pod = identity(cluster.pod("guard", "w2"))
+    cluster.pods["w2"].clear()
+    cluster.nodes["w1"]["metadata"]["annotations"]["quorum.kubeadm/maintenance"] = "run"
+    cluster.pod("guard")["metadata"].update({"deletionTimestamp": "2026-12-01T00:00:00Z"} if evicted else {})
+    guard = DrainGuard("w2", cluster.kubectl, cluster.api, wave=["w1", "w2"])
+    guard.check()
+    assert guard.divide([pod])[0] == ([] if evicted else [pod])
+
+
 def test_a_workload_that_stays_down_has_the_clusters_words():
     events = recorded("objects")["events"]
     assert last_warning({"namespace": "default", "name": "shop"}, events).startswith("FailedCreate: Error creating: Internal error occurred: failed calling")

@@ -1,0 +1,402 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Drains that keep workloads serving. Captured objects change as controllers and kubelets would change them, on a clock that sleeping moves."""
+
+from __future__ import annotations
+
+import json
+import threading
+import time
+from concurrent.futures import ThreadPoolExecutor
+from hashlib import sha256
+from itertools import count
+
+import pytest
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import Answer
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.node_drain import EVICTED, REVISION
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.paced_drain import PacedDrain, Settings
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl
+from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads.model import may_replace_first, serves
+
+from ...machines import objects
+
+START = 15
+NO_ROOM = "0/2 nodes are available: 1 Insufficient cpu, 1 node(s) were unschedulable"
+HOST = "kubernetes.io/hostname"
+PINNED = {"nodeSelector": {HOST: "w1"}}
+VERSIONS = {"Cluster": "example.org/v1", "Job": "batch/v1"}
+
+
+class Killed(Exception):
+    """The end of a process, which cleans up nothing."""
+
+
+def stamp(seconds):
+    return time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(seconds))
+
+
+def owned_by(kind, name):
+    return [{"apiVersion": VERSIONS.get(kind, "apps/v1"), "kind": kind, "name": name, "uid": name, "controller": True, "blockOwnerDeletion": True}]
+
+
+def merge(target, patch):
+    for key, value in patch.items():
+        if isinstance(value, dict):
+            merge(target.setdefault(key, {}), value)
+        elif value is None:
+            target.pop(key, None)
+        else:
+            target[key] = value
+
+
+class World:
+    def __init__(self, nodes="w1 w2 w3"):
+        status = {**objects("drain/nodes.json")[0]["status"], "conditions": [{"type": "Ready", "status": "True"}]}
+        self.nodes = {name: {"metadata": {"name": name, "labels": {HOST: name}, "annotations": {}}, "spec": {}, "status": {**status}} for name in nodes.split()}
+        self.now, self.numbers, self.lock = 0.0, count(10), threading.Lock()
+        self.apps, self.pods, self.budgets, self.at, self.warnings = {}, [], [], {}, []
+        self.others = {"example.org/v1": {"resources": [{"name": name, "kind": "Cluster", "namespaced": True} for name in ("clusters", "clusters/scale")]}}
+        self.evicted, self.least = {}, {}
+        self.full, self.crashing, self.denial = (), False, ""
+
+    def app(self, name, nodes, kind="Deployment", top=None, rolling=None, **spec):
+        found = next(one for one in objects("drain/owners.json") if one["kind"] == "Deployment")
+        found.update(kind=kind, metadata={"name": name, "namespace": "shop", "ownerReferences": owned_by("Cluster", top) if top else []})
+        found["spec"].update(replicas=len(nodes.split()), selector={"matchLabels": {"app": name}}, template={"spec": spec})
+        found["spec"]["strategy"] = (
+            {"type": "Recreate"} if rolling == "Recreate" else {"rollingUpdate": {"maxSurge": "25%", "maxUnavailable": rolling or "25%"}}
+        )
+        self.apps[name] = self.others[f"{kind.lower()}s/{name}"] = self.others[f"{name}/scale"] = found
+        self.others[f"replicasets/{name}"] = {**found, "metadata": {**found["metadata"], "ownerReferences": owned_by(kind, name)}}
+        self.evicted[name], self.least[name] = [], len(nodes.split())
+        for node in nodes.split():
+            self.create(name).update(since=-START)
+            self.pods[-1]["spec"]["nodeName"] = node
+        self.sleep(0)
+        return self
+
+    def create(self, app):
+        name, kind = f"{app}-{next(self.numbers)}", self.apps[app]["kind"].replace("Deployment", "ReplicaSet")
+        metadata = {"name": name, "uid": name, "namespace": "shop", "labels": {"app": app, REVISION: "a"}, "annotations": {}}
+        metadata.update(creationTimestamp=stamp(self.now), ownerReferences=owned_by(kind, app))
+        self.pods.append({"metadata": metadata, "spec": {**self.apps[app]["spec"]["template"]["spec"]}, "crashes": self.crashing})
+        return self.pods[-1]
+
+    def of(self, app):
+        return [pod for pod in self.pods if pod["metadata"]["labels"]["app"] == app and "deletionTimestamp" not in pod["metadata"]]
+
+    def budget(self, app, allowed, **metadata):
+        status = {"disruptionsAllowed": allowed, "expectedPods": len(self.of(app))}
+        self.budgets.append({"metadata": {"name": app, "namespace": "shop", **metadata}, "spec": self.apps[app]["spec"], "status": status})
+        return status
+
+    def advance(self, pod):
+        spec, rivals = pod["spec"], [one["spec"].get("nodeName") for one in self.of(pod["metadata"]["labels"]["app"]) if "affinity" in one["spec"]]
+        for name in spec.get("nodeSelector", {}).values() or self.nodes:
+            if "nodeName" not in spec and not self.nodes[name]["spec"].get("unschedulable") and name not in (*self.full, *rivals):
+                spec["nodeName"], pod["since"] = name, self.now
+        if "nodeName" not in spec:
+            pod["status"] = {"conditions": [{"type": "PodScheduled", "status": "False", "reason": "Unschedulable", "message": f"{NO_ROOM}. preemption: no"}]}
+        elif pod["crashes"]:
+            pod["status"] = {"containerStatuses": [{"state": {"waiting": {"reason": "CrashLoopBackOff"}}}]}
+        else:
+            pod["status"] = {"phase": "Running", "conditions": [{"type": "Ready", "status": str(self.now >= pod["since"] + START)}]}
+
+    def sleep(self, seconds):
+        self.now += seconds
+        assert self.now < 2000
+        for moment in [one for one in self.at if one <= self.now]:
+            self.at.pop(moment)()
+        self.pods = [pod for pod in self.pods if pod["metadata"].get("deletionTimestamp", "9") > stamp(self.now)]
+        for name, app in self.apps.items():
+            own = [pod for pod in self.of(name) if REVISION in pod["metadata"]["labels"]]
+            for pod in [*own, *(self.create(name) for _number in range(len(own), app["spec"]["replicas"]))]:
+                self.advance(pod)
+            for pod in own[app["spec"]["replicas"] :]:
+                self.pods.remove(pod)
+
+    def read(self, words, query):
+        pods = [pod for pod in self.pods if "nodeName" not in query or query.endswith(f"={pod['spec'].get('nodeName')}")]
+        lists = {"pods": pods, "nodes": list(self.nodes.values()), "poddisruptionbudgets": self.budgets}
+        if words[-1] in lists:
+            return {"items": lists[words[-1]]}
+        return self.nodes.get(words[-1]) if words[-2] == "nodes" else self.others.get("/".join(words[-2:]))
+
+    def send(self, method, url, body, _headers):
+        path, _mark, query = url.partition("?")
+        with self.lock:
+            if method == "GET":
+                found = self.read(path.split("/"), query)
+                return Answer(200 if found else 404, json.dumps(found))
+            if query == "dryRun=All":
+                return Answer(403 if self.denial and method == "POST" else 200, self.denial)
+            (pod,) = [one for one in self.pods if one["metadata"]["name"] in path.split("/")]
+            if method == "PATCH":
+                pod["metadata"]["ownerReferences"] = []
+                merge(pod, json.loads(body))
+                return Answer(200, "")
+            app = pod["metadata"]["labels"]["app"]
+            for status in (one["status"] for one in self.budgets if one["metadata"]["name"] == app):
+                if not status["disruptionsAllowed"]:
+                    return Answer(429, "Cannot evict pod as it would violate the pod's disruption budget.")
+                status["disruptionsAllowed"] -= 1
+            pod["metadata"]["deletionTimestamp"] = stamp(self.now + 1)
+            self.evicted[app].append(int(self.now))
+            self.least[app] = min(self.least[app], sum(map(serves, self.of(app))))
+            return Answer(201, "")
+
+    def kubectl(self, argv, _stdin, _seconds):
+        with self.lock:
+            if argv[3] == "patch":
+                merge(self.nodes[argv[5]], json.loads(argv[-1]))
+        return Result(0, '{"items": []}', "")
+
+    def module(self, node="w1", timeout=600, sleep=None, **settings):
+        kubectl = Kubectl("admin.conf", Deadline(timeout, lambda: self.now), self.kubectl)
+        made = PacedDrain(node, "run", kubectl, self.send, Settings(**settings), sleep=sleep or self.sleep, now=lambda: self.now)
+        self.warnings = made.warnings.values()
+        return made
+
+    def drain(self, node="w1", **options):
+        self.module(node, **options).enter(True, False)
+        return self
+
+    def leave(self, node="w1", **options):
+        self.module(node, **options).leave(False)
+        assert self.nodes[node]["metadata"]["annotations"] == {}
+        return self
+
+    def killed(self, node="w1", **options):
+        def sleep(seconds):
+            self.sleep(seconds)
+            raise Killed
+
+        with pytest.raises(Killed):
+            self.drain(node, sleep=sleep, **options)
+        return self
+
+
+@pytest.mark.parametrize("kind", ["Deployment", "StatefulSet", "Cluster"])
+def test_the_last_pod_goes_two_seconds_after_a_replacement_is_ready(kind):
+    world = World().app("a", "w1 w1", kind).app("b", "w1 w1").drain()
+    assert world.evicted == {"a": [0, 17], "b": [0, 17]}
+    assert world.leave().now == 33 and not world.warnings
+
+
+@pytest.mark.parametrize(("rolling", "least"), [("25%", 6), (3, 5), ("0%", 7), ("100%", 1), (99, 1), ("Recreate", 7)])
+def test_a_deployment_has_its_own_tolerance_and_progress_renews_the_timeout(rolling, least):
+    assert World().app("a", "w1 " * 8, rolling=rolling).drain(timeout=30).least == {"a": least}
+
+
+def test_a_budget_decides_alone():
+    world = World().app("a", "w1 w1 w1")
+    world.budget("a", 3)
+    assert world.drain().evicted == {"a": [0, 0, 0]}
+
+
+@pytest.mark.parametrize(("crashed", "evicted"), [(2, [0, 0, 0]), (1, [0, 0, 3])])
+def test_a_broken_workload_holds_nothing_up(crashed, evicted):
+    world = World().app("a", "w1 w1 w1")
+    world.crashing = True
+    for pod in world.pods[:crashed]:
+        pod["crashes"] = True
+    world.sleep(0)
+    assert world.drain().leave().now < 10 and world.evicted["a"] == evicted and "It is not waited for" in str(world.warnings)
+
+
+def test_a_degraded_workload_whose_replacements_start_keeps_serving():
+    world = World().app("a", "w2 w1 w1")
+    world.pods[0]["crashes"] = True
+    world.sleep(0)
+    assert world.drain().leave().evicted == {"a": [0, 17]}
+
+
+@pytest.mark.parametrize("killed", [False, True])
+def test_what_an_eviction_broke_keeps_its_last_pod(killed):
+    world = World().app("a", "w1 w1")
+    world.crashing = True
+    with pytest.raises(Refused, match="waits for Deployment shop/a, which has 1 ready pods, and had 2. Nothing is forced: find out why the new pods"):
+        (world.killed() if killed else world).drain(timeout=30)
+    assert world.least == {"a": 1}
+
+
+@pytest.mark.parametrize("kind", ["Deployment", "Cluster"])
+@pytest.mark.parametrize("deleted", [False, True])
+def test_a_scale_down_or_a_deletion_ends_the_wait(kind, deleted):
+    world = World().app("a", "w2 w1 w1", kind)
+    world.at[3] = lambda: world.others.pop(f"{kind.lower()}s/a") if deleted else world.apps["a"]["spec"].update(replicas=2)
+    assert world.drain().leave().evicted == {"a": [0, 3]} and not world.warnings
+
+
+def test_an_operator_that_states_no_number_and_replaces_nothing_gets_a_minute():
+    world = World().app("a", "w1", "Cluster")
+    world.others["example.org/v1"]["resources"].pop()
+    world.apps.clear()
+    assert world.drain().leave().now == 61 and world.warnings
+
+
+def test_the_workloads_of_one_operator_take_turns():
+    world = World().app("a", "w1", top="ceph", **PINNED).app("b", "w1", top="ceph").app("c", "w1 w1", top="ceph")
+    assert world.drain().leave().evicted == {"b": [0], "c": [15, 33], "a": [33]}
+
+
+@pytest.mark.parametrize(("nodes", "spec"), [("w1", {}), ("w1 w2", PINNED)])
+def test_bound_pods_leave_together_and_are_awaited_afterwards(nodes, spec):
+    world = World(nodes).app("a", "w1 w1 w1", **spec).drain()
+    assert world.evicted == {"a": [0, 0, 0]} and world.leave().now == 16.5
+
+
+def test_a_primary_on_a_local_volume_waits_for_its_operator():
+    world = World().app("db", "w1 w1 w2", "Cluster", volumes=[{"persistentVolumeClaim": {"claimName": "data"}}])
+    required = {"nodeSelectorTerms": [{"matchExpressions": [{"key": HOST, "operator": "In", "values": ["w1"]}]}]}
+    spec = {"claimRef": {"namespace": "shop", "name": "data"}, "nodeAffinity": {"required": required}}
+    world.others.update({"persistentvolumeclaims/data": {"spec": {"volumeName": "pv"}}, "persistentvolumes/pv": {"spec": spec, "status": {"phase": "Bound"}}})
+    world.full, status = ("w2", "w3"), world.budget("db", 1)
+    world.at[40] = lambda: status.update(disruptionsAllowed=1)
+    assert world.drain().leave().evicted == {"db": [0, 40]} and all(map(serves, world.pods))
+
+
+def test_one_replica_on_each_node_by_anti_affinity():
+    term = {"topologyKey": HOST, "labelSelector": {"matchLabels": {"app": "a"}}}
+    world = World().app("a", "w1 w2 w3", affinity={"podAntiAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": [term]}})
+    assert world.drain().leave().drain("w2").evicted == {"a": [0, 16]} and world.least == {"a": 2}
+    world.module("w2").moved(False)
+    assert NO_ROOM in str(world.warnings)
+
+
+def without_room(nodes):
+    world = World().app("a", nodes)
+    world.full = ("w2", "w3")
+    return world
+
+
+@pytest.mark.parametrize(("budgeted", "said"), [(False, "its last ready pod is not evicted"), (True, "PodDisruptionBudget shop/a")])
+def test_an_unschedulable_replacement_stops_the_drain_within_seconds(budgeted, said):
+    world = without_room("w1 w1 w1")
+    if budgeted:
+        world.budget("a", 1)
+    with pytest.raises(Refused) as raised:
+        world.drain()
+    assert f"is unschedulable: {NO_ROOM}), so {said}" in str(raised.value) and world.now < 15 and world.leave().least == {"a": 2}
+
+
+@pytest.mark.parametrize(("nodes", "interrupted", "least"), [("w1 w1 w2", [], 1), ("w1 w1", ["Deployment shop/a"], 0)])
+def test_lack_of_room_stops_nothing_that_keeps_serving_or_was_announced(nodes, interrupted, least):
+    world = without_room(nodes).drain(interrupted=interrupted)
+    assert world.now < 15 and NO_ROOM in str(world.warnings) and world.leave().least == {"a": least}
+
+
+@pytest.mark.parametrize("nodes", ["w1", "w1 w2"])
+def test_nodes_are_not_removed_if_a_workload_would_have_no_room(nodes):
+    world = without_room(nodes).drain()
+    with pytest.raises(Refused, match=f"Insufficient cpu.* `kubectl annotate node w1 {EVICTED}-`"):
+        world.module(wave=["w1", "w2"]).moved(False)
+    del world.nodes["w1"]["metadata"]["annotations"][EVICTED]
+    world.drain().module().moved(False)
+    assert world.now < 15
+
+
+def test_the_only_worker_can_be_removed():
+    world = World("w1").app("a", "w1").drain()
+    world.module().moved(False)
+    assert "Deployment shop/a has 0 ready pods" in str(world.warnings)
+
+
+def test_the_annotation_of_an_earlier_release_is_waited_for():
+    world = World().app("a", "w1").drain()
+    world.nodes["w1"]["metadata"]["annotations"][EVICTED] = '[{"kind": "Deployment", "namespace": "shop", "name": "a", "ready": 1}]'
+    assert world.leave().now == 15.5
+
+
+def test_the_drains_of_a_wave_share_the_tolerance_and_wait_for_each_others_cordon():
+    world, wave, done = World("w1 w2 w3 w4").app("a", "w1 w2 w3").app("b", "w1 w2 w3 w3 " * 2), ["w1", "w2", "w3"], []
+    tick = threading.Barrier(3, lambda: world.sleep(0.5), timeout=60)
+
+    def visit(node):
+        while node == "w1" and world.now < 5:
+            tick.wait()
+        done.append(world.drain(node, wave=wave, sleep=lambda _seconds: tick.wait()))
+        while world.now < 60:
+            tick.wait()
+
+    with ThreadPoolExecutor(3) as pool:
+        list(pool.map(visit, wave))
+    assert world.least == {"a": 2, "b": 6} and len(done) == 3
+    assert [(min(times), len(times)) for times in world.evicted.values()] == [(5, 3), (5, 8)]
+
+
+@pytest.mark.parametrize(("cordoned", "evicted"), [(False, 20), (True, 10)])
+def test_a_peer_that_never_comes_or_has_failed_is_passed_over(cordoned, evicted):
+    world = World().app("a", "w1 w2 w2")
+    if cordoned:
+        world.module("w2").cordon(world.nodes["w2"])
+    assert world.drain(wave=["w1", "w2"]).evicted == {"a": [evicted]}
+
+
+def test_a_late_drain_does_not_take_its_peers_eviction_for_breakage():
+    world = World().app("a", "w1 w2")
+    world.crashing = True
+    with pytest.raises(Refused, match="has 1 ready pods, and had 2"):
+        world.drain("w2").drain(wave=["w1", "w2"], timeout=30)
+
+
+def test_the_node_that_returns_last_waits_for_a_pod_that_needs_it():
+    world = World().app("a", "w1 w2 w3")
+    world.full = ("w1", "w3")
+    assert world.drain("w2").drain(wave=["w1", "w2"]).leave().warnings
+    assert all(map(serves, world.leave("w2").pods))
+
+
+@pytest.mark.parametrize(("ends", "evicted"), [(40, []), (999, [60])])
+def test_a_job_gets_its_time_beside_the_other_evictions(ends, evicted):
+    world = World().app("job", "w1", "Job").app("a", "w1")
+    world.at[ends] = lambda: world.apps["job"]["spec"].update(replicas=0)
+    assert world.drain(timeout=30).evicted == {"job": evicted, "a": [0]} and len(world.warnings) == len(evicted)
+    assert world.leave().now == min(ends, 61)
+
+
+@pytest.mark.parametrize(("ready", "detached", "seconds"), [("True", 9, 9), ("True", 999, 120), ("Unknown", 999, 0)])
+def test_volumes_are_waited_for_except_those_of_pods_that_stay(ready, detached, seconds):
+    world = World().app("agent", "w1", "DaemonSet", volumes=[{"persistentVolumeClaim": {"claimName": "logs"}}])
+    world.others["persistentvolumeclaims/logs"] = {"spec": {"volumeName": "logs"}}
+    attached = []
+    for name in ("logs", "data"):
+        attached.append({"name": f"kubernetes.io/csi/driver^{name}"})
+        world.others[f"volumeattachments/csi-{sha256(f'{name}driverw1'.encode()).hexdigest()}"] = {"spec": {"source": {"persistentVolumeName": name}}}
+    world.nodes["w1"]["status"].update(volumesAttached=attached, conditions=[{"type": "Ready", "status": ready}])
+    world.at[detached] = attached.pop
+    assert world.drain().now == seconds and ("elsewhere: data. See" in str(world.warnings)) == (seconds == 120)
+
+
+@pytest.mark.parametrize("killed", [False, True])
+def test_the_replacement_comes_first(killed):
+    world = World().app("a", "w1").app("b", "w1", rolling="Recreate").app("c", "w1", **PINNED)
+    (world.killed(replace_first=True) if killed else world).drain(replace_first=not killed).leave()
+    assert world.least == {"a": 1, "b": 0, "c": 0} and world.evicted["a"] == [17] and len(world.pods) == 3
+
+
+@pytest.mark.parametrize("ending", ["killed", "no room", "quota"])
+def test_a_pod_that_is_not_replaced_first_is_as_it_was(ending):
+    world = without_room("w1")
+    before = json.loads(json.dumps(world.pods))
+    world.denial = "exceeded quota: all, requested: pods=1, used: pods=1, limited: pods=1" if ending == "quota" else ""
+    if ending == "killed":
+        world.killed(replace_first=True).leave()
+    else:
+        with pytest.raises(Refused, match=f"{world.denial or 'Insufficient cpu'}.*cluster_drain_replace_first=false"):
+            world.drain(replace_first=True)
+    world.sleep(0)
+    assert world.pods == before
+
+
+@pytest.mark.parametrize(
+    ("surge", "mode", "allowed"), [("1%", "ReadWriteMany", True), (1, "ReadOnlyMany", True), ("0%", "ReadWriteMany", False), (1, "ReadWriteOnce", False)]
+)
+def test_surge_and_volumes_have_to_allow_a_second_pod(surge, mode, allowed):
+    pod = {"spec": {"volumes": [{"persistentVolumeClaim": {"claimName": "data"}}]}}
+    assert may_replace_first({"spec": {"strategy": {"rollingUpdate": {"maxSurge": surge}}}}, pod, lambda _claim: [mode]) == allowed
