@@ -79,6 +79,7 @@ plugin_routing:
     vrrp_probe: *on_host
     wait_for_addons: *on_host
     wait_for_cluster: *on_host
+    wave_info: *on_host
     workload_info: *on_host
   # The import paths of earlier releases, for modules on targets.
   module_utils:

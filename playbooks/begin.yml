@@ -65,6 +65,7 @@
 
         - name: Acquire the Lease
           quorum.kubeadm.procedure_lease:
+            pending: "{{ walk.waves.pending }}"
             run: "{{ plan.lease.run }}"
             takes_over: "{{ plan.lease.takes_over }}"
             procedure: "{{ procedure }}"

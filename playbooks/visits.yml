@@ -3,6 +3,7 @@
 # Between begin.yml and end.yml: takes each node out of service, runs the task file `work` on it, and returns it to service.
 # `work` is an absolute path, or relative to tasks/maintenance/. The importing playbook passes the variables that it needs besides the plan.
 # `visit_keeps_probes: true` says that the work does not reboot the node, so the clients that measure from it need no restart.
+# A batch of workers takes several waves: in `work`, use `wave_hosts` instead of ansible_play_batch.
 - name: Work on the control planes, one at a time
   hosts: "{{ groups['visited_control_planes' ~ round | default('')] | default([]) }}"
   gather_facts: false
@@ -11,15 +12,21 @@
   vars: &visit
     plan: "{{ planned.plan }}"
     node: "{{ plan.nodes[inventory_hostname] | default(plan.etcd_hosts[inventory_hostname]) }}"
+    # For a host that is alone in its batch. next_wave.yml sets it for the others.
+    wave_hosts: ["{{ inventory_hostname }}"]
+    __wave_tasks: "{{ (planned.rules is defined) | ternary('wave.yml', 'visit.yml') }}"
   tasks: &visits
-    - name: Work on the node
-      ansible.builtin.include_tasks: tasks/maintenance/visit.yml
-      when: walk.visits.nodes | quorum.kubeadm.failed_visits(hostvars) | length == 0
+    - name: End the play after a failure or a stop
+      ansible.builtin.meta: end_play
+      when: walk.visits.nodes | quorum.kubeadm.failed_visits(hostvars) | length > 0
 
-- name: Work on the workers, in batches
+    - name: Work on the node
+      ansible.builtin.include_tasks: tasks/maintenance/{{ (ansible_play_batch | length > 1) | ternary('waves.yml', __wave_tasks) }}
+
+- name: Work on the workers, in waves
   hosts: "{{ groups['visited_workers' ~ round | default('')] | default([]) }}"
   gather_facts: false
-  serial: "{{ hostvars | default({}) | quorum.kubeadm.visited_at_once }}"
+  serial: "{{ hostvars | default({}) | quorum.kubeadm.wave_group_sizes }}"
   ignore_unreachable: true
   vars: *visit
   tasks: *visits

@@ -111,6 +111,8 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # the base class is u
         self._result.journal.begin(events.one_line(play.get_name()), time.monotonic() - self._began)
 
     def v2_playbook_on_task_start(self, task: Any, is_conditional: bool) -> None:
+        if events.begins_wave(task):
+            self._result.journal.begin(self._result.journal.phases[-1].name, time.monotonic() - self._began)
         self._is_our_task = events.task_of(task).action.startswith("quorum.kubeadm.")
 
     def v2_runner_on_ok(self, result: Any) -> None:

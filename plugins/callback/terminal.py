@@ -186,6 +186,8 @@ class CallbackModule(Default):  # type: ignore[misc]  # the base class is untype
     @_or_default
     def v2_runner_on_start(self, host: Any, task: Any) -> None:
         name, delegate = events.one_line(host.get_name()), task.delegate_to
+        if events.begins_wave(task):
+            self._progress.begin(self._progress.journal.phases[-1].name, self._now, is_batch=True)
         self._progress.started(name, events.task_of(task), events.one_line(delegate) if delegate and "{" not in delegate else name, self._now)
         if self._is_prompting:
             self._progress.flush(self._now)

@@ -58,6 +58,11 @@ def visited_at_once(hostvars: Mapping[str, Mapping[str, Any]]) -> int:
     return int(walk["visits"]["at_once"]) if walk else 1
 
 
+def wave_group_sizes(hostvars: Mapping[str, Mapping[str, Any]]) -> list[int]:
+    """The sizes of the groups from which waves are chosen, by what `playbooks/begin.yml` registered."""
+    return [len(group) for group in stored_once(hostvars, "walk").get("waves", {}).get("groups", [])] or [visited_at_once(hostvars)]
+
+
 def failed_visits(hosts: Sequence[str], hostvars: Mapping[str, Mapping[str, Any]], at_end: bool = False) -> list[str]:
     """A line for each visit that has failed."""
     return [f"{host}: {why}" for host, why in failures(hosts, hostvars, at_end).items()]
@@ -95,6 +100,7 @@ class FilterModule:
             "standing": standing,
             "still_cordoned": still_cordoned,
             "visited_at_once": visited_at_once,
+            "wave_group_sizes": wave_group_sizes,
             "why_failed": why_failed,
             "with_etcd_hosts": with_etcd_hosts,
         }

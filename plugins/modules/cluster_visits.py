@@ -13,7 +13,7 @@ version_added: 0.2.0
 author: Quorum contributors (@quorum)
 description:
   - Orders the nodes that need work and prints one line for each, with the expected impact. Control planes come first, with etcd's leader second to last and
-    the active router last. Workers follow, in batches of the size that the inputs set.
+    the active router last. Workers follow, zone by zone if several may be visited at the same time.
   - If no node needs work, it prints one line.
   - Runs on the controller, connects to no host, and changes nothing.
 extends_documentation_fragment:
@@ -53,6 +53,14 @@ visits:
   returned: success
   type: dict
   sample: {control_planes: [cp1, cp3, cp2], workers: [w1, w2], nodes: [cp1, cp3, cp2, w1, w2], at_once: 1}
+waves:
+  description:
+    - The C(groups) of workers from which M(quorum.kubeadm.cluster_wave) chooses, those that are C(out) of service already, and the proxies to keep C(apart).
+    - C(pending) are the Nodes that evicted pods should avoid.
+  returned: success
+  type: dict
+  sample: {groups: [[w1, w2]], out: [], apart: [], pending: [w1, w2]}
+  version_added: 0.16.0
 lines:
   description: The lines that are printed.
   returned: success

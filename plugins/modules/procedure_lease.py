@@ -47,6 +47,14 @@ options:
     description: Why the procedure is not done, with O(state=marked).
     type: str
     default: ""
+  pending:
+    description:
+      - The Nodes that the run will drain, with O(state=held). They get the taint C(quorum.kubeadm/drain-pending:PreferNoSchedule), and others lose it.
+      - The other states remove it from all Nodes. If the API server rejects the change of a Node, the module warns.
+    type: list
+    elements: str
+    default: []
+    version_added: 0.16.0
 """
 
 EXAMPLES = r"""
@@ -78,13 +86,22 @@ from datetime import datetime, timezone
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._admission.dry_run import local_transport
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import RESTART, KubectlError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import RESTART, Kubectl, KubectlError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.pending_drains import taint_only
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.procedure_lease import work
 
 # A run that has failed does not wait for a restart of the API server to say so.
 SECONDS = 60
+
+
+def _taint(module: AnsibleModule, kubectl: Kubectl, names: list[str]) -> None:
+    if not module.check_mode:
+        for warning in taint_only(local_transport(), kubectl.pages("/api/v1/nodes"), set(names)):
+            module.warn(warning)
 
 
 def main() -> None:
@@ -97,14 +114,23 @@ def main() -> None:
             "takes_over": {"type": "str", "default": ""},
             "step": {"type": "str", "default": ""},
             "failed": {"type": "str", "default": ""},
+            "pending": {"type": "list", "elements": "str", "default": []},
         },
         required_if=[("state", "marked", ["failed"])],
         supports_check_mode=True,
     )
     deadline = Deadline(SECONDS if module.params["state"] == "marked" else RESTART)
     try:
-        changed = work(local_kubectl(deadline), module.params, module.check_mode, datetime.now(timezone.utc))
-    except (KubectlError, NoControlPlane, OSError) as error:
+        kubectl, state = local_kubectl(deadline), module.params["state"]
+        # There are taints only while there is a Lease, by which the next run knows to clean up.
+        if state == "free":
+            _taint(module, kubectl, [])
+        changed = work(kubectl.within(), module.params, module.check_mode, datetime.now(timezone.utc))
+        if state == "marked":
+            _taint(module, kubectl, [])
+        elif state == "held" and module.params["pending"]:
+            _taint(module, kubectl, module.params["pending"])
+    except (Refused, KubectlError, NoControlPlane, OSError) as error:
         module.fail_json(msg=str(error))
     module.exit_json(changed=changed, held=module.params["state"] == "held")
 

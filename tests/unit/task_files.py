@@ -60,6 +60,8 @@ def choices() -> dict[str, list[Any]]:
             for network in inputs["pod_network"]
         ],
         "inventory_hostname": ["cp1", "etcd1"],
+        "ansible_play_batch": [["w1"], ["w1", "w2"]],
+        "__wave_tasks": ["visit.yml", "wave.yml"],
         "etcd_work": passed("etcd_work", "visits.yml"),
         "node": [{"control_plane": True}, {"control_plane": False}],
         "work": [*passed("work", "visits.yml"), *passed("work", "visit.yml"), *passed("work", "preparation.yml")],

@@ -21,6 +21,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_st
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import client, local_endpoints
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.node_drain import CORDONED_BY, MAINTENANCE_ANNOTATIONS
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.pending_drains import PENDING, is_pending
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ETCD_DATA, ETCD_MANIFEST, UNFINISHED_MARK, read_authority
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import is_dedicated, read_ca_hash
 
@@ -225,6 +226,8 @@ def forget_the_past(kubectl: Kubectl, own_name: str) -> None:
     kubectl("--namespace=kube-system", "delete", "lease", LEASE, "--ignore-not-found")
     # One request, and so one error instead of one for each pod.
     kubectl("delete", "--raw", "/api/v1/namespaces/kube-system/pods?labelSelector=tier%3Dcontrol-plane&gracePeriodSeconds=0")
+    for name in [node["metadata"]["name"] for node in found if is_pending(node) and node["metadata"]["name"] not in gone]:
+        kubectl.within()("taint", "node", name, f"{PENDING}-")
     for node in nodes:
         if node["name"] not in gone and MAINTENANCE in node["annotations"]:
             # As the procedure would have done that was at work on it then.

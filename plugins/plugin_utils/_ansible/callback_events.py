@@ -46,6 +46,11 @@ def task_of(task: Any) -> Task:
     return Task(re.sub(r"^[\w-]+ \| ", "", one_line(task.name or task.action)), str(action), task.run_once is True)
 
 
+def begins_wave(task: Any) -> bool:
+    """Whether a task is the first of a wave, which is a phase of its own within its batch."""
+    return bool(task.action == "quorum.kubeadm.cluster_wave")
+
+
 def outcome_of(result: Any, status: Status, ignored: bool = False) -> Outcome:
     """The result of a task on a host."""
     host, delegate = result.host.get_name(), result.task.delegate_to

@@ -277,7 +277,7 @@ class ClusterInputs(MaintenanceInputs, ProxyInputs, ChartInputs, NetworkInputs, 
     )
     workers_at_once: int | str = option(
         1,
-        "Number of workers that a rolling procedure handles in parallel, or a percentage of all workers, such as `20%`. Limited by Ansible's `forks`. "
+        "Largest number of workers in one wave of a rolling procedure, or a percentage of all workers, such as `20%`. Limited by Ansible's `forks`. "
         "Control planes are always handled one at a time.",
         check=_workers_at_once,
     )

@@ -6,10 +6,14 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
+from itertools import groupby
+from math import ceil
 from typing import Any, NotRequired, TypedDict
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import aligned
+
+WAVES_IN_A_GROUP = 8
 
 
 class Order(TypedDict):
@@ -66,9 +70,24 @@ def visits(order: Order, todo: Collection[str], limit: int | str) -> Visits:
     return {**made, "etcd": [host for host in order["etcd"] if host in todo]} if "etcd" in order else made
 
 
-def _batches(hosts: Sequence[str], size: int) -> Iterator[Sequence[str]]:
-    for first in range(0, len(hosts), size):
-        yield hosts[first : first + size]
+def wave_groups(workers: Sequence[str], limit: int, zones: Mapping[str, str], out: Collection[str] = ()) -> list[list[str]]:
+    """The groups from which waves are chosen: the workers that are `out` of service already, and then the others, zone by zone.
+
+    Ansible fixes the batches of a play when it starts, so each batch is such a group. Every wave costs a skipped task for each host that waits in its batch:
+    with one batch of all workers, that would grow with their square.
+    """
+    if limit == 1:
+        return [[host] for host in workers]
+    by_zone: dict[str | None, list[str]] = {None: []}
+    for host in workers:
+        by_zone.setdefault(None if host in out else zones.get(host, ""), []).append(host)
+    groups, size = [], limit * WAVES_IN_A_GROUP
+    for hosts in by_zone.values():
+        # Neighbours in an inventory tend to be alike, such as the storage nodes that cannot go together. Each group gets some of them.
+        count = ceil(len(hosts) / size)
+        dealt = [host for first in range(count) for host in hosts[first::count]]
+        groups += [dealt[first : first + size] for first in range(0, len(dealt), size)]
+    return groups
 
 
 def lines(made: Visits, procedure: str, drained: Collection[str], notes: Mapping[str, str], in_turn: bool = True) -> list[str]:
@@ -87,9 +106,11 @@ def lines(made: Visits, procedure: str, drained: Collection[str], notes: Mapping
 
     kinds = {**dict.fromkeys(made.get("etcd", []), "etcd host"), **{host: f"control plane, {cost([host])}" for host in made["control_planes"]}}
     rows: list[tuple[Sequence[str], str]] = [([host], "; ".join([kind, *([notes[host]] if host in notes else [])])) for host, kind in kinds.items()]
-    for batch in _batches(made["workers"], made["at_once"]):
-        kind = "workers, at the same time" if len(batch) > 1 else "worker"
-        rows.append((batch, "; ".join([f"{kind}, {cost(batch)}", *(f"{host} {notes[host]}" for host in batch if host in notes)])))
+    # Which of them go together is decided before each wave.
+    kinds_of_workers = [list(hosts) for _drained, hosts in groupby(made["workers"], lambda host: host in drained)]
+    for hosts in kinds_of_workers if made["at_once"] > 1 else [[host] for host in made["workers"]]:
+        kind = f"workers, in waves of at most {min(made['at_once'], len(hosts))}" if len(hosts) > 1 else "worker"
+        rows.append((hosts, "; ".join([f"{kind}, {cost(hosts)}", *(f"{host} {notes[host]}" for host in hosts if host in notes)])))
     noun = "host" if made.get("etcd") else "node"
     return [f"Plan: {procedure} visits {len(nodes)} {noun}{'' if len(nodes) == 1 else 's'}, in this order.", *aligned(rows)]
 

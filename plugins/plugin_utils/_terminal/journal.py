@@ -25,7 +25,7 @@ OF_THE_CLUSTER = tuple(f"quorum.kubeadm.{name}" for name in ("apply_manifests", 
 
 @dataclass
 class Phase:
-    """A play, or one batch of a play with `serial`."""
+    """A play, one batch of a play with `serial`, or a wave."""
 
     name: str
     began: float

@@ -18,7 +18,7 @@ PLAN: dict[str, Any] = {
     "inputs": {"workers_at_once": "67%"},
     "notes": {"cp2": "holds the virtual IP"},
     "drains": True,
-    "visits": {host: {"enters": host != "w2"} for host in ("cp1", "cp2", "cp3", "w1", "w2", "w3")},
+    "visits": {host: {"name": f"{host}.test", "address": "", "enters": host != "w2"} for host in ("cp1", "cp2", "cp3", "w1", "w2", "w3")},
 }
 
 
@@ -28,8 +28,25 @@ def test_the_visits_are_printed_and_returned(printed: list[str]) -> None:
     assert printed == result["lines"] == [
         "Plan: reboot visits 3 nodes, in this order.",
         "  cp2     control plane, drained; holds the virtual IP",
-        "  w1, w3  workers, at the same time, drained",
+        "  w1, w3  workers, in waves of at most 2, drained",
     ]
+
+
+@pytest.mark.parametrize(("limit", "groups"), [(1, [["w1"], ["w2"], ["w3"], ["w4"], ["w5"]]), (2, [["w2", "w5"], ["w1", "w4"], ["w3"]])])
+def test_workers_are_grouped_by_zone_after_those_out_of_service(limit, groups):
+    zones = {"w1": "b", "w3": "a", "w4": "b", "w5": "a"}
+    marks = {"w5": {"quorum.kubeadm/maintenance": "run"}}
+    nodes = [{"name": f"{host}.test", "labels": {"topology.kubernetes.io/zone": zone}, "annotations": marks.get(host, {})} for host, zone in zones.items()]
+    visits = {host: {"name": f"{host}.test", "address": "192.0.2.1" * (host > "w3"), "enters": host != "w2"} for host in sorted([*zones, "w2"])}
+    plan = {**PLAN, "order": {"control_planes": [], "workers": list(visits)}, "inputs": {"workers_at_once": limit}, "visits": visits}
+    result = run_action(cluster_visits, {"plan": plan, "procedure": "reboot", "todo": list(visits)}, task_vars={"living": {"cluster": {"nodes": nodes}}})
+    assert (result["waves"]["groups"], result["waves"]["apart"]) == (groups, ["w4"])
+    assert result["visits"]["nodes"] == [host for group in groups for host in group]
+
+
+@pytest.mark.parametrize(("drains", "todo", "pending"), [(True, "w1 w2 cp2", ["cp2.test", "w1.test"]), (True, "w1", []), (False, "w1 w3", [])])
+def test_pods_avoid_the_nodes_that_are_drained_later(drains, todo, pending):
+    assert run_action(cluster_visits, {"plan": {**PLAN, "drains": drains}, "procedure": "reboot", "todo": todo.split()})["waves"]["pending"] == pending
 
 
 def test_the_outage_of_the_only_api_server_is_announced():

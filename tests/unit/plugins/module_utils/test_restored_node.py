@@ -143,6 +143,7 @@ def test_the_past_is_forgotten() -> None:
     def runner(argv: Sequence[str], stdin: str | None, seconds: float) -> Result:
         calls.append(" ".join(argv[3:]))
         nodes = [node("cp1", True), node("cp2", True), node("cp3", True), node("w1", False, maintenance="run", **{"cordoned-by": "run"})]
+        nodes[2]["spec"] = nodes[3]["spec"] = {"taints": [{"key": "quorum.kubeadm/drain-pending", "effect": "PreferNoSchedule"}]}
         return Result(0, json.dumps({"kind": "NodeList", "items": nodes}) if "get" in argv else "", "")
 
     restored_node.forget_the_past(Kubectl("admin.conf", Deadline(5), runner), "cp1")
@@ -152,6 +153,7 @@ def test_the_past_is_forgotten() -> None:
         "--namespace=kube-system delete lease quorum.kubeadm --ignore-not-found",
         "delete --raw /api/v1/namespaces/kube-system/pods?labelSelector=tier%3Dcontrol-plane&gracePeriodSeconds=0",
     ]
+    assert [call for call in calls if call.startswith("taint")] == ["taint node w1 quorum.kubeadm/drain-pending-"]
     # The snapshot was taken while a procedure had it out of service.
     assert calls[-1].startswith("patch node w1") and '"unschedulable": null' in calls[-1] and '"quorum.kubeadm/maintenance": null' in calls[-1]
 

@@ -57,10 +57,9 @@ def test_the_visits_as_they_are_printed() -> None:
     made = visits(ORDER, {"cp1", "cp2", "w1", "w2", "w3"}, 2)
     assert lines(made, "reboot", {*CONTROL_PLANES, *WORKERS}, {"cp2": "etcd leader", "w2": "an earlier run has not put it back into service"}) == [
         "Plan: reboot visits 5 nodes, in this order.",
-        "  cp1     control plane, drained",
-        "  cp2     control plane, drained; etcd leader",
-        "  w1, w2  workers, at the same time, drained; w2 an earlier run has not put it back into service",
-        "  w3      worker, drained",
+        "  cp1         control plane, drained",
+        "  cp2         control plane, drained; etcd leader",
+        "  w1, w2, w3  workers, in waves of at most 2, drained; w2 an earlier run has not put it back into service",
     ]
     assert lines(visits(ORDER, {"w1"}, 1), "renew_certificates", [], {})[1:] == ["  w1  worker, not drained"]
     assert lines(visits(ORDER, [], 1), "reboot", [], {}) == ["Plan: no node of this run needs reboot."]

@@ -1,0 +1,61 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Controller side of cluster_wave: chooses the hosts of the next wave."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from ansible.errors import AnsibleError
+
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.ansible_values import plain
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.host_action import HostAction
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import SKIP_DRAIN
+
+OPTIONS = {
+    "hosts": {"type": "list", "elements": "str", "required": True},
+    "drain": {"type": "bool", "default": True},
+}
+
+
+class ActionModule(HostAction):
+    """Changes nothing, so check mode is no different."""
+
+    TRANSFERS_FILES = False
+
+    def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
+        result: dict[str, Any] = {**super().run(tmp, task_vars), "changed": False}
+        _validation, given = self.validate_argument_spec(argument_spec=OPTIONS)
+        variables, waiting = task_vars or {}, given["hosts"]
+        plan, walk = variables["planned"]["plan"], variables["walk"]
+        names = {host: visit["name"] for host, visit in plan["visits"].items()}
+        # A playbook may make its own `walk`, with the visits alone.
+        waves = walk.get("waves", {"groups": [], "out": [], "apart": []})
+        allowed = variables["hostvars"]["localhost"].get("__progress", {}).get("allowed")
+        limit = walk["visits"]["at_once"] if allowed is None else max(1, min(allowed, walk["visits"]["at_once"]))
+        own = next((number for number, group in enumerate(waves["groups"]) if waiting[-1] in group), 0)
+        later = [host for group in waves["groups"][own + 1 :] for host in group]
+        postponed = [host for host in waiting if host in waves["apart"]][1:]
+        candidates = [host for host in waiting if host not in postponed]
+        hosts = candidates[:limit]
+        if len(hosts) > 1 and waves["groups"] and (plan["drains"] or plan["words"].get(SKIP_DRAIN)):
+            asked = {
+                "nodes": [names[host] for host in candidates],
+                "later": [names[host] for host in [*postponed, *later]],
+                "out": [names[host] for host in waves["out"] if host in waiting or host in later],
+                "limit": limit,
+                "drain": given["drain"],
+            }
+            told = self._ask(plain(asked), variables)
+            hosts = [host for host in candidates if names[host] in told.get("wave", [])] or hosts[:1]
+            if "wave" not in told:
+                result["warnings"] = [f"One worker is visited alone, because the cluster's workloads could not be read: {told.get('msg')}"]
+        return {**result, "hosts": hosts, "nodes": [names[host] for host in hosts]}
+
+    def _ask(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
+        """A failure would take all hosts of the batch out of the run. If its cause lasts, the visit reports it."""
+        try:
+            return dict(self._execute_module(module_name="quorum.kubeadm.wave_info", module_args=arguments, task_vars=task_vars))
+        except AnsibleError as error:
+            return {"msg": str(error)}
