@@ -92,6 +92,8 @@ bench: setup ## Run the benchmarks
 	.venv/bin/python bench/run
 	.venv/bin/python bench/run workers
 	.venv/bin/python bench/run reconfigure
+	.venv/bin/python bench/wave_choice
+	.venv/bin/python bench/waves
 
 compat: check-tools ## Run the unit tests with each supported version of ansible-core and Python
 	tests/run_compat
