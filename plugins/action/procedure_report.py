@@ -15,6 +15,7 @@ from ansible.utils.display import Display
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_analysis import Record
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure_report import Visit, costs, failure_reasons, lines, shifted
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._report.applications import applications, of_the_api
 
 
 def visits_of(hosts: Iterable[str], variables: Mapping[str, Mapping[str, Any]]) -> list[Visit]:
@@ -55,11 +56,16 @@ class ActionModule(ControllerAction):
             return {"changed": False, "skipped": True, "msg": "nothing was done in check mode"}
         records = records_of(arguments["measured"])
         visits = visits_of(arguments["visited"], task_vars["hostvars"])
-        found = costs(visits, records, arguments["clients"])
-        shown = lines(found)
+        found = costs(visits, of_the_api(records), arguments["clients"])
+        in_table = {host for row in found["visits"] for host in row["hosts"]}
+        served = applications([visit for visit in visits if visit.hosts[0] in in_table], records)
+        for row in (*found["visits"], found["total"]):
+            row["interrupted"] = served.interrupted(row["hosts"])
+        *table, totals = lines(found)
+        shown = [*table, *(served.lines() if records else []), totals]
         bad = bool(found["lost_writes"] or any(one["failed"] for one in found["visits"]))
         for line in (*shown[:-1], *failure_reasons(records, visits)):
             Display().display(line, color=constants.COLOR_ERROR if line.startswith("✗") else None)
         Display().display(shown[-1], color=constants.COLOR_ERROR if bad else constants.COLOR_OK)
         warnings = [*found["doubts"], *(f"{client} was to measure, and did not" for client in found["silent"])]
-        return {"changed": False, "msg": shown[-1], "lines": shown, "cost": dict(found), "warnings": warnings}
+        return {"changed": False, "msg": shown[-1], "lines": shown, "cost": {**found, **served._asdict()}, "warnings": warnings}

@@ -52,6 +52,11 @@ options:
     type: dict
     default: {}
     version_added: 0.14.0
+  services:
+    description: Whether to create, or delete, also a ClusterRole and its binding that let the account list and watch all EndpointSlices.
+    type: bool
+    default: false
+    version_added: 0.16.0
   seconds:
     description: How long the token is good. The API server may make it longer or shorter; it takes no less than 600.
     type: int
@@ -79,12 +84,17 @@ namespace:
   returned: O(state=present)
   type: str
   version_added: 0.14.0
+services_problem:
+  description: Why the objects of O(services) could not be created, which is no failure; otherwise empty.
+  returned: O(state=present)
+  type: str
+  version_added: 0.16.0
 """
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl
-from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_access import grant, revoke
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_access import grant, grant_slices, revoke, revoke_slices
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import KubectlError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.probe_namespace import ADVICE, NotAdmitted, request
 
@@ -98,6 +108,7 @@ def main() -> None:
             "fallback": {"type": "bool", "default": False},
             "existing_namespace": {"type": "str", "default": ""},
             "labels": {"type": "dict", "default": {}},
+            "services": {"type": "bool", "default": False},
             "seconds": {"type": "int", "default": 3600},
             "timeout": {"type": "float", "default": 60},
         },
@@ -107,18 +118,20 @@ def main() -> None:
     try:
         kubectl = local_kubectl(Deadline(module.params["timeout"]))
         if module.params["state"] == "absent":
-            existed, problem = revoke(kubectl, namespace, existing)
-            if problem:
-                module.warn(problem)
-            module.exit_json(changed=existed)
+            bound, kept = revoke_slices(kubectl, namespace) if module.params["services"] else (False, "")
+            existed, problem = revoke(kubectl.within(), namespace, existing)
+            for warning in filter(None, (kept, problem)):
+                module.warn(warning)
+            module.exit_json(changed=existed or bound)
         place = grant(kubectl, namespace, existing, module.params["fallback"], module.params["labels"])
+        denied = grant_slices(kubectl.within(), place._replace(labels=module.params["labels"])) if module.params["services"] else ""
         duration = f"--duration={max(600, module.params['seconds'])}s"
         token = request(kubectl.within(), "--namespace", place.namespace, "create", "token", place.name, duration).strip()
     except NotAdmitted as error:
         module.fail_json(msg=f"{error}. {ADVICE}" if module.params["state"] == "present" else f"The probes' objects could not be deleted: {error}")
     except (KubectlError, NoControlPlane) as error:
         module.fail_json(msg=str(error))
-    module.exit_json(changed=True, token=token, namespace=place.namespace)
+    module.exit_json(changed=True, token=token, namespace=place.namespace, services_problem=denied)
 
 
 if __name__ == "__main__":

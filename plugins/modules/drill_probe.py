@@ -83,6 +83,15 @@ options:
     description: The port of a Service on this node, asked for C(/) over plain HTTP as often as the endpoint; 0 for none.
     type: int
     default: 0
+  services:
+    description: Whether to watch all EndpointSlices, and record when a Service has no ready endpoint.
+    type: bool
+    default: false
+    version_added: 0.16.0
+  urls:
+    description: HTTP and HTTPS URLs that are asked as often as the endpoint; a list, or a text with commas. No login or query is recorded.
+    type: raw
+    version_added: 0.16.0
   timeout:
     description: Seconds after which an unanswered request has failed.
     type: float
@@ -125,7 +134,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 records:
-  description: The records, one JSON list on each line. C(plugins/module_utils/_drill/drill_client.py) describes them.
+  description: The records, one JSON list on each line. C(plugins/module_utils/_drill/drill_client.py) and C(application_client.py) describe them.
   returned: O(state=absent)
   type: str
 ahead:
@@ -140,12 +149,13 @@ from typing import Any, Iterable, Sequence
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
-from ansible_collections.quorum.kubeadm.plugins.module_utils._drill import drill_client
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drill import application_client, drill_client
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_background import CLIENT_ARGUMENTS, CLIENT_REQUIRED_IF, Background
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.measured_urls import url_list
 
 JOB = (
     *("address", "port", "server_name", "ca_certificate", "token", "namespace", "labels", "object", "hosts", "readyz"),
-    *("rate", "write_rate", "service_port", "timeout", "watch_keepalive", "seconds", "api_servers", "api_server_port", "keep_connections"),
+    *("rate", "write_rate", "service_port", "timeout", "watch_keepalive", "seconds", "api_servers", "api_server_port", "keep_connections", "services"),
 )
 # Old objects listed and deleted, its own made, the endpoint calm, and what may be in flight.
 START = 3 * drill_client.PATIENCE + drill_client.CALM_WITHIN + 5.0
@@ -176,6 +186,8 @@ def main() -> None:
             "rate": {"type": "int", "default": 20},
             "write_rate": {"type": "float", "default": 2},
             "service_port": {"type": "int", "default": 0},
+            "services": {"type": "bool", "default": False},
+            "urls": {"type": "raw", "no_log": True},
             "timeout": {"type": "float", "default": 2},
             "watch_keepalive": {"type": "int", "default": 1},
             "seconds": {"type": "float", "default": 600},
@@ -197,7 +209,8 @@ def main() -> None:
             # An interrupted drill left it.
             probe.end(END)
             after = last_write(probe.whole_records()) if options["continued"] else 0
-            probe.start(drill_client, {**{name: options[name] for name in JOB}, "after": after}, options["seconds"], keep=options["continued"])
+            job = {**{name: options[name] for name in JOB}, "after": after, "urls": url_list(options["urls"] or [])}
+            probe.start(application_client if job["services"] or job["urls"] else drill_client, job, options["seconds"], keep=options["continued"])
             records = probe.wait_started(START, lambda found: any(one[0] in "bx" for one in found))
             if not any(one[0] == "b" for one in records):
                 reason = next((one[2] for one in records if one[0] == "x"), probe.words() or "it ended at once")

@@ -13,6 +13,7 @@ version_added: 0.2.0
 author: Quorum contributors (@quorum)
 description:
   - Attributes what the clients recorded to the maintenance of each node. Prints a table with one row for each node, and the totals.
+  - Names each Service that was without a ready endpoint, and gives the figures of the measured URLs.
   - A batch of workers that were maintained together has one row.
   - Reads the host facts C(visit_began) and C(visit_ended), in seconds since the epoch on the controller's clock, and C(visit_failed), the reason for a
     failure. A host without C(visit_began) was not worked on.
@@ -84,11 +85,25 @@ cost:
         Since 0.15.0, what was only late while the control requests or the client were late too is not lost, but C(excused), C(service_excused) or
         C(writes_excused). C(writes_failed) are the other unacknowledged writes, and C(controls) the control requests that succeeded. Of the connections
         that were kept open, C(undrained) were still open when their API server began to stop, and C(kept_closed) were closed before.
+        Since 0.16.0, C(interrupted) names the Services and URLs that had an outage during the visit.
       type: list
       elements: dict
     total:
       description: The same for the whole procedure.
       type: dict
+    services:
+      description: >-
+        Whether Services were C(observed), or else the C(problem); whether that was C(complete), or else the C(unobserved) periods; their C(outages); and
+        the names of those without a ready endpoint C(from_start), and of those that were C(removed). C(docs/operations/report.md) has all keys.
+      type: dict
+      version_added: 0.16.0
+    urls:
+      description: >-
+        Each C(url) without its login and query, with its C(clients), C(requests), C(lost), C(lost_twice), C(excused), C(slowest), C(longest_outage),
+        C(outages), C(ongoing), C(failed_from_start) and C(unobserved).
+      type: list
+      elements: dict
+      version_added: 0.16.0
     writes:
       description: How many writes were acknowledged.
       type: int

@@ -49,6 +49,7 @@ LAYERS = [
     "plugin_utils._drill",
     "plugin_utils._procedures",
     "plugin_utils._plan",
+    "plugin_utils._report",
     "plugin_utils._terminal",
     "plugin_utils._ansible",
     "plugin_utils._compat",

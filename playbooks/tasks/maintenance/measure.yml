@@ -14,6 +14,7 @@
     measured_ca_certificate: "{{ plan.ca_certificate }}"
     measured_namespace: "{{ plan.inputs.probe_namespace }}"
     measured_labels: "{{ plan.inputs.probe_labels }}"
+    measured_urls: "{{ cluster_measure_urls | default([]) }}"
     # Only the failing check `shutdown` tells a load balancer that an API server will stop, and that server answers all other requests meanwhile. Our own
     # proxies are told before, so no request may get that far.
     measured_readyz: "{{ plan.endpoint.balanced | ternary('/readyz?exclude=shutdown', '/readyz') }}"

@@ -1,7 +1,7 @@
 # Copyright: Quorum contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the probes of a drill need in the cluster: a namespace, and an account that may use ConfigMaps there."""
+"""What the probes of a drill need in the cluster: a namespace, and an account that may use ConfigMaps there. Those of a procedure also read EndpointSlices."""
 
 from __future__ import annotations
 
@@ -29,6 +29,7 @@ FALLBACK = "kube-node-lease"
 # Whoever may write the ConfigMaps of these controls the cluster.
 PROTECTED = ("kube-system", "kube-public")
 KINDS = ("roles.rbac.authorization.k8s.io", "rolebindings.rbac.authorization.k8s.io", "serviceaccounts")
+CLUSTER_KINDS = "clusterrolebindings.rbac.authorization.k8s.io,clusterroles.rbac.authorization.k8s.io"
 
 
 def objects(namespace: str) -> list[dict[str, Any]]:
@@ -102,6 +103,33 @@ def _create(kubectl: Kubectl, place: Place, wait: bool) -> None:
             if not wait:
                 raise
     raise KubectlError(f"the namespace of an earlier run is still terminating. `kubectl describe namespace {place.namespace}` shows why")
+
+
+def grant_slices(kubectl: Kubectl, place: Place) -> str:
+    """Let the account list and watch all EndpointSlices; return why that was not possible."""
+    group, name = "rbac.authorization.k8s.io", f"quorum.kubeadm:{place.owner}"
+    common = {"apiVersion": f"{group}/v1", "metadata": {"name": name, "labels": place.metadata(name)["labels"]}}
+    role = {**common, "kind": "ClusterRole", "rules": [{"apiGroups": ["discovery.k8s.io"], "resources": ["endpointslices"], "verbs": ["list", "watch"]}]}
+    binding = {
+        **common,
+        "kind": "ClusterRoleBinding",
+        "roleRef": {"apiGroup": group, "kind": "ClusterRole", "name": name},
+        "subjects": [{"kind": "ServiceAccount", "name": place.name, "namespace": place.namespace}],
+    }
+    try:
+        create(kubectl, [role, binding])
+    except KubectlError as error:
+        return str(error)
+    return ""
+
+
+def revoke_slices(kubectl: Kubectl, owner: str) -> tuple[bool, str]:
+    """Undo grant_slices; return whether there was anything to undo, and a warning if a policy keeps it."""
+    arguments = ("delete", CLUSTER_KINDS, f"--selector={OWNER}={owner}")
+    try:
+        return owner in request(kubectl, *arguments, "--wait=false", "--output=name"), ""
+    except NotAdmitted as error:
+        return False, f"The probes' permission to read EndpointSlices was not deleted: {error}. Run `kubectl {' '.join(arguments)}`"
 
 
 def _remove(kubectl: Kubectl, place: Place) -> None:

@@ -482,7 +482,7 @@ class Client:
         await self._controls.end()
 
 
-def main(job: Mapping[str, Any]) -> None:
+def main(job: Mapping[str, Any], kind: type[Client] = Client) -> None:
     """Do the job, and write it down line by line."""
     with contextlib.suppress(OSError):
         # What is measured is the endpoint, and not how busy this node is.
@@ -490,7 +490,7 @@ def main(job: Mapping[str, Any]) -> None:
     with open(job["path"], "a", encoding="utf-8", buffering=1) as file:
 
         async def run() -> Client:
-            client = Client(job, file)
+            client = kind(job, file)
             await client.main()
             return client
 

@@ -31,9 +31,12 @@ class Untemplated(NamedTuple):
 
 def normalized(definition: Field[Any], value: Any) -> Any:
     """A value in the type and spelling of its input, where that is unambiguous; any other value as it is."""
-    if definition.name in SECRETS or any(text.startswith("$ANSIBLE_VAULT;") for text in texts(value)):
+    if any(text.startswith("$ANSIBLE_VAULT;") for text in texts(value)):
         return value
     choices, spelling = definition.metadata["choices"], definition.metadata["spelling"]
+    if definition.name in SECRETS:
+        # Playbooks read these past the plan, so whatever takes one has to know its spelling too.
+        return spelling(value) if spelling else value
     converted = to_choice(value, choices) if choices else CONVERSIONS[str(definition.type)](value)
     converted = spelling(converted) if spelling else converted
     # YAML reads 10:30 as 630. Where a number makes no valid text, the refusal has to say that it was read as a number.
@@ -140,7 +143,7 @@ def _faults(definition: Field[Any], value: Any) -> Iterator[Fault]:
         yield f"{value!r} is unknown", one_of
     elif check is not None:
         faults = list(check(value))
-        yield from (faults and definition.type == "list[str]" and _separator_fault(value, check)) or faults
+        yield from (faults and definition.type == "list[str]" and definition.name not in SECRETS and _separator_fault(value, check)) or faults
 
 
 def _template_advice(error: str) -> str:

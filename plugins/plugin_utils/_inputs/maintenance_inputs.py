@@ -9,9 +9,9 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import Any
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.measured_urls import parse_url, url_list
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_kinds import Fault
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import _expanded, option
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.value_checks import _url
 
 
 def _not_negative(value: int) -> Iterator[Fault]:
@@ -20,8 +20,11 @@ def _not_negative(value: int) -> Iterator[Fault]:
 
 
 def _urls(value: list[str]) -> Iterator[Fault]:
-    for url in value:
-        yield from _url(url)
+    for number, url in enumerate(value, 1):
+        try:
+            parse_url(url)
+        except ValueError as error:
+            yield f"URL {number} {error}", "write one URL in each item, such as https://shop.example.org:8443/healthz, and percent-encode a login"
 
 
 @dataclass(frozen=True)
@@ -45,5 +48,9 @@ class MaintenanceInputs:
         "", "Task file on the controller that runs for each node after it is back in service.", convert=_expanded, example="hooks/after.yml"
     )
     measure_urls: list[str] = option(
-        [], "URLs of applications that rolling procedures measure as they do the API.", check=_urls, example="[https://shop.example.org/healthz]"
+        [],
+        "URLs of applications that rolling procedures measure as they do the API, from two nodes. A login or a query in them is never printed.",
+        check=_urls,
+        spelling=url_list,
+        example="[https://shop.example.org/healthz]",
     )

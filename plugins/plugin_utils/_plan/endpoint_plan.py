@@ -71,6 +71,10 @@ def _clients(situation: Situation) -> dict[str, str]:
         if not (control_plane and situation.endpoint_type.balanced and not situation.endpoint_type.needs_hairpin)
     ]
     ranked = [host for kind in kinds for host in ([kind[0], kind[-1], *kind[1:-1]] if len(kind) > 1 else kind)]
+    together = {host.host for host in situation.nodes if host.in_run and not host.control_plane}
+    if situation.request.procedure.drains and situation.inputs.workers_at_once != 1 and together.issuperset(ranked[:2]):
+        # Two workers may reboot in one wave, and nobody would watch the Services then.
+        ranked[1:] = sorted(ranked[1:], key=lambda host: host in together)
     return dict.fromkeys(ranked[:2], address)
 
 

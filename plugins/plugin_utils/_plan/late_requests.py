@@ -32,16 +32,22 @@ class Judged(NamedTuple):
     """Of the attempts that count."""
 
 
+def joined(spans: Iterable[Span]) -> list[Span]:
+    """In order, and as one where they touch."""
+    found: list[Span] = []
+    for start, end in sorted(spans):
+        if found and start <= found[-1][1]:
+            found[-1] = (found[-1][0], max(end, found[-1][1]))
+        else:
+            found.append((start, end))
+    return found
+
+
 class Periods:
     """Spans of time, joined where they overlap."""
 
     def __init__(self, spans: Iterable[Span]) -> None:
-        self._spans: list[Span] = []
-        for start, end in sorted(spans):
-            if self._spans and start <= self._spans[-1][1]:
-                self._spans[-1] = (self._spans[-1][0], max(end, self._spans[-1][1]))
-            else:
-                self._spans.append((start, end))
+        self._spans = joined(spans)
 
     def within(self, start: float, end: float) -> float:
         """How many seconds of them lie between two moments."""

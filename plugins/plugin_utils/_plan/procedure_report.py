@@ -64,6 +64,8 @@ class Cost(TypedDict):
     """Connections that were kept open, and were closed before their API server began to stop."""
     undrained: int
     """Those that were still open then."""
+    interrupted: list[str]
+    """The Services and URLs that had an outage; the action fills it in."""
 
 
 class Costs(TypedDict):
@@ -117,14 +119,14 @@ def segments_of(client: str, records: Iterable[Record]) -> list[Segment]:
     return segments
 
 
-def shifted(records: Iterable[Record], seconds: float) -> list[Record]:
-    """Records as a clock shows them that is so many seconds behind the client's."""
+def shifted(records: Iterable[Record], seconds: float, beyond: float = STARTS_WITHIN) -> list[Record]:
+    """Records as a clock shows them that is so many seconds behind the client's, if that is `beyond` doubt."""
 
     def moved(one: Record) -> Record:
-        times = {"r": (1, 2), "p": (1, 2), "w": (1, 2), "d": (1, 2), "k": ()}.get(one[0], (1,))
+        times = (1, 2) if one[0][0] in "rpwdau" else () if one[0] == "k" else (1,)
         return [value - seconds if place in times else value for place, value in enumerate(one)]
 
-    return [moved(one) for one in records] if abs(seconds) > STARTS_WITHIN else list(records)
+    return [moved(one) for one in records] if abs(seconds) > beyond else list(records)
 
 
 def merged(visits: Iterable[Visit]) -> list[Visit]:
@@ -182,6 +184,7 @@ def cost(
         controls=sum(one[0] == "d" and one[3] is None and inside(one[1]) for segment in segments for one in segment.records),
         kept_closed=stopping[False],
         undrained=stopping[True],
+        interrupted=[],
     )
 
 
@@ -253,7 +256,7 @@ def lines(found: Costs) -> list[str]:
 
     def cells(one: Cost) -> tuple[str, ...]:
         took = f"{one['took']:.0f} s"
-        mark = "✗" if one["failed"] else "✓"
+        mark = "✗" if one["failed"] else "!" if one.get("interrupted") else "✓"
         if not found["clients"]:
             return (mark, ", ".join(one["hosts"]), took)
         durations = (f"{one['slowest']:.2f} s", f"{one['writes_paused']:.2f} s", f"{one['watch_stalled']:.2f} s")

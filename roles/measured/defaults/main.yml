@@ -12,6 +12,7 @@ measured_readyz: /readyz
 measured_api_servers: {}
 measured_keep_connections: false
 measured_service_port: 0
+measured_urls: []
 measured_restart: false
 measured_namespace: ""
 measured_labels: {}

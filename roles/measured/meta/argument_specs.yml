@@ -51,6 +51,11 @@ argument_specs:
         description: The path that each request reads first. A request counts as lost if it fails.
         type: str
         default: /readyz
+      measured_urls:
+        description: HTTP and HTTPS URLs that each probe also requests, at the same rate. A list, or a text with commas.
+        type: raw
+        default: []
+        version_added: 0.16.0
       measured_service_port:
         description: The node port of a Service from which each probe also requests C(/) on its own host, over HTTP, at the same rate. 0 for none.
         type: int
@@ -125,6 +130,11 @@ argument_specs:
         type: bool
         default: false
         version_added: 0.4.0
+      measured_urls:
+        description: HTTP and HTTPS URLs that each probe also requests, at the same rate. A list, or a text with commas.
+        type: raw
+        default: []
+        version_added: 0.16.0
       measured_service_port:
         description: The node port of a Service from which each probe also requests C(/) on its own host, over HTTP, at the same rate. 0 for none.
         type: int

@@ -8,6 +8,7 @@
         namespace: "{{ __measured_namespace }}"
         fallback: true
         existing_namespace: "{{ measured_namespace }}"
+        services: true
         labels: "{{ measured_labels }}"
         seconds: "{{ measured_longest }}"
       delegate_to: "{{ measured_serving }}"
@@ -41,6 +42,8 @@
         keep_connections: "{{ measured_keep_connections }}"
         readyz: "{{ measured_readyz }}"
         service_port: "{{ measured_service_port }}"
+        services: true
+        urls: "{{ measured_urls }}"
         seconds: "{{ measured_longest }}"
         directory: "{{ __measured_directory }}"
       become: true

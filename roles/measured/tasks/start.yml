@@ -7,6 +7,7 @@
         namespace: "{{ __measured_namespace }}"
         fallback: true
         existing_namespace: "{{ measured_namespace }}"
+        services: true
         labels: "{{ measured_labels }}"
         seconds: "{{ measured_longest }}"
       delegate_to: "{{ measured_serving }}"
@@ -16,10 +17,12 @@
       # no_log would hide the reason.
       failed_when: false
 
-    - name: Warn that there are no credentials
+    - name: Warn that credentials or permissions are missing
       ansible.builtin.debug:
-        msg: "Availability is not measured, because the probes could not run: {{ __measured_access.msg }}"
-      when: __measured_access.token is not defined
+        msg: >-
+          {{ 'Availability is not measured, because the probes could not run: ' ~ __measured_access.msg if __measured_access.token is not defined
+          else 'Services are not observed, because the probes may not read EndpointSlices: ' ~ __measured_access.services_problem }}
+      when: __measured_access.token is not defined or __measured_access.services_problem | length > 0
 
     - name: Start the probes
       quorum.kubeadm.drill_probe:
@@ -38,6 +41,8 @@
         keep_connections: "{{ measured_keep_connections }}"
         readyz: "{{ measured_readyz }}"
         service_port: "{{ measured_service_port }}"
+        services: true
+        urls: "{{ measured_urls }}"
         seconds: "{{ measured_longest }}"
         directory: "{{ __measured_directory }}"
       delegate_to: "{{ item.key }}"

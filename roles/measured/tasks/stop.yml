@@ -25,5 +25,6 @@
         state: absent
         namespace: "{{ __measured_namespace }}"
         existing_namespace: "{{ measured_namespace }}"
+        services: true
       delegate_to: "{{ measured_serving }}"
       become: true

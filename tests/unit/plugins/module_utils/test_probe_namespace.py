@@ -12,7 +12,7 @@ import pytest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._admission.webhook_states import read_states
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import TOO_SLOW, Result
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
-from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_access import grant, revoke
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_access import grant, grant_slices, revoke, revoke_slices
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube import pod_probe
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError, as_list
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.probe_namespace import NotAdmitted, places, rejection
@@ -81,6 +81,21 @@ def test_every_object_has_the_labels(script):
     script.probe(team="a")
     grant(script.kubectl, "probes", labels={"team": "a"})
     assert [one["metadata"]["labels"]["team"] for one in script.applied] == ["a"] * 8
+
+
+def test_the_account_may_only_list_and_watch_slices(script):
+    assert grant_slices(script.kubectl, grant(script.kubectl, "probes", "mine")) == ""
+    role, binding = script.applied[-2:]
+    assert role["rules"] == [{"apiGroups": ["discovery.k8s.io"], "resources": ["endpointslices"], "verbs": ["list", "watch"]}]
+    assert binding["subjects"] == [{"kind": "ServiceAccount", "name": "probes", "namespace": "mine"}]
+    script.answers["delete"] = [Result(0, "clusterrole.rbac.authorization.k8s.io/quorum.kubeadm:probes\n", ""), Result(0, "No resources found\n", "")]
+    assert [revoke_slices(script.kubectl, "probes") for _run in range(2)] == [(True, ""), (False, "")]
+
+
+def test_a_policy_against_cluster_roles_is_no_failure(script):
+    script.answers.update({"ClusterRole": POLICY, "delete cluster": POLICY})
+    assert grant_slices(script.kubectl, grant(script.kubectl, "probes")) == rejection(POLICY.stderr)
+    assert rejection(POLICY.stderr) in revoke_slices(script.kubectl, "probes")[1]
 
 
 def test_a_dead_webhook_is_quoted_at_once_and_a_named_namespace_is_the_only_one(script):
