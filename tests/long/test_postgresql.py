@@ -127,8 +127,7 @@ def test_upgrade_by_the_playbook(cluster):
     with measured() as seen:
         cluster.inventory.describe(applications.UPGRADED)
         try:
-            # The primary's budget never allows an eviction: the operator switches over at the cordon.
-            run = cluster.run("upgrade", upgrade_despite_budgets=True)
+            run = cluster.run("upgrade")
         finally:
             if VERSION not in client.kubelet_versions().values():
                 cluster.inventory.describe(applications.INPUTS)
