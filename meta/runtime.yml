@@ -35,6 +35,7 @@ plugin_routing:
     etcd_snapshot: *on_host
     etcd_upgrade: *on_host
     file_part: *on_host
+    gate_command: *on_host
     host_firewall: *on_host
     hosts_entries: *on_host
     interrupted_packages: *on_host
@@ -64,6 +65,7 @@ plugin_routing:
     old_proxy: *on_host
     package_manager: *on_host
     package_proxy: *on_host
+    pending_hook: *on_host
     pod_probe: *on_host
     procedure_lease: *on_host
     proxy_info: *on_host

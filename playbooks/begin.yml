@@ -21,9 +21,14 @@
       run_once: true
       register: walk
 
+    # Also after another playbook of this run that had rules.
+    - name: Prepare the gates, hooks and stops
+      ansible.builtin.include_tasks: tasks/maintenance/rules.yml
+      when: planned.rules is defined or hostvars.localhost.__progress is defined
+
     # What made it fail is no longer wanted: nobody would come to its end else.
     - name: Clean up after an earlier run
-      when: walk.visits.nodes | length == 0 and plan.lease.left
+      when: walk.visits.nodes | length == 0 and (plan.lease.left or planned.rules.pending | default([]) | length > 0)
       run_once: true
       block:
         # One that was killed between its last visit and its end still measures.
@@ -81,6 +86,10 @@
             walk: "{{ (item in hostvars) | ternary(omit, walk) }}"
           loop: "{{ walk.visits.nodes }}"
           changed_when: false
+
+    - name: Run the pending hooks and check the gates
+      ansible.builtin.include_tasks: tasks/maintenance/first_gates.yml
+      when: planned.rules is defined
 
     - name: Prepare the package manager
       ansible.builtin.import_tasks: tasks/nodes/package_manager.yml

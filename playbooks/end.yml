@@ -60,6 +60,11 @@
                 msg: "{{ plan.left_behind.notice }}"
               when: plan.left_behind.notice | length > 0
 
+            - name: List the nodes that are left after a stop
+              quorum.kubeadm.wave_check:
+                moment: end
+              when: hostvars.localhost.__progress.is_clean | default(false)
+
             - name: Check that the procedure succeeded on every node
               ansible.builtin.assert:
                 that: problems | length == 0

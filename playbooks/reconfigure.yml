@@ -33,4 +33,4 @@
         rolespec_validate: false
       vars:
         kubelet_certificates_state: absent
-      when: plan.kubelet_certificates.approver_goes
+      when: plan.kubelet_certificates.approver_goes and walk.visits.nodes | quorum.kubeadm.failed_visits(hostvars) | length == 0

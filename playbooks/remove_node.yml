@@ -84,3 +84,4 @@
       quorum.kubeadm.cluster_summary:
         plan: "{{ planned.plan }}"
       run_once: true
+      when: walk.visits.nodes | quorum.kubeadm.failed_visits(hostvars) | length == 0

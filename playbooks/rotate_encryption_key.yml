@@ -74,6 +74,11 @@
         visit_stage: done
         visit_ended: "{{ now().timestamp() }}"
 
+    - name: Apply the rules after the rotation
+      ansible.builtin.import_tasks: tasks/maintenance/after_wave.yml
+      vars:
+        wave_hosts: "{{ ansible_play_hosts }}"
+
 - name: Finish the procedure
   ansible.builtin.import_playbook: end.yml
   vars:

@@ -45,6 +45,8 @@ MEANINGS = {
     "restore_over": ("", "The cluster's name, as confirmation. Required if the cluster still runs."),
     "skip_drain": (NO, "Whether to drain no node. Pods are then interrupted where they are, whatever their budgets say."),
     "snapshot_encrypt": ("`true`", "Whether to encrypt the archive with the vault password. An unencrypted one gives its reader full control of the cluster."),
+    "stop_after": ("", "The number of nodes after which the run [stops cleanly](operations/gates.md#stop-early)."),
+    "stop_before": ("", "The time before which the run [stops cleanly](operations/gates.md#stop-early): `05:30`, or an ISO date and time."),
     "upgrade_despite_budgets": (NO, "Whether to begin although a PodDisruptionBudget allows no eviction. No pod is evicted against its budget."),
     "verify_image": (f"`{VERIFY_IMAGE}`", "The image of the test pods, such as a copy in your own registry."),
 }

@@ -5,10 +5,13 @@
 
 from __future__ import annotations
 
+import os
+import time
 from collections.abc import Collection
+from dataclasses import asdict
 from typing import Any
 
-from ansible import constants
+from ansible import constants, context
 from ansible.errors import AnsibleError
 from ansible.utils.display import Display
 from ansible.utils.vars import load_extra_vars
@@ -30,6 +33,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure im
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure_run import judge, this_run
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Request
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import RefusedPlan, make_plan, prepared
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.gates.rules import read_rules, rule_lines, rule_warnings
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.registry import PROCEDURES
 
 HOSTS = {"type": "list", "elements": "str"}
@@ -49,6 +53,12 @@ def _word(procedure: Procedure, name: str, value: Any) -> Any:
     if procedure.is_switch(name):
         return False if value == "" else to_bool(value)
     return to_int(value) if name in procedure.numbers else value
+
+
+def _directories(task_vars: dict[str, Any]) -> list[str]:
+    """Where the relative path of a hook may begin: the working directory, the inventories, and the playbooks that were named by their paths."""
+    named = [str(path) for path in (*task_vars.get("ansible_inventory_sources", ()), *(context.CLIARGS.get("args") or ()))]
+    return [os.curdir, *(path if os.path.isdir(path) else os.path.dirname(path) for path in named if os.path.exists(path))]
 
 
 class ActionModule(ControllerAction):
@@ -105,6 +115,7 @@ class ActionModule(ControllerAction):
         try:
             request = prepared(request, files)
             plan = make_plan(request)
+            rules = read_rules(request, plan, task_vars.get("planned", {}), _directories(task_vars), self._text, time.time())
         except RefusedPlan as refused:
             # Printed, since Ansible shows the message of a failure twice, the second time as one line of JSON.
             Display().display(str(refused), color=constants.COLOR_ERROR)
@@ -113,9 +124,12 @@ class ActionModule(ControllerAction):
             return plan_keys.failed(self._task.args, failure, refused.problems)
         if procedure.gives_steps:
             plan["summary"] += inventory_groups.outside(task_vars["groups"], set(hosts))
+        plan["summary"] += rule_lines(rules, request, plan, time.time())
+        plan["warnings"] += rule_warnings(rules, request, plan)
         for line in plan["summary"]:
             Display().display(line)
-        return hidden({"changed": False, "plan": plan_keys.planned(self._task.args, plan, request.found), "warnings": plan["warnings"]})
+        result = {"changed": False, "plan": plan_keys.planned(self._task.args, plan, request.found), "warnings": plan["warnings"]}
+        return hidden({**result, "rules": asdict(rules)} if rules else result)
 
     def _etcd_hosts(self, hosts: list[str], task_vars: dict[str, Any]) -> list[str]:
         """The group etcd, if the topology uses it; the plan says what is wrong with that input."""

@@ -11,6 +11,7 @@ DOCUMENTATION:
   description:
     - Internal to this collection's playbooks and roles.
     - Of the nodes that a procedure visits, those whose visit has begun and failed, or was not seen to come to its end, each with the reason.
+    - A gate that has failed has a line too. So has a stop by C(stop_after) or C(stop_before), except with O(at_end).
     - A visit leaves the facts C(visit_began), C(visit_stage), C(visit_failed) and C(visit_ended).
   options:
     _input:

@@ -10,7 +10,7 @@ from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import MAINTENANCE
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import MEMBER_STATES
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.stored_results import stored, stored_once
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.stored_results import progress_of, stored, stored_once
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.visits import failures
 
 
@@ -64,8 +64,11 @@ def wave_group_sizes(hostvars: Mapping[str, Mapping[str, Any]]) -> list[int]:
 
 
 def failed_visits(hosts: Sequence[str], hostvars: Mapping[str, Mapping[str, Any]], at_end: bool = False) -> list[str]:
-    """A line for each visit that has failed."""
-    return [f"{host}: {why}" for host, why in failures(hosts, hostvars, at_end).items()]
+    """A line for each visit that has failed, and one for a gate or a stop that has halted the run. At the end, a clean stop is no failure."""
+    progress = progress_of(hostvars)
+    halted = progress.get("halted")
+    lines = [f"{host}: {why}" for host, why in failures(hosts, hostvars, at_end and not halted).items()]
+    return [*lines, halted] if halted and not (at_end and progress["is_clean"]) else lines
 
 
 def standing(hosts: Sequence[str], hostvars: Mapping[str, Mapping[str, Any]]) -> list[str]:

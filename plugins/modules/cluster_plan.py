@@ -96,6 +96,11 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+rules:
+  description: The names of the gates, the paths of the hooks, and where the run stops; for M(quorum.kubeadm.wave_check).
+  returned: if a rolling procedure has any of them
+  type: dict
+  version_added: 0.16.0
 plan:
   description: >-
     The inputs as they were read, and what follows from them and from what was found. It holds no secret but the environment variables of kubeadm's documents,

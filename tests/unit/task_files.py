@@ -65,6 +65,8 @@ def choices() -> dict[str, list[Any]]:
         "etcd_work": passed("etcd_work", "visits.yml"),
         "node": [{"control_plane": True}, {"control_plane": False}],
         "work": [*passed("work", "visits.yml"), *passed("work", "visit.yml"), *passed("work", "preparation.yml")],
+        # The user's own.
+        "__hook_file": [],
         "stage": passed("stage", "stage.yml"),
         "step": passed("step", "measure.yml"),
         "entry_point": ["main", *passed("entry_point", "kubernetes.yml")],

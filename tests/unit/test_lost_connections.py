@@ -248,7 +248,8 @@ def unwatched(path: Path, entries: list[dict[str, Any]], pattern: str) -> Iterat
     names = [task.get("register") for _file, task in queued(path, entries)]
     rescues = [found for task in tasks(entries) for found in queued(path, task.get("rescue", []))]
     for file, task in [*queued(path, entries), *rescues]:
-        if files := included(file, task):
+        # A hook does not ignore a lost connection: see test_gate_plays.py.
+        if (files := included(file, task)) or arguments(task, "include_tasks") == "{{ __hook_file }}":
             # That role has a condition of its own.
             yield from (name for other in files if "node_maintenance" not in other.parts for name in unwatched(other, read(other), pattern))
         elif not arguments(task, *ON_THE_CONTROLLER) and not (re.match(pattern, task.get("register", "")) and names.count(task["register"]) <= 1):

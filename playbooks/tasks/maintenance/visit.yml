@@ -41,6 +41,10 @@
           delegate_to: "{{ visit.serving }}"
           register: __visit_lease
 
+        - name: Run the hook before the drain
+          ansible.builtin.include_tasks: visit_before_drain.yml
+          when: planned.rules is defined and visit.enters
+
         - name: Take the node out of service
           ansible.builtin.include_role:
             name: quorum.kubeadm.node_maintenance
@@ -73,13 +77,17 @@
         serving: "{{ visit.serving }}"
       when: visit.returns and not visit_keeps_probes | default(false)
 
+    - name: Complete the visit
+      ansible.builtin.include_tasks: visit_completed.yml
+      when: planned.rules is defined
+
     - name: Record the success
       ansible.builtin.set_fact:
         visit_stage: done
   rescue:
     - name: Record the failure
       ansible.builtin.set_fact:
-        visit_failed: "{{ ansible_failed_task.name }}: {{ ansible_failed_result | quorum.kubeadm.why_failed }}"
+        visit_failed: "{{ ansible_failed_task.name or ansible_failed_task.action }}: {{ ansible_failed_result | quorum.kubeadm.why_failed }}"
 
     - name: Recover a node that is unchanged or was rolled back
       when: inventory_hostname not in plan.etcd_hosts and (visit_stage == 'enter' or ansible_failed_result.restored | default(false))
@@ -92,6 +100,16 @@
           vars:
             # It has what it had.
             node_maintenance_version: ""
+
+        - name: Undo the hook before the drain
+          when: planned.rules.hooks.after_return is defined
+          block:
+            - name: Run the hook after the return
+              ansible.builtin.include_tasks: visit_after_return.yml
+          rescue:
+            - name: Record that the hook is still pending
+              ansible.builtin.set_fact:
+                visit_failed: "{{ visit_failed }}; and the hook after the return failed: {{ ansible_failed_result | quorum.kubeadm.why_failed }}"
       rescue:
         # The host has to stay in the run until the last play has said what is left.
         - name: Record that the node is still out of service

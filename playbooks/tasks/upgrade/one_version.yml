@@ -41,6 +41,12 @@
   ignore_unreachable: true
   vars: *prepared
   tasks:
+    - name: Apply the rules before the member
+      ansible.builtin.import_tasks: ../maintenance/before_wave.yml
+      vars:
+        wave_hosts: ["{{ inventory_hostname }}"]
+      when: plan.upgrade.etcd is not none and inventory_hostname in plan.upgrade.etcd.images
+
     - name: Work on the etcd member
       ansible.builtin.include_tasks: ../maintenance/visit.yml
       vars:
@@ -51,6 +57,13 @@
       when:
         - plan.upgrade.etcd is not none and inventory_hostname in plan.upgrade.etcd.images
         - walk.visits.nodes | quorum.kubeadm.failed_visits(hostvars) | length == 0
+
+    - name: Apply the rules after the member
+      ansible.builtin.import_tasks: ../maintenance/after_wave.yml
+      vars:
+        wave_hosts: ["{{ inventory_hostname }}"]
+        wave_completes: false
+      when: plan.upgrade.etcd is not none and inventory_hostname in plan.upgrade.etcd.images
 
 - name: Upgrade one node at a time
   ansible.builtin.import_playbook: ../../visits.yml
@@ -82,5 +95,7 @@
       loop: "{{ (plan.upgrade.further | length > 0 and plan.todo | length > 0 and not ansible_check_mode) | ternary(ansible_play_hosts_all, []) }}"
       vars:
         plan: "{{ planned.plan }}"
+      # Nor after stop_after or stop_before.
+      when: not hostvars.localhost.__progress.is_clean | default(false)
       changed_when: false
       run_once: true

@@ -20,9 +20,13 @@ OURS = "quorum.kubeadm/"
 MAINTENANCE = f"{OURS}maintenance"
 # Of a node with labels and taints of the inventory: which they are.
 MARKS = f"{OURS}marks"
+# Of a node whose hook after the return has yet to run.
+HOOK_PENDING = f"{OURS}hook-pending"
 # Of the Lease by which procedures keep out of each other's way.
 LEASE = "quorum.kubeadm"
 PROCEDURE, STEPS, FAILED = (f"{OURS}{name}" for name in ("procedure", "steps", "failed"))
+# How those steps continue, after their time, which say that a host is done.
+COMPLETED = "completed "
 
 
 class Taint(TypedDict):

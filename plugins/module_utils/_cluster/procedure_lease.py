@@ -10,11 +10,11 @@ import re
 from datetime import datetime
 from typing import Any
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import FAILED, LEASE, PROCEDURE, STEPS
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import COMPLETED, FAILED, LEASE, PROCEDURE, STEPS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError, KubernetesObject
 
 NAMESPACE = "--namespace=kube-system"
-# Each visit has a few; the last ones tell where a run was.
+# Each visit has a few; the last ones tell where a run was. Those that complete a host are all kept.
 KEPT_STEPS = 20
 
 
@@ -23,7 +23,8 @@ def lease(run: str, procedure: str, step: str, failed: str, before: KubernetesOb
     metadata = before["metadata"] if before else {}
     steps = metadata.get("annotations", {}).get(STEPS, "").splitlines()
     if step:
-        steps = [*steps, f"{now:%Y-%m-%dT%H:%M:%SZ} {step}"][-KEPT_STEPS:]
+        steps = [*steps, f"{now:%Y-%m-%dT%H:%M:%SZ} {step}"]
+        steps = [old for old in steps[:-KEPT_STEPS] if old.partition(" ")[2].startswith(COMPLETED)] + steps[-KEPT_STEPS:]
     moment = now.strftime("%Y-%m-%dT%H:%M:%S.%fZ")
     same = before is not None and before["spec"].get("holderIdentity") == run
     return {

@@ -19,3 +19,8 @@ def stored(hostvars: Mapping[str, Any], host: str, name: str) -> Any:
 def stored_once(hostvars: Mapping[str, Any], name: str) -> Any:
     """The result of a task with run_once; empty if no host has it."""
     return next(filter(None, (stored(hostvars, host, name) for host in hostvars)), {})
+
+
+def progress_of(hostvars: Mapping[str, Any]) -> Mapping[str, Any]:
+    """The fields of `_plan.gates.progress.Progress`; empty in a run without gates, hooks and stops."""
+    return (stored(hostvars, "localhost", "__progress") if "localhost" in hostvars else None) or {}

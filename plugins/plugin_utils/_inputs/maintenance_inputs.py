@@ -11,6 +11,7 @@ from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.measured_urls import parse_url, url_list
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_kinds import Fault
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.gates import gate_faults
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import _expanded, option
 
 
@@ -38,7 +39,8 @@ class MaintenanceInputs:
     gates: list[dict[str, Any]] = option(
         [],
         "Conditions that must hold before the first wave of a rolling procedure and after each wave. Each item has `name`, either `command` or `wait` "
-        "(the arguments of `kubectl wait`), and optionally `timeout`.",
+        "(the arguments of `kubectl wait`), and optionally `timeout` and `secret`; see `docs/operations/gates.md`.",
+        check=gate_faults,
         example="[{name: shop, wait: --for=condition=Available deployment/shop -n shop}]",
     )
     hook_before_drain: str = option(

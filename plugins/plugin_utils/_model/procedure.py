@@ -173,6 +173,7 @@ WALKS: frozenset[Aspect] = frozenset({"description", "reached", "one cluster", "
 TAKEOVER = "procedure_takeover"
 DESPITE_BUDGETS = "upgrade_despite_budgets"
 DRAIN_WORDS = EVICT_UNMANAGED, SKIP_DRAIN = "evict_unmanaged_pods", "skip_drain"
+STOP_WORDS = STOP_AFTER, STOP_BEFORE = "stop_after", "stop_before"
 DISCARD_SETTINGS = "discard_settings"
 IGNORE_ADMISSION = "ignore_admission"
 

@@ -125,6 +125,8 @@ def failures(hosts: Sequence[str], hostvars: Mapping[str, Mapping[str, Any]], at
         facts = hostvars[host]
         if facts.get("visit_failed"):
             told[host] = str(facts["visit_failed"])
+        elif facts.get("visit_hook"):
+            told[host] = f"cluster_hook_{facts['visit_hook']} did not finish"
         elif facts.get("visit_ended") and facts.get("visit_stage") != "done":
             told[host] = "its visit was not confirmed as finished"
     if at_end and not told:

@@ -10,6 +10,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.leaving impo
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.network.endpoint_hosts import IS_ENDPOINT, endpoint_hosts
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import SKIP_DRAIN
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.gates.completed import completed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.plan_types import PlannedLease, PlannedVisit
 
 
@@ -38,7 +39,7 @@ def _visit(host: Host, situation: Situation) -> PlannedVisit:
 def _todo(situation: Situation) -> list[str]:
     """The hosts on which the procedure has something to do, and those that a run which was cut short has not put back into service."""
     procedure = situation.request.procedure
-    own = procedure.todo(situation)
+    own = set(procedure.todo(situation)).difference(completed(situation.request))
     left = situation.left_in_maintenance if procedure.walks else []
     staying = [host for host in situation.with_kubelet if host.in_run]
     return [host.host for host in [*situation.leaving, *staying] if host.host in own or host.host in left]

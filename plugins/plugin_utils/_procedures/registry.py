@@ -13,7 +13,7 @@ from collections.abc import Iterable, Iterator
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.other_variables import GIVEN_TO_ROLES
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import CHOSEN_BY, Procedure
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import CHOSEN_BY, STOP_WORDS, Procedure
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.change_endpoint.procedure import CHANGE_ENDPOINT
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.drill.procedure import DRILL
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.etcd_defragment.procedure import ETCD_DEFRAGMENT
@@ -74,6 +74,8 @@ def refused_words(procedure: Procedure, said: Iterable[str]) -> Iterator[Problem
             yield Problem(f"-e {word}", "does not select hosts", "write --limit in its place, such as --limit w1")
         elif word in procedure.words or not owners:
             continue
+        elif word in STOP_WORDS:
+            yield Problem(f"-e {word}", f"{procedure.name} cannot stop halfway", "leave it out")
         elif procedure in owners:
             nearest = difflib.get_close_matches(word, procedure.words, n=1, cutoff=0.75)
             yield Problem(

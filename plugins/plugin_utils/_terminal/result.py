@@ -36,6 +36,7 @@ class Result:
         self._costs: list[Any] = []
         self._corrections: list[Any] = []
         self._interruptions: list[Any] = []
+        self._stopped: Any = None
 
     def record(self, outcome: Outcome) -> None:
         """A task has ended on a host."""
@@ -45,6 +46,8 @@ class Result:
             self._checks += outcome.result.get("checks", [])
         if outcome.task.action == "quorum.kubeadm.procedure_report" and "cost" in outcome.result:
             self._costs.append(outcome.result["cost"])
+        if outcome.task.action == "quorum.kubeadm.wave_check":
+            self._stopped = outcome.result.get("stopped", self._stopped)
         if outcome.task.action == "quorum.kubeadm.cluster_summary":
             self._corrections += outcome.result.get("corrections", [])
         if outcome.task.action == "quorum.kubeadm.cluster_admission":
@@ -86,6 +89,7 @@ class Result:
             "interruptions": self._interruptions,
             "checks": self._checks,
             "costs": self._costs,
+            "stopped": self._stopped,
         }
 
 

@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import TAKEOVER, WALKS, Procedure
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import STOP_WORDS, TAKEOVER, WALKS, Procedure
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.etcd_defragment import plan
 
 ETCD_DEFRAGMENT = Procedure(
@@ -13,7 +13,7 @@ ETCD_DEFRAGMENT = Procedure(
     playbook="quorum.kubeadm.etcd_defragment",
     aspects=WALKS,
     walks=True,
-    words=(TAKEOVER, "etcd_defragment_above"),
+    words=(TAKEOVER, "etcd_defragment_above", *STOP_WORDS),
     numbers=(plan.ABOVE,),
     left_behind_notice=plan.left_behind_notice,
     needs_stacked_etcd=lambda _situation, _visited: "etcd_defragment works on the members on control planes",

@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import DRAIN_WORDS, IGNORE_ADMISSION, TAKEOVER, WALKS, Procedure
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import DRAIN_WORDS, IGNORE_ADMISSION, STOP_WORDS, TAKEOVER, WALKS, Procedure
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.reboot import plan
 
 REBOOT = Procedure(
@@ -14,7 +14,7 @@ REBOOT = Procedure(
     aspects=WALKS,
     walks=True,
     drains=True,
-    words=(TAKEOVER, *DRAIN_WORDS, "reboot_all", "reboot_update", "reboot_command", "reboot_boot_id_command", "reboot_timeout", IGNORE_ADMISSION),
+    words=(TAKEOVER, *DRAIN_WORDS, "reboot_all", "reboot_update", "reboot_command", "reboot_boot_id_command", "reboot_timeout", IGNORE_ADMISSION, *STOP_WORDS),
     switches=("reboot_all", "reboot_update"),
     numbers=("reboot_timeout",),
     updates_system=True,

@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.change_checks import check_version
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import DISCARD_SETTINGS, IGNORE_ADMISSION, TAKEOVER, WALKS, Procedure
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import DISCARD_SETTINGS, IGNORE_ADMISSION, STOP_WORDS, TAKEOVER, WALKS, Procedure
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.reconfigure import checks
 
 RECONFIGURE = Procedure(
@@ -14,7 +14,7 @@ RECONFIGURE = Procedure(
     playbook="quorum.kubeadm.reconfigure",
     aspects=WALKS | {"building", "encrypting"},
     walks=True,
-    words=(TAKEOVER, DISCARD_SETTINGS, IGNORE_ADMISSION),
+    words=(TAKEOVER, DISCARD_SETTINGS, IGNORE_ADMISSION, *STOP_WORDS),
     writes=("/etc", "/var/lib"),
     applies_settings=True,
     checks_after=((check_version, checks.check_etcd_tag),),

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.volume_checks import ABANDON_VOLUMES, check_abandoned, warn_of_abandoned
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.endpoint_checks import check_endpoint, check_statistics_password
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import DRAIN_WORDS, IGNORE_ADMISSION, TAKEOVER, WALKS, Procedure
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import DRAIN_WORDS, IGNORE_ADMISSION, STOP_WORDS, TAKEOVER, WALKS, Procedure
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.remove_node import checks, removal, summary
 
 BY_HAND = "run `kubectl drain`, `kubeadm reset` on the node, and `kubectl delete node`"
@@ -18,7 +18,7 @@ REMOVE_NODE = Procedure(
     aspects=WALKS | {"volumes"},
     walks=True,
     drains=True,
-    words=(TAKEOVER, *DRAIN_WORDS, "remove", "remove_packages", ABANDON_VOLUMES, IGNORE_ADMISSION),
+    words=(TAKEOVER, *DRAIN_WORDS, "remove", "remove_packages", ABANDON_VOLUMES, IGNORE_ADMISSION, *STOP_WORDS),
     switches=("remove_packages", ABANDON_VOLUMES),
     removes_by="remove",
     # What the others learn when a node is removed (host names, backends, firewall rules) is what `site` writes.

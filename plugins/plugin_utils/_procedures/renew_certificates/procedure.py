@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import TAKEOVER, WALKS, Procedure
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import STOP_WORDS, TAKEOVER, WALKS, Procedure
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.renew_certificates import checks, plan, summary
 
 RENEW_CERTIFICATES = Procedure(
@@ -14,7 +14,7 @@ RENEW_CERTIFICATES = Procedure(
     # It helps where no API server serves because of its certificates.
     aspects=WALKS - {"serving"},
     walks=True,
-    words=(TAKEOVER, "renew_all"),
+    words=(TAKEOVER, "renew_all", *STOP_WORDS),
     switches=("renew_all",),
     writes=("/etc", "/var/lib"),
     renews_certificates=True,

@@ -71,7 +71,7 @@ def test_the_reboots_words_are_its_roles_inputs_and_those_of_the_plan() -> None:
     inputs = set(read(ROOT / "roles/reboot/meta/argument_specs.yml")["argument_specs"]["main"]["options"])
     given = {name for task in read(ROOT / "playbooks/tasks/reboot/work.yml") for name in task.get("vars", {})}
     shared = {TAKEOVER, "evict_unmanaged_pods", "skip_drain", "ignore_admission"}
-    assert given < inputs and set(REBOOT.words) == (inputs - given) | shared | {"reboot_all", "reboot_update"}
+    assert given < inputs and set(REBOOT.words) == (inputs - given) | shared | {"reboot_all", "reboot_update", "stop_after", "stop_before"}
 
 
 @pytest.mark.parametrize("path", [path for path in PLAYBOOKS if PROCEDURES[path.stem].walks], ids=lambda path: path.stem)

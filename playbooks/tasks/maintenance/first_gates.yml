@@ -1,0 +1,43 @@
+---
+# With the Lease, and before anything else changes. Pending hooks come first, since a gate may depend on them.
+- name: Run a hook that an earlier run has left pending
+  when: inventory_hostname in planned.rules.pending
+  any_errors_fatal: false
+  environment:
+    # As in visit.yml.
+    QUORUM_KUBEADM_RUN: "{{ plan.lease.run }}"
+  block:
+    - name: Run the pending hook
+      ansible.builtin.include_tasks: visit_after_return.yml
+  rescue:
+    - name: Record the failure
+      ansible.builtin.set_fact:
+        visit_failed: "{{ ansible_failed_task.name or ansible_failed_task.action }}: {{ ansible_failed_result | quorum.kubeadm.why_failed }}"
+
+- name: Apply the rules at the start
+  ansible.builtin.include_tasks: wave_check.yml
+  vars:
+    wave_moment: locked
+  when: inventory_hostname == ansible_play_hosts | first and planned.rules.pending | quorum.kubeadm.failed_visits(hostvars) | length == 0
+
+- name: End the run after a failure
+  run_once: true
+  vars:
+    __first_failures: "{{ planned.rules.pending | quorum.kubeadm.failed_visits(hostvars) }}"
+  when: __first_failures | length > 0 and not hostvars.localhost.__progress.is_clean
+  block:
+    # A run that has changed nothing keeps no other procedure out.
+    - name: Release the Lease
+      quorum.kubeadm.procedure_lease:
+        state: "{{ plan.lease.left | ternary('marked', 'free') }}"
+        run: "{{ plan.lease.run }}"
+        takes_over: "{{ plan.lease.takes_over }}"
+        procedure: "{{ procedure }}"
+        failed: "{{ __first_failures | join('; ') }}"
+      delegate_to: "{{ plan.primary }}"
+
+    - name: Check that the procedure can start
+      ansible.builtin.fail:
+        msg: |-
+          {{ __first_failures | join('; ') }}
+          Correct this, and run `ansible-playbook quorum.kubeadm.{{ procedure }}` again with the same options.

@@ -1,0 +1,27 @@
+---
+# On one host for all. Without QUORUM_KUBEADM_RUN, so that no later run waits for a gate of this one.
+- name: Decide whether the run goes on
+  any_errors_fatal: false
+  block:
+    - name: Wait until the gates hold
+      quorum.kubeadm.wave_check:
+        moment: "{{ wave_moment }}"
+        hosts: "{{ wave_hosts if wave_moment in ['before', 'after'] else [] }}"
+        completes: "{{ wave_completes | default(true) }}"
+      delegate_to: "{{ planned.plan.primary }}"
+      register: __wave_checked
+
+    # Where every host of every play finds it.
+    - name: Record the progress
+      ansible.builtin.set_fact:
+        __progress: "{{ __wave_checked.progress }}"
+      delegate_to: localhost
+      delegate_facts: true
+  rescue:
+    - name: Record the failure
+      ansible.builtin.set_fact:
+        __progress:
+          halted: "{{ ansible_failed_result.reason | default(ansible_failed_result | quorum.kubeadm.why_failed) }}"
+          is_clean: false
+      delegate_to: localhost
+      delegate_facts: true

@@ -1,0 +1,132 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Gates, hooks and stops in runs of ansible-playbook, from the plan to the report. A script answers in place of ssh, so nothing runs on any host."""
+
+from __future__ import annotations
+
+import json
+
+import pytest
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import HOOK_PENDING
+
+from .ansible_programs import CONFIGURATION, run_in
+from .plugins.plugin_utils.test_cluster_plan import CONTROL_PLANES, INPUTS, LEASE, WORKERS, cluster, living, marked
+
+# The file answer.MODULE.N is the answer to the N-th call of that module. An empty one is a lost connection.
+SSH = r"""#!/bin/sh
+cat > sent.$$
+sent=$(grep -aoE "module_fqn='[a-z_.]+'|\"state\": \"[a-z]+\"" sent.$$ | sed -E "s/.*[.\"]([a-z_]+)['\"]$/\1/" | paste -sd:)
+grep -aoE '"(script|failed|step|_raw_params)": "[^"]*"' sent.$$ >> arguments
+rm sent.$$
+[ -n "$sent" ] || exit 0
+echo "$sent" >> calls
+answer=answer.$sent.$(grep -cx "$sent" calls)
+[ -e "$answer" ] || answer=answer
+[ -s "$answer" ] || exit 255
+cat "$answer"
+"""
+ANSWER = {"ping": "pong", "status": 0, "output": "", "obstacles": [], "interruptions": [], "wave": ["w1"], "rc": 0}
+NAMES = {
+    "gate_command": "gate",
+    "pending_hook": "pending",
+    "command": "hook",
+    "pending_hook:absent": "settled",
+    "node_drain:drained": "drain",
+    "node_drain:left": "return",
+    "procedure_lease:free": "free",
+    "procedure_lease:marked": "marked",
+}
+PLAYS = """
+- hosts: workers
+  gather_facts: false
+  tasks:
+    - quorum.kubeadm.cluster_plan: {procedure: reboot, cluster: "{{ living.cluster }}"}
+      run_once: true
+      register: planned
+- {import_playbook: quorum.kubeadm.begin, vars: {procedure: reboot}}
+- {import_playbook: quorum.kubeadm.visits, vars: {procedure: reboot, work: none_lost.yml}}
+- {import_playbook: quorum.kubeadm.end, vars: {procedure: reboot}}
+"""
+RULES = """
+cluster_gates: [{name: ceph, command: !unsafe "login hunter2 {{ 1 + 1 }}"}]
+cluster_hook_before_drain: hook.yml
+cluster_hook_after_return: hook.yml
+cluster_measure: false
+ansible_ssh_executable: ./ssh
+ansible_python_interpreter: python3
+ansible_pipelining: true
+ansible_become: false
+"""
+HOOK = "- command: echo {{ hook_name }} {{ hook_node }} {{ hook_procedure }} {{ hook_drains }} {{ hook_removes }} {{ hook_control_plane }}"
+VISIT = "pending hook drain return hook settled"
+CLOSED, FAILED = {"status": 127, "output": "line 1: {{ login }}: command not found"}, {"failed": True, "msg": "it says no"}
+UNFINISHED = {**LEASE, "run": "", "failed": "a gate"}
+PENDING = [{**node, "annotations": {HOOK_PENDING: ""} if node["name"] == "w2" else {}} for node in marked()]
+
+
+@pytest.fixture(name="run")
+def fixture_run(tmp_path, monkeypatch):
+    monkeypatch.setenv("QUORUM_RESULT_FILE", "result.json")
+
+    def run(*words, answers=None, hook=HOOK, **state):
+        state["nodes"] = [{"unschedulable": False, "labels": {}, "taints": [], **node} for node in state.get("nodes", marked())]
+        groups = {"control_planes": CONTROL_PLANES, "workers": WORKERS}
+        hosts = {group: {"hosts": {host: {"found": {"node": living()[host]}} for host in names}} for group, names in groups.items()}
+        files = {
+            "hosts.json": json.dumps({**hosts, "all": {"vars": {**INPUTS, "living": {"cluster": cluster(**state)}}}}),
+            "ansible.cfg": f"{CONFIGURATION}stdout_callback = quorum.kubeadm.terminal\ncallbacks_enabled = quorum.kubeadm.result_file\n",
+            **{"play.yml": PLAYS, "rules.yml": RULES, "hook.yml": hook, "ssh": SSH, "calls": "", "answer": json.dumps(ANSWER)},
+            **{f"answer.{call}": json.dumps(answer) if answer else "" for call, answer in (answers or {}).items()},
+        }
+        for name, text in files.items():
+            (tmp_path / name).write_text(text)
+        (tmp_path / "ssh").chmod(0o755)
+        done = run_in(tmp_path, "ansible-playbook", "-i", "hosts.json", "play.yml", "-e@rules.yml", "--limit=w1,w2", *words)
+        output = done.stdout + done.stderr
+        print(output)
+        assert "hunter2" not in output + (tmp_path / "result.json").read_text()
+        return done.returncode == 0, " ".join(NAMES[call] for call in (tmp_path / "calls").read_text().split() if call in NAMES), output
+
+    return run
+
+
+def test_a_canary_finishes_the_interrupted_node_without_a_gate_and_stops_cleanly(run, tmp_path):
+    succeeds, calls, output = run("-ereboot_all=yes stop_after=1", nodes=marked("w2"), lease=UNFINISHED, answers={"gate_command.1": None})
+    assert (succeeds, calls) == (True, f"{VISIT} gate gate free")
+    assert "Stopped early: stop_after=1 is reached. Not visited: w1." in output and "`--limit w1`" in output
+    assert json.loads((tmp_path / "result.json").read_text())["stopped"]["left"] == ["w1"]
+    sent = (tmp_path / "arguments").read_text()
+    assert "login hunter2 {{ 1 + 1 }}" in sent and "before_drain w2 reboot True False cp" in sent and "completed reboot_all on w2" in sent
+
+
+def test_a_failed_gate_ends_the_run_and_its_output_stays_out_of_the_lease(run, tmp_path):
+    succeeds, calls, output = run("-ereboot_all=yes cluster_workers_at_once=2", lease=UNFINISHED, answers={"gate_command.2": CLOSED})
+    assert (succeeds, calls) == (False, f"gate {VISIT} gate marked") and CLOSED["output"] in output
+    assert '"failed": "after w1: the gate ceph cannot run (exit status 127)"' in (tmp_path / "arguments").read_text()
+
+
+def test_a_gate_that_fails_at_the_start_leaves_nothing(run):
+    assert run("-ereboot_all=yes", "-vvvv", answers={"gate_command.1": CLOSED})[:2] == (False, "gate free")
+
+
+@pytest.mark.parametrize(("answers", "result"), [({}, (True, "hook settled gate free")), ({"command.1": FAILED}, (False, "hook marked"))])
+def test_hook_and_gate_are_made_up_for_although_no_node_needs_work(run, answers, result):
+    assert run(nodes=PENDING, lease=UNFINISHED, answers=answers)[:2] == result
+
+
+@pytest.mark.parametrize(("answers", "calls"), [({"node_drain:drained.1": FAILED}, f"{VISIT} marked"), ({"command.1": None}, "pending hook")])
+def test_a_failed_drain_is_undone_and_a_lost_hook_is_no_success(run, answers, calls):
+    assert run("-ereboot_all=yes", lease=UNFINISHED, answers=answers)[:2] == (False, f"gate {calls}")
+
+
+def test_a_hook_with_an_unknown_module_is_refused_before_the_lease(run, tmp_path):
+    succeeds, _calls, output = run("-ereboot_all=yes", hook="- comand: a")
+    assert not succeeds and "comand" in output and "procedure_lease" not in (tmp_path / "calls").read_text()
+
+
+def test_check_mode_waits_for_no_gate_and_a_canary_limits_the_wave(run):
+    answers = {"gate_command.1": {"status": 1, "output": "not met"}, "wave_info.1": {"wave": ["w1", "w2"]}}
+    succeeds, calls, output = run("-ereboot_all=yes stop_after=1 cluster_workers_at_once=2", "--check", answers=answers)
+    assert (succeeds, calls) == (True, f"gate {VISIT} free") and "does not hold now" in output and "Would stop early" in output
