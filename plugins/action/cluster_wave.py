@@ -11,6 +11,7 @@ from ansible.errors import AnsibleError
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.ansible_values import plain
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.host_action import HostAction
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.stored_results import progress_of
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import SKIP_DRAIN
 
 OPTIONS = {
@@ -32,7 +33,7 @@ class ActionModule(HostAction):
         names = {host: visit["name"] for host, visit in plan["visits"].items()}
         # A playbook may make its own `walk`, with the visits alone.
         waves = walk.get("waves", {"groups": [], "out": [], "apart": []})
-        allowed = variables["hostvars"]["localhost"].get("__progress", {}).get("allowed")
+        allowed = progress_of(variables["hostvars"]).get("allowed")
         limit = walk["visits"]["at_once"] if allowed is None else max(1, min(allowed, walk["visits"]["at_once"]))
         own = next((number for number, group in enumerate(waves["groups"]) if waiting[-1] in group), 0)
         later = [host for group in waves["groups"][own + 1 :] for host in group]

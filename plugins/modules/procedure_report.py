@@ -14,7 +14,7 @@ author: Quorum contributors (@quorum)
 description:
   - Attributes what the clients recorded to the maintenance of each node. Prints a table with one row for each node, and the totals.
   - Names each Service that was without a ready endpoint, and gives the figures of the measured URLs.
-  - A batch of workers that were maintained together has one row.
+  - A wave of workers has one row.
   - Reads the host facts C(visit_began) and C(visit_ended), in seconds since the epoch on the controller's clock, and C(visit_failed), the reason for a
     failure. A host without C(visit_began) was not worked on.
   - Runs on the controller and connects to no host.
