@@ -6,13 +6,16 @@
 from __future__ import annotations
 
 import json
+import shutil
 
 import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import HOOK_PENDING
 
+from . import test_lost_connections as planned_by_hand
 from .ansible_programs import CONFIGURATION, run_in
 from .plugins.plugin_utils.test_cluster_plan import CONTROL_PLANES, INPUTS, LEASE, WORKERS, cluster, living, marked
+from .task_files import ROOT, read
 
 # The file answer.MODULE.N is the answer to the N-th call of that module. An empty one is a lost connection.
 SSH = r"""#!/bin/sh
@@ -130,3 +133,23 @@ def test_check_mode_waits_for_no_gate_and_a_canary_limits_the_wave(run):
     answers = {"gate_command.1": {"status": 1, "output": "not met"}, "wave_info.1": {"wave": ["w1", "w2"]}}
     succeeds, calls, output = run("-ereboot_all=yes stop_after=1 cluster_workers_at_once=2", "--check", answers=answers)
     assert (succeeds, calls) == (True, f"gate {VISIT} free") and "does not hold now" in output and "Would stop early" in output
+
+
+def test_a_stopped_upgrade_neither_raises_etcd_nor_queues_the_next_minor(tmp_path):
+    shutil.copytree(ROOT / "playbooks", tmp_path, dirs_exist_ok=True)
+    playbook = "tasks/upgrade/one_version.yml"
+    plays = {play["name"]: {**play, "hosts": "workers"} for play in read(ROOT / "playbooks" / playbook)}
+    hosts = planned_by_hand.inventory([0])
+    planned = hosts["all"]["vars"]["planned"]
+    planned["rules"] = {"deadline": 1}
+    planned["plan"].update(todo=["n0"], upgrade={"etcd": {"images": {"n0": "etcd"}}, "further": ["1.38.0"]})
+    start = {
+        "hosts": "workers",
+        "gather_facts": False,
+        "vars": {"plan": {"lease": {"waits_for": []}, "primary": "primary"}},
+        "tasks": [{"include_tasks": "../maintenance/rules.yml"}],
+    }
+    last = {**start, "tasks": [{"assert": {"that": "groups.upgraded_further is not defined"}}]}
+    steps = [start, plays["Raise etcd, one member at a time"], planned_by_hand.END, plays["Check for another version in the upgrade path"], last]
+    done = planned_by_hand.run(tmp_path, steps, hosts, playbook)
+    assert (done.code, done.calls) == (0, {"primary": ["procedure_lease:free"]}) and "Stopped early: the window has ended" in done.output, done.output
