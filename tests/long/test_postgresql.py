@@ -54,6 +54,8 @@ def measured():
         began = time.monotonic()
         yield seen
         seconds = time.monotonic() - began
+        # While the operator is down, the status of its Cluster is stale.
+        client.wait_for_pods()
         applications.wait_for_postgresql()
         client.wait_for_pods()
         recovered = time.monotonic() - began

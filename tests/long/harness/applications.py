@@ -137,6 +137,9 @@ def install_postgresql():
     if DATABASE not in client.names("namespaces"):
         report("installing CloudNativePG")
         _apply("the operator", operator_manifest())
+        wait_for("the operator's certificate", lambda: client.get("secret/cnpg-webhook-cert", f"--namespace={OPERATOR}"), seconds=180, pause=3)
+        # The kubelet then mounts the new Secret at once, and not after a minute.
+        client.kubectl("annotate", "pods", "--all", f"--namespace={OPERATOR}", "certificate=issued")
     for node in WORKERS:
         node.run("mkdir", "--parents", VOLUME)
     major = image_tag(addons.bundle(*ADDONS) / "images/postgresql.tar")
