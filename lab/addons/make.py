@@ -107,7 +107,7 @@ def cloudnative_pg(maker: Maker) -> None:
     shutil.copyfile(source / f"releases/cnpg-{version}.yaml", maker.output / "manifests/cloudnative-pg.yaml")
     # The operator supports the architectures for which it finds such a file.
     program = f"operator/manager_{maker.go.architecture}"
-    tree = {program: File(maker.compiled(products.CLOUDNATIVE_PG) / "manager"), "manager": Link(program)}
+    tree: Tree = {program: File(maker.compiled(products.CLOUDNATIVE_PG) / "manager"), "manager": Link(program)}
     maker.image(f"ghcr.io/cloudnative-pg/cloudnative-pg:{version}", tree, "/manager")
     postgresql(maker)
 
