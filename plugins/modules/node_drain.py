@@ -138,7 +138,10 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl impor
 # Names of earlier releases.
 DrainError = Refused
 Drain = unpaced.Drain
-PAUSE, SIDE_BY_SIDE, LAST_QUESTION, DAEMONS_BEFORE_UNCORDON = unpaced.PAUSE, unpaced.SIDE_BY_SIDE, unpaced.LAST_QUESTION, unpaced.DAEMONS_BEFORE_UNCORDON
+PAUSE = unpaced.PAUSE
+SIDE_BY_SIDE = unpaced.SIDE_BY_SIDE
+LAST_QUESTION = unpaced.LAST_QUESTION
+DAEMONS_BEFORE_UNCORDON = unpaced.DAEMONS_BEFORE_UNCORDON
 
 
 def main() -> None:

@@ -38,7 +38,12 @@ EXAMPLES = r"""
   delegate_to: cp1
 """
 
-RETURN = r""" # """
+RETURN = r"""
+changed:
+  description: Whether the annotation was set or removed. False for a Node that does not exist.
+  returned: success
+  type: bool
+"""
 
 import json
 

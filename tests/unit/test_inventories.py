@@ -221,7 +221,9 @@ for written, meant in (
     (r'"\{\{ inventory_dir \}\}/.*?"', __file__),
 ):
     PAGES = re.sub(written, meant, PAGES)
-SHOWN = [block for block in map(yaml.safe_load, re.findall(r"^```yaml\n(.*?)^```", PAGES, re.MULTILINE | re.DOTALL)) if "scrape_configs" not in block]
+BLOCKS = map(yaml.safe_load, re.findall(r"^```yaml\n(.*?)^```", PAGES, re.MULTILINE | re.DOTALL))
+# Neither a hook's tasks nor the configuration of Prometheus.
+SHOWN = [block for block in BLOCKS if isinstance(block, dict) and "scrape_configs" not in block]
 
 
 @pytest.mark.parametrize("block", SHOWN, ids=lambda block: next(iter(block)))
@@ -235,7 +237,7 @@ def test_the_examples_of_the_pages_are_accepted(block: dict[str, Any]) -> None:
 
 
 def test_the_pages_have_examples() -> None:
-    assert len(SHOWN) == 31
+    assert len(SHOWN) == 37
 
 
 def test_the_cloud_controller_fits_the_cluster_and_starts_before_the_pod_network() -> None:

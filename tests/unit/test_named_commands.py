@@ -37,6 +37,7 @@ ELSEWHERE = {
         "_helm/reconcile.py",
         "_helm/release_edits.py",
     ),
+    "jq": ("run on the controller", "operations/report.md"),
     "lsattr": ("part of every system whose files can be immutable", "machine_checks.py", "member_checks.py"),
     "needs-restarting": ("run only where it is installed", ".md"),
     "openssl": ("run on the controller", "value_checks.py"),
