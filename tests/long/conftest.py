@@ -13,7 +13,7 @@ import shutil
 import time
 
 import pytest
-from harness import machines
+from harness import applications, machines
 from harness.cluster import Cluster
 from harness.commands import STATE, CommandFailed, command, report
 from harness.lab import Lab, Needs
@@ -57,6 +57,11 @@ def lab(pytestconfig):
         yield lab
         if not (lab.running or pytestconfig.option.keep):
             lab.clear()
+
+
+@pytest.fixture(scope="session")
+def application_bundles():
+    applications.make_bundles()
 
 
 @pytest.fixture

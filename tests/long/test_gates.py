@@ -14,7 +14,7 @@ from harness import applications, client
 from harness.machines import CP1, W1, W2, W3, WORKERS
 from harness.waiting import wait_for
 
-pytestmark = applications.NEEDS
+pytestmark = [applications.NEEDS, pytest.mark.usefixtures("application_bundles")]
 REBOOT = ("reboot", "--limit=workers", "--extra-vars=reboot_all=yes cluster_workers_at_once=1")
 LEASE = ("lease", "quorum.kubeadm", "--namespace=kube-system", "--ignore-not-found")
 PENDING = "quorum.kubeadm/hook-pending"

@@ -22,7 +22,7 @@ def nothing_is_left(cluster):
     in_use.furnish()
     yield
     for label in ("owner", "probe", "load"):
-        kinds = "namespaces,pods,services,serviceaccounts,roles,rolebindings,configmaps"
+        kinds = "namespaces,pods,services,serviceaccounts,roles,rolebindings,clusterroles,clusterrolebindings,configmaps"
         assert client.names(kinds, "--all-namespaces", f"--selector=quorum.kubeadm/{label}") == []
 
 

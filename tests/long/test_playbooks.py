@@ -188,9 +188,15 @@ def test_reconfigure_applies_a_flag_and_a_name(cluster):
 
 
 @needs(RECONFIGURED, SMALL)
-def test_reboot_restarts_one_node(cluster):
+def test_reboot_restarts_one_node(cluster, tmp_path):
+    hook = tmp_path / "hook.yml"
+    hook.write_text("- {ansible.builtin.shell: 'echo {{ hook_name }} {{ hook_node }} >> /run/calls', delegate_to: '{{ hook_control_plane }}'}")
+    gates = [{"name": "nodes", "wait": "nodes --all --for=condition=Ready"}, {"name": "log", "command": "echo gate >> /run/calls"}]
+    CP1.write("/run/calls", "")
     before = {node: node.booted_at() for node in SMALL}
-    run_measured(cluster, "reboot", "--limit=w1", reboot_all="yes")
+    run = run_measured(cluster, "reboot", "--limit=w1", reboot_all="yes", cluster_gates=gates, cluster_hook_before_drain=hook, cluster_hook_after_return=hook)
+    run.says("^  Bound to their node", "^No Service was without|^Service |^In the time that was observed")
+    assert CP1.read("/run/calls").splitlines()[-4:] == ["gate", "before_drain w1", "after_return w1", "gate"]
     assert [node for node in SMALL if node.booted_at() != before[node]] == [W1]
     assert_works(SMALL)
 

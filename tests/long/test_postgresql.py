@@ -28,9 +28,8 @@ GATES = [
 
 
 @pytest.fixture(scope="module", autouse=True)
-def shared_applications(lab, pytestconfig):
+def shared_applications(lab, application_bundles, pytestconfig):
     """Installing them takes minutes, so they stay until the last test has ended, and with --keep beyond that."""
-    applications.make_bundles()
     yield
     if identity() and not pytestconfig.option.keep:
         applications.remove_webhook()

@@ -20,6 +20,7 @@ def assert_idle(nodes=NODES):
     client.wait_for_pods()
     assert client.cordoned() == []
     assert client.lease_holder() == ""
+    assert "drain-pending" not in client.kubectl("get", "nodes", "--output=jsonpath={..taints}")
     assert [node for node in nodes if node.exists("/etc/kubernetes/pki/quorum.kubeadm.unfinished")] == []
 
 
@@ -76,7 +77,7 @@ def assert_no_request_lost(run, drained=False):
 
     A request may fail once: those in flight are reset when the VIP moves. `drained`: the clients must have seen HAProxy close their connections.
     """
-    report(*run.lines(f"^ +node  |^[✓✗]  |^Failed (requests|writes)|{wording.ONLY_LATE}|{wording.UNDRAINED}|{wording.FAILED_TWICE}"))
+    report(*run.lines(f"^ +node  |^[✓!✗]  |^Service|^Failed (requests|writes)|{wording.ONLY_LATE}|{wording.UNDRAINED}|{wording.FAILED_TWICE}"))
     output = run.output
     sums = re.findall(rf"^(\d+) {wording.FAILED_TWICE}, (\d+) once, of (\d+); ([^;]*);", output, re.MULTILINE)
     assert sums, f"{run} has measured nothing"
