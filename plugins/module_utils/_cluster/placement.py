@@ -55,6 +55,8 @@ class Needs(NamedTuple):
     tolerated: int
     selected: int
     with_volumes: int
+    in_doubt: bool
+    """Whether it has a required pod affinity or topology spread, which only the scheduler judges."""
 
 
 @cache
@@ -231,6 +233,8 @@ class Placement:
             tolerated=self._tolerated(spec.get("tolerations", [])),
             selected=selected,
             with_volumes=with_volumes,
+            in_doubt=bool(affinity.get("podAffinity", {}).get(REQUIRED))
+            or any(one["whenUnsatisfiable"] == "DoNotSchedule" for one in spec.get("topologySpreadConstraints", [])),
         )
 
     def add(self, pod: KubernetesObject) -> Needs:

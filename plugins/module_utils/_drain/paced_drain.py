@@ -85,6 +85,8 @@ class PacedDrain(Drain):
         self._absent, self._draining = set(self._peers), {node}
         self._baselines: dict[Owner, Baseline] = {}
         self._placement = Placement([])
+        self._shared: set[Owner] = set()
+        self._overdue: dict[Pod, Owner] = {}
         self._first: set[Pod] = set()
         self._jobs = self._deadline.anew(0)
         self._pacer = self._new_pacer()
@@ -99,7 +101,7 @@ class PacedDrain(Drain):
         return answer
 
     def _new_pacer(self) -> Pacer:
-        return Pacer(Scene(self.node, self._baselines, self._is_bound, self._settings.interrupted), self._reader, self._deadline)
+        return Pacer(Scene(self.node, self._baselines, self._is_bound, self._settings.interrupted, self._shared), self._reader, self._deadline)
 
     def _is_bound(self, pod: KubernetesObject) -> bool:
         return bool(self._placement.why_not(pod, {self.node, *self._peers}))
@@ -110,11 +112,13 @@ class PacedDrain(Drain):
 
     def all_pods(self) -> list[KubernetesObject]:
         """Return the pods of the node."""
-        return self._reader.api.items(f"/api/v1/pods?fieldSelector=spec.nodeName={self.node}")
+        return self._reader.pods(self.node)
 
     def evict(self, pod: Pod) -> str:
         """Ask the API server to evict a pod; return why it does not."""
         answer = self._transport("POST", path_of("v1", "pods/eviction", pod.namespace, pod.name), json.dumps(eviction(pod)), {})
+        if answer.status < 300 and (job := self._overdue.get(pod)):
+            self.warnings[job] = f"{job} was still running on {self.node}, and is interrupted. cluster_drain_job_timeout gives Jobs more time."
         gone = answer.status < 300 or answer.status == 404 or "Precondition failed" in answer.text
         return "" if gone else f"the API server does not evict it: {replace_first.message_of(answer)}"
 
@@ -127,6 +131,7 @@ class PacedDrain(Drain):
             node = self._reader.node(name)
             annotations = self.annotations(node) if node else {}
             self._adopt(read_baselines(annotations))
+            self._shared.update(read_baselines(annotations))
             if node is None or annotations.get(MAINTENANCE) == self.run:
                 self._absent.remove(name)
                 self._draining.update([name] if node and node["spec"].get("unschedulable") else [])
@@ -145,7 +150,7 @@ class PacedDrain(Drain):
         self._look_for_peers()
         pods = [pod for one in seen.values() for pod in one.pods]
         if pods:
-            self._placement = self._reader.placement([pod for pod in pods if pod["spec"].get("nodeName") in {self.node, *self._peers}], pods)
+            self._placement = self._reader.placement([pod for pod in pods if pod["spec"].get("nodeName") in {self.node, *self._peers}], pods, lasting=True)
         for one in seen.values() if self._settings.replace_first else ():
             if len(one.serving) == 1 and self._is_replaced_first(one.serving[0], one):
                 replace_first.check(self._reader.api, one.serving[0])
@@ -179,7 +184,7 @@ class PacedDrain(Drain):
                     self._deadline.renew()
                     held[which] = "has time to finish its Job"
                 else:
-                    self.warnings[owner] = f"{owner} was still running on {self.node}, and is interrupted. cluster_drain_job_timeout gives Jobs more time."
+                    self._overdue[which] = owner
         for workload, recovery in self._pacer.recoveries.items():
             if recovery.seen.pods and recovery.stalled:
                 self.warnings[workload] = f"The drain of {self.node} went on although {workload} {recovery}."
@@ -240,7 +245,7 @@ class PacedDrain(Drain):
                 one.observe(seen, self._now())
                 if one.stalled and (not one.unplaced or excused(owner, one)):
                     self.warnings[owner] = f"After the drain of {self.node}, {owner} {one}. It is not waited for."
-                if not one.lacks or owner in self.warnings:
+                if not one.lacks or seen.completes or owner in self.warnings:
                     del awaited[owner]
             if not awaited or any(one.stalled for one in awaited.values()):
                 break

@@ -11,7 +11,7 @@ from typing import Callable, NamedTuple
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, Progress
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.node_drain import Pod, blocking, controller, identity, released
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.node_drain import Pod, blocking, controller, identity, leaves, released
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.reader import Reader
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.recovery import Baseline, Recovery
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.replace_first import WITHOUT
@@ -22,6 +22,9 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads.pacing i
 
 # Seconds after which a node that does not use its turn is passed over: its drain may have failed.
 TURN = 10.0
+# Shares of the timeout: for room to appear while a budget protects the workload, and for other pods to leave before a bound workload goes down.
+FOR_ROOM = 0.1
+FOR_OTHERS = 0.5
 
 
 class Scene(NamedTuple):
@@ -32,6 +35,8 @@ class Scene(NamedTuple):
     is_bound: Callable[[KubernetesObject], bool]
     interrupted: Collection[str]
     """The workloads that may lose their last pod for lack of room."""
+    shared: Collection[Owner]
+    """The workloads that other nodes of the wave evict too."""
 
 
 class Pacer:
@@ -42,6 +47,7 @@ class Pacer:
         self.recoveries = {owner: Recovery(baseline, deadline) for owner, baseline in sorted(scene.baselines.items())}
         self._turns: dict[Candidate, Deadline] = {}
         self._moving: set[Owner] = set()
+        self._movable: set[Pod] | None = None
 
     def _standing(self, owner: Owner, nodes: Collection[str], waiting: Collection[Pod], budgets: Sequence[KubernetesObject]) -> Standing:
         recovery, candidates = self.recoveries[owner], []
@@ -59,7 +65,7 @@ class Pacer:
         awaited = not recovery.stalled and (owner in self._moving or recovery.starting or recovery.ending)
         idle = {one.node for one in candidates if one in self._turns and not self._turns[one].left}
         active = [one for one in candidates if one.node not in idle]
-        return Standing(active, recovery.ready, recovery.needed if awaited else 0, tolerance(recovery.seen.definition), keeps_last=recovery.starting)
+        return Standing(active, recovery.ready, recovery.expected if awaited else 0, tolerance(recovery.seen.definition), keeps_last=recovery.starting)
 
     def _check_room(self, owner: Owner, candidates: Sequence[Candidate], waiting: Collection[Pod], budgets: Sequence[KubernetesObject]) -> None:
         """A replacement is unschedulable: raise Refused if the drain could only run into its timeout, or take the workload down unannounced."""
@@ -68,6 +74,9 @@ class Pacer:
         # An operator may relax its budget, and the pods of another workload may satisfy one that they share.
         fixed = [one for one in budgets if not controller(one) and one.get("status", {}).get("expectedPods", 0) <= len(recovery.seen.pods)]
         blocked = [budget for pod in own for budget in blocking(pod, fixed)]
+        unbudgeted = sum(one.node == node and not one.budgeted for one in candidates)
+        if blocked and recovery.quiet < self._deadline.seconds * FOR_ROOM:
+            return
         if blocked:
             problem, advice = f"{blocked[0]} keeps its other pods", "relax the budget"
         elif not own or str(owner) in self._scene.interrupted:
@@ -76,6 +85,8 @@ class Pacer:
             problem, advice = "its old pod keeps running", WITHOUT
         elif recovery.ready == sum(not one.budgeted for one in candidates):
             problem, advice = "its last ready pod is not evicted", "accept an outage by giving it a PodDisruptionBudget with `maxUnavailable: 100%`"
+        elif unbudgeted and owner in self._scene.shared and recovery.needed - recovery.ready + unbudgeted > tolerance(recovery.seen.definition):
+            problem, advice = "it loses no pod on a second node", "give it a PodDisruptionBudget that allows more"
         else:
             return
         raise Refused(
@@ -92,6 +103,14 @@ class Pacer:
             return ready
         return [pod for pod in ready if (standing.ready < standing.expected if released(pod) else str(identity(pod)) not in allowed)]
 
+    def _others_remain(self, nodes: Collection[str]) -> bool:
+        """Tell whether ready pods that can move are still on the nodes of the wave."""
+        pods = [pod for node in sorted(nodes) for pod in self._reader.pods(node) if leaves(pod) and serves(pod)]
+        if self._movable is None:
+            placement = self._reader.placement(pods, pods, lasting=True)
+            self._movable = {identity(pod) for pod in pods if not self._scene.is_bound(pod) and not placement.why_not(pod, nodes)}
+        return not self._movable.isdisjoint(map(identity, pods))
+
     def held(self, pods: Sequence[KubernetesObject], nodes: Collection[str], now: float) -> dict[Pod, str]:
         """Return those of the node's pods that have to wait, with the reason. `nodes` are being drained."""
         waiting, budgets = set(map(identity, pods)), cache(self._reader.budgets)
@@ -102,6 +121,7 @@ class Pacer:
             self.recoveries[owner].observe(seen, now)
         held: dict[Pod, str] = {}
         allowed: list[Candidate] = []
+        going_down: list[Candidate] = []
         for family in families:
             standings = {owner: self._standing(owner, nodes, waiting, budgets(owner.namespace)) for owner in family}
             allowed += may_leave(list(standings.values()))
@@ -109,8 +129,12 @@ class Pacer:
             for owner, standing in standings.items():
                 kept = map(identity, self._hold(owner, standing, {one.name for one in allowed}))
                 held.update({pod: f"waits for {lacking}" for pod in kept if pod in waiting})
+                going_down += standing.candidates if sum(one.bound for one in standing.candidates) == standing.ready else []
         lapsed = {one: turn for one, turn in self._turns.items() if not turn.left}
         self._turns = {**lapsed, **{one: self._turns.get(one) or self._deadline.anew(TURN) for one in allowed if one.node != self._scene.node}}
         # They are down for the whole visit, and the replacements of the others may need them to start.
         last = {one.name for one in allowed if held and one.bound and not one.budgeted}
+        # Not for ever: the budget of another pod may depend on them.
+        if going_down and self._deadline.left > self._deadline.seconds * (1 - FOR_OTHERS) and self._others_remain(nodes):
+            last.update(one.name for one in going_down)
         return {**{pod: "can run only on this node, and leaves last" for pod in waiting if str(pod) in last}, **held}

@@ -37,6 +37,12 @@ def _path(owner: Owner) -> str:
     return path_of(owner.api_version, f"{owner.kind.lower()}s", owner.namespace, owner.name)
 
 
+def _recovered(node: KubernetesObject) -> KubernetesObject:
+    """Return a Node without the taints of its conditions and of agents that are starting."""
+    taints = [one for one in node["spec"].get("taints", []) if not one["key"].startswith("node.kubernetes.io/") and not one["key"].endswith("not-ready")]
+    return {**node, "spec": {**node["spec"], "taints": taints}}
+
+
 class Reader:
     """What does not change during a drain is read once."""
 
@@ -57,6 +63,10 @@ class Reader:
     def node(self, name: str) -> KubernetesObject | None:
         """Return a Node."""
         return self.api.get(path_of("v1", "nodes", name=name))
+
+    def pods(self, node: str) -> list[KubernetesObject]:
+        """Return the pods of a node."""
+        return self.api.items(f"/api/v1/pods?fieldSelector=spec.nodeName={node}")
 
     def budgets(self, namespace: str) -> list[KubernetesObject]:
         """Return the PodDisruptionBudgets of a namespace."""
@@ -110,10 +120,11 @@ class Reader:
             ephemeral = [f"{pod['metadata']['name']}-{one['name']}" for one in pod["spec"].get("volumes", []) if "ephemeral" in one]
             yield from filter(None, (self.claim(pod, name).get("volumeName") for name in (*claims(pod), *ephemeral)))
 
-    def placement(self, asked: Iterable[KubernetesObject], others: Iterable[KubernetesObject] = ()) -> Placement:
-        """Return what judges the asked pods. It knows only these other pods, so lack of room is left to the scheduler."""
+    def placement(self, asked: Iterable[KubernetesObject], others: Iterable[KubernetesObject] = (), lasting: bool = False) -> Placement:
+        """Return what judges the asked pods. It knows only these other pods, so lack of room is left to the scheduler; with `lasting`, temporary taints too."""
         volumes = [self._once(path_of("v1", "persistentvolumes", name=name)) for name in self._volume_names(asked)]
-        return Placement(self.api.pages(path_of("v1", "nodes")), filter(None, volumes), others)
+        nodes = self.api.pages(path_of("v1", "nodes"))
+        return Placement(map(_recovered, nodes) if lasting else nodes, filter(None, volumes), others)
 
     def attached(self, node: KubernetesObject, staying: Iterable[KubernetesObject]) -> list[str]:
         """Return the PersistentVolumes that a CSI driver has attached to a node, and that none of these pods uses."""

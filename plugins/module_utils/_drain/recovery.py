@@ -46,6 +46,11 @@ class Observed(NamedTuple):
         """Its pods that are neither ready nor terminating."""
         return [pod for pod in self.pods if not serves(pod) and not pod["metadata"].get("deletionTimestamp")]
 
+    @property
+    def completes(self) -> bool:
+        """Whether its pods run to completion, as the steps of a pipeline do, and so may never be replaced."""
+        return self.replicas is None and any(pod["spec"].get("restartPolicy", "Always") != "Always" for pod in self.pods)
+
 
 class Baseline(NamedTuple):
     """A workload before the first eviction. Of two baselines the greater holds, because the other may have been taken after an eviction."""
@@ -58,9 +63,8 @@ def baseline_of(seen: Observed) -> Baseline:
     """Return the baseline of a workload as it is now."""
     ready = sum(map(serves, seen.pods))
     if seen.replicas is None:
-        # Pods that run to completion, such as the steps of a pipeline, may never be replaced.
-        return Baseline(ready, not seen.unready and all(pod["spec"].get("restartPolicy", "Always") == "Always" for pod in seen.pods))
-    return Baseline(min(ready, seen.replicas), not seen.unready and ready >= seen.replicas)
+        return Baseline(ready, not seen.unready and not seen.completes)
+    return Baseline(min(ready, seen.replicas), ready >= seen.replicas)
 
 
 def read_baselines(annotations: Mapping[str, str]) -> dict[Owner, Baseline]:
@@ -103,9 +107,10 @@ class Recovery:
     def __init__(self, baseline: Baseline, deadline: Deadline, unschedulable: float = UNSCHEDULABLE) -> None:
         self.baseline, self.seen = baseline, Observed([], None)
         self.starting = self.ending = False
+        self._coming, self._began = 0, float("inf")
         self._unschedulable = unschedulable
-        self._quiet = deadline.anew(max(UNCOUNTED, unschedulable))
-        # A degraded workload never runs into the timeout, whatever its pods do.
+        self._quiet = deadline.anew(max(UNCOUNTED, unschedulable, deadline.seconds))
+        # A degraded workload that does not recover is given up before the timeout.
         self._unchanged = deadline.anew(deadline.seconds / 2)
         self._propagating: dict[str, Deadline] = {}
 
@@ -114,16 +119,22 @@ class Recovery:
         changed = len(seen.serving) != self.ready
         for pod in seen.serving:
             self._propagating.setdefault(pod["metadata"]["uid"], self._quiet.anew(PROPAGATION if self.seen.pods else 0))
-        self.seen = seen
-        starting = [pod for pod in seen.unready if not why_unschedulable(pod)]
-        if not self.baseline.healthy or not self.lacks:
-            starting = [pod for pod in starting if not _fails(pod) and now - epoch_seconds(pod["metadata"]["creationTimestamp"]) < STARTING]
+        self.seen, self._began = seen, min(self._began, now)
+        if not self.baseline.healthy and not seen.completes:
+            # A pod that was still starting at the baseline.
+            self.baseline = max(self.baseline, Baseline(self.ready, healthy=False))
+        placed = [pod for pod in seen.unready if not why_unschedulable(pod)]
+        # The replacements of this drain may be of any age. Timestamps have whole seconds.
+        since = min(now - STARTING, self._began - 1 if self.lacks else now)
+        coming = [pod for pod in placed if not _fails(pod) and epoch_seconds(pod["metadata"]["creationTimestamp"]) > since]
+        starting = placed if self.baseline.healthy and self.lacks else coming
         ends = filter(None, (pod["metadata"].get("deletionTimestamp") for pod in seen.pods))
-        if changed:
+        if changed and not (seen.completes and self.lacks):
             self._unchanged.renew()
         patient = self.baseline.healthy or bool(self._unchanged.left)
         self.starting, self.ending = patient and bool(starting), patient and any(now < epoch_seconds(end) + OVERDUE for end in ends)
-        if changed or self.starting or self.ending:
+        self._coming = len(coming) if patient and not seen.completes else 0
+        if (changed and patient) or self.starting or self.ending:
             self._quiet.renew()
 
     @property
@@ -135,6 +146,17 @@ class Recovery:
     def needed(self) -> int:
         """How many it has to have again. A scale-down meanwhile is no loss."""
         return self.baseline.ready if self.seen.replicas is None else min(self.baseline.ready, self.seen.replicas)
+
+    @property
+    def expected(self) -> int:
+        """How many it is going to have: a pod that is starting, as in a rollout, counts against the tolerance."""
+        soon = self.ready + self._coming
+        return max(self.needed, soon if self.seen.replicas is None else min(soon, self.seen.replicas))
+
+    @property
+    def quiet(self) -> float:
+        """The seconds in which none of its pods has started or ended."""
+        return self._quiet.seconds - self._quiet.left
 
     @property
     def lacks(self) -> bool:
@@ -157,7 +179,7 @@ class Recovery:
             patience = UNCOUNTED
         else:
             return False
-        return self.lacks and self._quiet.seconds - self._quiet.left >= min(patience, self._unchanged.seconds)
+        return self.lacks and self.quiet >= min(patience, self._unchanged.seconds)
 
     def is_new(self, pod: KubernetesObject) -> bool:
         """Tell whether kube-proxy may not know a serving pod yet."""

@@ -46,7 +46,7 @@ class PodGroup(TypedDict):
     alone: bool
     """Whether no node takes two of them."""
     places: int
-    """Bit i is set if the survey's node i accepts a replacement, provided that it has room. The bit of a pod's own node means nothing for that pod."""
+    """Bit i is set if the survey's node i surely accepts a replacement if it has room. The bit of a pod's own node means nothing for that pod."""
 
 
 class SurveyedWorkload(TypedDict):
@@ -130,7 +130,7 @@ class Reading:
 def _groups(ready: Iterable[Needs], placement: Placement, covering: dict[str, list[str]]) -> list[PodGroup]:
     groups: dict[object, PodGroup] = {}
     for pod in ready:
-        budgets, alone, places = covering.get(pod.name, []), runs_alone(pod), placement.places(pod, room=False)
+        budgets, alone, places = covering.get(pod.name, []), runs_alone(pod), 0 if pod.in_doubt else placement.places(pod, room=False)
         new = PodGroup(ready={}, budgets=budgets, requests=pod.requests, alone=alone, places=places)
         counts = groups.setdefault((places, alone, *budgets, *pod.requests.items()), new)["ready"]
         counts[pod.node] = counts.get(pod.node, 0) + 1

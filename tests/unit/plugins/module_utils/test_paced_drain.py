@@ -62,7 +62,7 @@ class World:
         self.apps, self.pods, self.budgets, self.at, self.warnings = {}, [], [], {}, []
         self.others = {"example.org/v1": {"resources": [{"name": name, "kind": "Cluster", "namespaced": True} for name in ("clusters", "clusters/scale")]}}
         self.evicted, self.least = {}, {}
-        self.full, self.crashing, self.denial = (), False, ""
+        self.full, self.crashing, self.denial, self.delay = (), False, "", 0
 
     def app(self, name, nodes, kind="Deployment", top=None, rolling=None, **spec):
         found = next(one for one in objects("drain/owners.json") if one["kind"] == "Deployment")
@@ -99,7 +99,7 @@ class World:
         spec, rivals = pod["spec"], [one["spec"].get("nodeName") for one in self.of(pod["metadata"]["labels"]["app"]) if "affinity" in one["spec"]]
         for name in spec.get("nodeSelector", {}).values() or self.nodes:
             if "nodeName" not in spec and not self.nodes[name]["spec"].get("unschedulable") and name not in (*self.full, *rivals):
-                spec["nodeName"], pod["since"] = name, self.now
+                spec["nodeName"], pod["since"] = name, self.now + self.delay
         if "nodeName" not in spec:
             pod["status"] = {"conditions": [{"type": "PodScheduled", "status": "False", "reason": "Unschedulable", "message": f"{NO_ROOM}. preemption: no"}]}
         elif pod["crashes"]:
@@ -166,6 +166,26 @@ class World:
         self.module(node, **options).enter(True, False)
         return self
 
+    def wave(self, *nodes):
+        ended, over = [], []
+
+        def step():
+            self.sleep(0.5)
+            over[:] = ended
+
+        def visit(node):
+            try:
+                self.drain(node, wave=nodes, sleep=lambda _seconds: tick.wait())
+            finally:
+                ended.append(node)
+                while len(over) < len(nodes):
+                    tick.wait()
+
+        tick = threading.Barrier(len(nodes), step, timeout=60)
+        with ThreadPoolExecutor(len(nodes)) as pool:
+            list(pool.map(visit, nodes))
+        return self
+
     def leave(self, node="w1", **options):
         self.module(node, **options).leave(False)
         assert self.nodes[node]["metadata"]["annotations"] == {}
@@ -191,6 +211,76 @@ def test_the_last_pod_goes_two_seconds_after_a_replacement_is_ready(kind):
 @pytest.mark.parametrize(("rolling", "least"), [("25%", 6), (3, 5), ("0%", 7), ("100%", 1), (99, 1), ("Recreate", 7)])
 def test_a_deployment_has_its_own_tolerance_and_progress_renews_the_timeout(rolling, least):
     assert World().app("a", "w1 " * 8, rolling=rolling).drain(timeout=30).least == {"a": least}
+
+
+@pytest.mark.parametrize(("nodes", "spec", "least"), [("w1 w2 w3", {}, 2), ("w1 w1 w3", {}, 2), ("w1 w2", PINNED, 1)])
+def test_a_replica_that_is_starting_counts_against_the_tolerance(nodes, spec, least):
+    world = World().app("db", nodes, "StatefulSet", **spec)
+    world.pods[-1]["since"] = 0
+    world.sleep(0)
+    assert world.drain().least == {"db": least}
+
+
+def test_a_slow_workload_that_is_scaling_up_keeps_its_last_pod():
+    world = World().app("a", "w1 w1")
+    world.apps["a"]["spec"]["replicas"], world.delay, world.full = 3, 200, ("w1",)
+    world.sleep(0)
+    assert world.drain().least == {"a": 1}
+
+
+def test_a_stuck_rollout_does_not_make_a_serving_workload_broken():
+    world = World().app("a", "w1")
+    world.crashing, world.full = True, ("w1",)
+    surge = world.create("a")
+    del surge["metadata"]["labels"][REVISION]
+    world.advance(surge)
+    with pytest.raises(Refused, match="Nothing is forced"):
+        world.drain(replace_first=True, timeout=30)
+    assert world.least == {"a": 1}
+
+
+@pytest.mark.parametrize("key", ["node.kubernetes.io/disk-pressure", "node.cilium.io/agent-not-ready"])
+def test_a_temporary_taint_of_the_other_node_does_not_evict_all_replicas(key):
+    world = World("w1 w2").app("a", "w1 w1")
+    world.nodes["w2"]["spec"]["taints"], world.full = [{"key": key, "effect": "NoSchedule"}], ("w2",)
+    with pytest.raises(Refused, match="its last ready pod is not evicted"):
+        world.drain()
+
+
+@pytest.mark.parametrize(("node", "budgeted"), [("w2", ""), ("w1", "db"), ("w1", "web")])
+def test_a_bound_database_outlasts_the_pods_that_may_need_it_to_start(node, budgeted):
+    world = World().app("db", node, "StatefulSet", nodeSelector={HOST: node}).app("web", "w1 w1")
+    status = world.budget(budgeted, 1) if budgeted else {}
+    world.at[17] = lambda: status.update(disruptionsAllowed=1)
+    assert 17 <= world.wave("w1", "w2").evicted["db"][0] < 20
+
+
+def test_a_bound_database_outlasts_a_job():
+    assert World().app("db", "w1", "StatefulSet", **PINNED).app("job", "w1", "Job").drain().evicted == {"db": [60], "job": [60]}
+
+
+def test_a_wave_does_not_break_a_quorum_for_lack_of_room():
+    world = World().app("db", "w1 w2 w3", "StatefulSet")
+    world.full = ("w3",)
+    with pytest.raises(Refused, match="so it loses no pod on a second node"):
+        world.wave("w1", "w2")
+    assert world.least == {"db": 2}
+
+
+def test_pods_that_run_to_completion_are_not_waited_for():
+    world = World().app("steps", "w1 w1 " + "w2 " * 8, "Cluster", restartPolicy="Never")
+    world.others["example.org/v1"]["resources"].pop()
+    world.at = {moment: lambda: world.pods.remove(next(one for one in world.pods if one["spec"]["nodeName"] != "w1")) for moment in range(5, 1900, 10)}
+    world.at[1], world.full = lambda: world.apps["steps"]["spec"].update(replicas=6), ("w1",)
+    drained = world.drain().now
+    assert world.leave().now == drained < 310
+
+
+def test_a_job_that_its_budget_keeps_is_not_called_interrupted():
+    world = World().app("job", "w1", "Job")
+    world.budget("job", 0)
+    world.at[100] = lambda: world.apps["job"]["spec"].update(replicas=0)
+    assert not world.drain().warnings
 
 
 def test_a_budget_decides_alone():
@@ -275,14 +365,14 @@ def without_room(nodes):
     return world
 
 
-@pytest.mark.parametrize(("budgeted", "said"), [(False, "its last ready pod is not evicted"), (True, "PodDisruptionBudget shop/a")])
-def test_an_unschedulable_replacement_stops_the_drain_within_seconds(budgeted, said):
+@pytest.mark.parametrize(("budgeted", "said", "seconds"), [(False, "its last ready pod is not evicted", 12), (True, "PodDisruptionBudget shop/a", 60)])
+def test_an_unschedulable_replacement_stops_the_drain_early(budgeted, said, seconds):
     world = without_room("w1 w1 w1")
     if budgeted:
         world.budget("a", 1)
     with pytest.raises(Refused) as raised:
         world.drain()
-    assert f"is unschedulable: {NO_ROOM}), so {said}" in str(raised.value) and world.now < 15 and world.leave().least == {"a": 2}
+    assert f"is unschedulable: {NO_ROOM}), so {said}" in str(raised.value) and int(world.now) == seconds and world.leave().least == {"a": 2}
 
 
 @pytest.mark.parametrize(("nodes", "interrupted", "least"), [("w1 w1 w2", [], 1), ("w1 w1", ["Deployment shop/a"], 0)])
@@ -346,7 +436,7 @@ def test_a_late_drain_does_not_take_its_peers_eviction_for_breakage():
 
 
 def test_the_node_that_returns_last_waits_for_a_pod_that_needs_it():
-    world = World().app("a", "w1 w2 w3")
+    world = World().app("a", "w1 w2 w3", rolling=2)
     world.full = ("w1", "w3")
     assert world.drain("w2").drain(wave=["w1", "w2"]).leave().warnings
     assert all(map(serves, world.leave("w2").pods))

@@ -76,6 +76,19 @@ def test_the_survey_groups_ready_pods_and_counts_the_requests_of_all():
     assert workload["groups"] == [{"ready": {"w1": 1, "w2": 1}, "budgets": ["shop/db"], "requests": {"cpu": 250, "pods": 1000}, "alone": True, "places": 0b100}]
 
 
+@pytest.mark.parametrize(
+    ("spec", "places"),
+    [
+        ({"topologySpreadConstraints": [{"whenUnsatisfiable": "ScheduleAnyway"}]}, 0b11),
+        ({"topologySpreadConstraints": [{"whenUnsatisfiable": "DoNotSchedule"}]}, 0),
+        ({"affinity": {"podAffinity": {REQUIRED: [{"topologyKey": HOSTNAME}]}}}, 0),
+    ],
+)
+def test_a_wave_counts_on_no_place_that_only_the_scheduler_can_judge(spec, places):
+    (workload,) = read_survey(lists(nodes=[node("w1"), node("w2")], pods=[pod("db-0", "w1", **spec)]))["workloads"]
+    assert workload["groups"][0]["places"] == places
+
+
 def test_a_list_is_read_to_its_last_page():
     pages = {"/pods?limit=500": {"items": None, "metadata": {"continue": "a+b"}}, "/pods?limit=500&continue=a%2Bb": {"items": [{"n": 1}]}}
     assert list(Api(lambda _method, path, _body, _headers: Answer(200, json.dumps(pages[path]))).pages("/pods")) == [{"n": 1}]
