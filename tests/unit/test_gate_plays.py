@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import json
+import re
 import shutil
 
 import pytest
@@ -63,6 +64,7 @@ ansible_pipelining: true
 ansible_become: false
 """
 HOOK = "- command: echo {{ hook_name }} {{ hook_node }} {{ hook_procedure }} {{ hook_drains }} {{ hook_removes }} {{ hook_control_plane }}"
+MANUAL_HOOK = re.findall(r"(?s)```yaml\n(- .*?)```", (ROOT / "docs/operations/gates.md").read_text(encoding="utf-8"))[0]
 VISIT = "pending hook drain return hook settled"
 CLOSED, FAILED = {"status": 127, "output": "line 1: {{ login }}: command not found"}, {"failed": True, "msg": "it says no"}
 UNFINISHED = {**LEASE, "run": "", "failed": "a gate"}
@@ -105,13 +107,15 @@ def test_a_canary_finishes_the_interrupted_node_without_a_gate_and_stops_cleanly
 
 
 def test_a_failed_gate_ends_the_run_and_its_output_stays_out_of_the_lease(run, tmp_path):
-    succeeds, calls, output = run("-ereboot_all=yes cluster_workers_at_once=2", lease=UNFINISHED, answers={"gate_command.2": CLOSED})
+    succeeds, calls, output = run("-ereboot_all=yes cluster_workers_at_once=2", lease=UNFINISHED, hook=MANUAL_HOOK, answers={"gate_command.2": CLOSED})
     assert (succeeds, calls) == (False, f"gate {VISIT} gate marked") and CLOSED["output"] in output
     assert '"failed": "after w1: the gate ceph cannot run (exit status 127)"' in (tmp_path / "arguments").read_text()
 
 
 def test_a_gate_that_fails_at_the_start_leaves_nothing(run):
-    assert run("-ereboot_all=yes", "-vvvv", answers={"gate_command.1": CLOSED})[:2] == (False, "gate free")
+    # Loading a hook evaluates nothing of it, whatever its tags.
+    hook = MANUAL_HOOK + "  tags: always\n- {command: a, loop: '{{ my.stdout | default(1) | from_json }}', tags: always}\n- meta: end_play"
+    assert run("-ereboot_all=yes", "-vvvv", hook=hook, answers={"gate_command.1": CLOSED})[:2] == (False, "gate free")
 
 
 @pytest.mark.parametrize(("answers", "result"), [({}, (True, "hook settled gate free")), ({"command.1": FAILED}, (False, "hook marked"))])

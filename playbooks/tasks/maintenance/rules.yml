@@ -15,10 +15,7 @@
 
 # Ansible ends a whole run at a task that it cannot parse, such as one with an unknown module. Better now than on a drained node.
 - name: Load the hooks without running them
-  ansible.builtin.include_tasks:
-    file: "{{ __hook_file }}"
-    apply:
-      when: false
+  ansible.builtin.include_tasks: visit_hook_syntax.yml
   loop: "{{ (planned.rules.hooks | default({})).values() }}"
   loop_control:
     loop_var: __hook_file
