@@ -57,6 +57,7 @@ PATIENCE = 15.0
 CALM = 10
 QUICK = 0.25
 CALM_WITHIN = 10.0
+CALM_PAUSE = 0.05
 REOPEN = 0.1
 RENEW = 1.0
 # Seconds that client-go waits before it repeats a request that met a broken connection (rest/with_retry.go: its Retry-After is "1").
@@ -447,7 +448,7 @@ class Client:
             begun = time.monotonic()
             failed = await self._read_once()
             in_a_row = in_a_row + 1 if failed is None and time.monotonic() - begun <= QUICK else 0
-            await asyncio.sleep(1 / float(self.job["rate"]))
+            await asyncio.sleep(min(1 / float(self.job["rate"]), CALM_PAUSE))
 
     async def main(self) -> None:
         """Make an object, measure until told to stop, read the objects back."""

@@ -2,11 +2,15 @@
 - name: Stop measuring
   when: not ansible_check_mode
   block:
+    - name: Set one end for all probes
+      ansible.builtin.set_fact:
+        __measured_end: "{{ now().timestamp() + measured_tail | float }}"
+
     - name: Stop the probes
       quorum.kubeadm.drill_probe:
         state: absent
         name: client
-        tail: "{{ measured_tail }}"
+        tail: "{{ [0, __measured_end - now().timestamp()] | max }}"
         directory: "{{ __measured_directory }}"
         controller_time: "{{ now().timestamp() }}"
       delegate_to: "{{ item }}"
