@@ -20,6 +20,11 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import
 KEPT_BYTES, KEPT_LINES = 2000, 20
 # A kubectl that fails within a pipeline, or before the last line, must not open the gate.
 BASH = ("bash", "-e", "-o", "pipefail")
+# Nor must a missing program whose status is lost, as after `!`. The handler runs in a subshell. No line break, so that the script keeps its line numbers.
+PRELUDE = (
+    "exec {__gate_errors}>&2; trap 'exit 127' USR1; "
+    'command_not_found_handle() { echo "line ${BASH_LINENO[0]}: $1: command not found" >&"$__gate_errors"; kill -USR1 $$; return 127; }; '
+)
 
 
 @contextmanager
@@ -64,7 +69,7 @@ def _follow(process: subprocess.Popen[bytes], output: int, deadline: Deadline, c
 
 def attempt(script: str, kubeconfig: str, seconds: float, caller: int = 1) -> tuple[int, str]:
     """Return the exit status and the last lines. `caller` is the descriptor of the connection to Ansible, which closes when a run is killed."""
-    with _in_memory(script) as path, _in_memory(kubeconfig) as access:
+    with _in_memory(PRELUDE + script) as path, _in_memory(kubeconfig) as access:
         variables = {**environment(), "KUBECONFIG": access}
         with subprocess.Popen(
             [*BASH, path], stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, env=variables, start_new_session=True
