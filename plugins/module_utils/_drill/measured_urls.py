@@ -56,6 +56,9 @@ def parse_url(text: str) -> Url:
         host, port = "", None
     if not re.fullmatch(r"[\w.:-]+", host) or port == 0:
         raise ValueError("has no valid host and port")
+    # A second URL, or a login that a /, ? or # has cut short. Either would be printed.
+    if re.search("@|://", parts.path or parts.query + parts.fragment):
+        raise ValueError("has @ or :// after its host")
     authority = (f"[{host}]" if ":" in host else host) + (f":{port}" if port else "")
     target = quote((parts.path or "/") + (f"?{parts.query}" if parts.query else ""), safe=string.punctuation)
     head = [f"GET {target} HTTP/1.1", f"Host: {authority}", "User-Agent: quorum.kubeadm", "Accept: */*", "Connection: close"]

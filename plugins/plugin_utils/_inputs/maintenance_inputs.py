@@ -25,7 +25,7 @@ def _urls(value: list[str]) -> Iterator[Fault]:
         try:
             parse_url(url)
         except ValueError as error:
-            yield f"URL {number} {error}", "write one URL in each item, such as https://shop.example.org:8443/healthz, and percent-encode a login"
+            yield f"URL {number} {error}", "write one URL in each item, such as https://shop.example.org:8443/healthz, and percent-encode a login or path"
 
 
 @dataclass(frozen=True)

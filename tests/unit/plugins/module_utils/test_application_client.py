@@ -164,3 +164,10 @@ def test_https_is_verified(tmp_path, monkeypatch):
     assert "CERTIFICATE_VERIFY_FAILED" in ask(b"", context)[0]
     monkeypatch.setenv("SSL_CERT_FILE", str(tmp_path / "server.pem"))
     assert ask(b"HTTP/1.1 200 OK\r\n\r\n", context)[0] is None
+
+
+@pytest.mark.parametrize("rest", ["admin:12/hunter2@shop/", "hunter2?b@shop/", "hunter2#b@shop/", "a/x,https://u:hunter2@b/", "a/x,https://b/"])
+def test_a_login_or_a_url_in_the_printed_part_is_refused(rest):
+    with pytest.raises(ValueError, match="^has @ or :// after its host$"):
+        parse_url(f"https://{rest}")
+    assert parse_url("https://u:p@shop/%40a?to=https://b@c").shown == "shop/%40a"
