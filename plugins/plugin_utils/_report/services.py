@@ -27,6 +27,9 @@ class Outage(Period):
 
     service: str
     not_ready_seconds: float
+    down_during: list[str]
+    """Those of `visit` that belong to that part."""
+    down_at_end: bool
     ongoing: bool
     exact: bool
     """Whether all of it was observed."""
@@ -74,6 +77,8 @@ def _outages(name: str, families: Sequence[History], end: float, blind: Sequence
             "began": period(min(parts, default=span), ())["began"],
             "seconds": round(sum(until - start for start, until in parts), 3),
             "not_ready_seconds": whole["seconds"],
+            "down_during": list(dict.fromkeys(host for part in parts for host in period(part, visits)["visit"])),
+            "down_at_end": span[1] == end and any(history[-1][1] == DOWN and any(state == READY for _start, state in history) for history in families),
             "ongoing": span[1] == end and any(history[-1][1] in (DOWN, TERMINATING) for history in families),
             "exact": not any(start <= span[1] and span[0] <= until + BREAK for start, until in blind),
         }
@@ -111,8 +116,9 @@ def _line(one: Outage) -> str:
     if not one["seconds"] and one["not_ready_seconds"]:
         what = f"had only terminating endpoints for {not_ready} {when(one)}."
     else:
-        what = f"was down for {down} {when(one)}" + ("." if down == not_ready else f" ({not_ready} without a ready endpoint).")
-    ongoing = " It was still down at the end." if one["ongoing"] else ""
+        part = Period(began=one["began"], ended=one["ended"], seconds=one["seconds"], visit=one["down_during"])
+        what = f"was down for {down} {when(part)}" + ("." if down == not_ready else f" ({not_ready} without a ready endpoint).")
+    ongoing = " It was still down at the end." if one["down_at_end"] else " It still had no ready endpoint at the end." if one["ongoing"] else ""
     return f"Service {one['service']} {what}{ongoing}{'' if one['exact'] else ' Not all of that time was observed.'}"
 
 

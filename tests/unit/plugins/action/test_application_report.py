@@ -69,6 +69,16 @@ def told(ahead=0, **clients):
             ["Service a/shop was down for 30.0 s from 00:01:00 UTC, during the visit of w3. It was still down at the end."],
         ),
         (
+            client((70, {SHOP: TERMINATING})),
+            "✓!",
+            ["Service a/shop had only terminating endpoints for 20.0 s from 00:01:10 UTC, during the visit of w3. It still had no ready endpoint at the end."],
+        ),
+        (
+            client((35, {SHOP: TERMINATING}), (55, {SHOP: DOWN}), (60, {SHOP: READY})),
+            "!!",
+            ["Service a/shop was down for 5.0 s from 00:00:55 UTC, during the visit of w3 (25.0 s without a ready endpoint)."],
+        ),
+        (
             client(end=60),
             "✓✓",
             [
