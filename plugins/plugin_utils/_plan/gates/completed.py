@@ -5,9 +5,14 @@
 
 from __future__ import annotations
 
+from datetime import timedelta
+
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import COMPLETED
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import YES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Request
+
+# Longer than a weekend, and shorter than the time between two weekly runs.
+VALID = timedelta(days=3)
 
 
 def completing_step(request: Request) -> str:
@@ -17,8 +22,10 @@ def completing_step(request: Request) -> str:
 
 
 def completed(request: Request) -> list[str]:
-    """By earlier runs with the same switches."""
+    """By recent runs with the same switches."""
     lease, step = request.cluster["lease"] if request.cluster else None, completing_step(request)
     if not (lease and step and lease["procedure"] == request.procedure.name):
         return []
-    return list(dict.fromkeys(line.partition(step)[2] for line in lease["steps"] if step in line))
+    # Each step begins with its time in UTC.
+    since = f"{request.now - VALID:%Y-%m-%dT%H:%M:%SZ}"
+    return list(dict.fromkeys(line.partition(step)[2] for line in lease["steps"] if step in line and line >= since))

@@ -61,6 +61,17 @@ def _is_recovery(request: Request, plan: Mapping[str, Any]) -> bool:
     return has_expired or (bool(plan["leaving"]) and all(one["dead"] for one in plan["leaving"].values()))
 
 
+def _cut_stops(request: Request) -> Iterator[Problem]:
+    """What a shell or Ansible may have dropped from the command line."""
+    for word in STOP_WORDS:
+        if word in request.said and request.words.get(word) == "":
+            yield Problem(f"-e {word}", "is empty", "give it a value, or leave it out to run without that stop")
+    # Where Ansible puts the words of any -e that have no `=`.
+    if STOP_BEFORE in request.said and "_raw_params" in request.said:
+        advice = f"""use the 24-hour clock, and inner quotes around any value with a space: -e "{STOP_BEFORE}='17:30 Europe/Berlin'\""""
+        yield Problem(f"-e {STOP_BEFORE}", "may have lost a word, since Ansible has cut a value of -e at a space", advice)
+
+
 def _read_stops(rules: Rules, plan: Mapping[str, Any], earlier: Mapping[str, Any], now: float) -> Iterator[Problem]:
     given = {word: plan["words"][word] for word in STOP_WORDS if plan["words"].get(word) not in (None, "")}
     # The other hosts learn of a removal only at the end, and the same command would no longer know a dead node's name.
@@ -99,7 +110,7 @@ def read_rules(
     # Only for those that hold the Lease of a cluster which they do not build.
     if TAKEOVER not in procedure.words or procedure.gives_steps:
         return rules
-    problems = list(_read_stops(rules, plan, earlier, now))
+    problems = [*_cut_stops(request), *_read_stops(rules, plan, earlier, now)]
     if not _is_recovery(request, plan):
         problems += _read_hooks(rules, plan["inputs"], directories, read) if procedure.walks else []
         rules.gates_of = next((host for host, variables in request.variables.items() if variables.get(GATES)), "")
@@ -134,7 +145,10 @@ def rule_lines(rules: Rules, request: Request, plan: Mapping[str, Any], now: flo
 
 
 def rule_warnings(rules: Rules, request: Request, plan: Mapping[str, Any]) -> Iterator[str]:
-    """Of pending hooks that this run does not get to."""
+    """Of variables that look like a stop but may be the user's own, and of pending hooks that this run does not get to."""
+    for word in sorted(request.said) if STOP_BEFORE in request.procedure.words else ():
+        if word.lower().startswith("stop") and word not in STOP_WORDS:
+            yield f"-e {word} does not stop the run. If it is meant to, write -e {STOP_BEFORE}=TIME or -e {STOP_AFTER}=N."
     marked = _annotated(request, plan, HOOK_PENDING) if request.procedure.walks else []
     if missed := [host for host in marked if host not in plan["leaving"] and not ("after_return" in rules.hooks and host in request.run)]:
         names = " ".join(plan["visits"][host]["name"] for host in missed)

@@ -11,7 +11,7 @@ from zoneinfo import ZoneInfo
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import RefusedValue
 
-ADVICE = "write a time such as 05:30, or a date and time such as 2030-01-31T05:30 or 2030-01-31T05:30+01:00"
+ADVICE = "write the end of the window: a time such as 05:30, or a date and time such as 2030-01-31T05:30 or 2030-01-31T05:30+01:00"
 _TIME = re.compile(
     r"(?:(?P<date>\d{4}-\d\d-\d\d)[Tt ])?(?P<hour>\d\d?)(?P<rest>:\d\d(?::\d\d(?:\.\d+)?)?) ?(?:(?P<offset>[-+]\d\d(?::?\d\d)?)|(?P<zone>[A-Za-z][\w/-]*))?"
 )
@@ -24,6 +24,8 @@ def deadline(value: object, now: float) -> float:
     parts = _TIME.fullmatch(str(value).strip())
     if not parts:
         raise RefusedValue(f"{value!r} is not a time")
+    if (parts["offset"] or "").startswith("-") and not (parts["date"] and ("T" in parts[0].upper() or parts["rest"].count(":") > 1)):
+        raise RefusedValue(f"{value!r} may be a range or a time with an offset")
     is_utc = (parts["zone"] or "").upper() in ("Z", "UTC")
     try:
         read = datetime.fromisoformat(f"{parts['date'] or '2000-01-01'}T{parts['hour']:0>2}{parts['rest']}{'Z' if is_utc else parts['offset'] or ''}")

@@ -121,7 +121,7 @@ def test_the_gates_of_any_host_apply_except_to_a_recovery(differs, applies):
 
 
 def test_default_inputs_have_no_rules():
-    rules, said = planned(words={"reboot_all": True, "stop_after": ""})
+    rules, said = planned(words={"reboot_all": True, "stop_after": None})
     assert not rules and not said
 
 
@@ -130,6 +130,9 @@ def test_default_inputs_have_no_rules():
     [
         *(("reboot", {"stop_after": value}, "number of nodes above 0") for value in ("0", "w1", True, -1)),
         *(("reboot", {"stop_before": value}, "is not a time") for value in ("25:00", "soon", "2030-01-31", "2030-02-30T05:30")),
+        *(("reboot", {"stop_before": value}, "may be a range") for value in ("01:00-05:00", "2030-01-31 01:00-05:00")),
+        *(("reboot", {word: ""}, "is empty") for word in ("stop_after", "stop_before")),
+        ("reboot", {"stop_before": "5:30", "_raw_params": "pm"}, "may have lost a word"),
         ("reboot", {"stop_before": 330}, "without quotes"),
         ("reboot", {"stop_before": "5:30pm"}, "unknown time zone pm"),
         ("reboot", {"stop_before": "2020-01-31T05:30"}, "has passed"),
@@ -156,6 +159,11 @@ def test_a_time_is_read_in_its_zone(text, hours):
         time.tzset()
 
 
+def test_a_variable_that_looks_like_a_stop_is_only_warned_of():
+    rules, said = planned(said={"stop_at", "_raw_params"})
+    assert not rules and said.startswith("-e stop_at does not stop the run")
+
+
 def test_a_later_plan_of_the_run_keeps_the_window():
     words = {"stop_before": "21:59Z"}
     assert "which is in 23 h 59 min." in planned(words=words)[1]
@@ -170,6 +178,8 @@ def test_the_lease_keeps_completed_hosts_for_the_same_switches():
     left = {"cluster": cluster(lease=parse_lease(held)), "run": ("w1", "w2")}
     assert walked(words={"reboot_all": True}, **left)["todo"] == ["w2"]
     assert walked(words={"reboot_all": True, "reboot_update": True}, **left)["todo"] == ["w1", "w2"]
+    left["cluster"]["lease"]["steps"][0] = "2020-01-01T00:00:00Z completed reboot_all on w1"
+    assert walked(words={"reboot_all": True}, **left)["todo"] == ["w1", "w2"]
 
 
 def test_a_canary_counts_across_rounds_but_no_earlier_step_or_removed_node():
