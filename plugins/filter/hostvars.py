@@ -10,6 +10,7 @@ from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import MAINTENANCE
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import MEMBER_STATES
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.secret_modules import is_hidden
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.stored_results import progress_of, stored, stored_once
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.visits import failures
 
@@ -85,6 +86,9 @@ def still_cordoned(visits: Mapping[str, Mapping[str, Any]], hostvars: Mapping[st
 
 def why_failed(result: Mapping[str, Any]) -> str:
     """What the result of a task that failed says; of a loop, which itself says only that something failed, what its items say."""
+    # A rescue gets the result uncensored.
+    if is_hidden(result):
+        return "it failed, and no_log hides why"
     items = [item for item in result.get("results") or [] if item.get("failed") or item.get("unreachable")]
     # dnf names the packages that it does not find apart.
     return "; ".join(": ".join([str(one.get("msg") or "it failed"), *(one.get("failures") or [])]) for one in items or [result])

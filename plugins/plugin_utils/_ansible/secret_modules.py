@@ -71,3 +71,8 @@ def always_hidden(result: dict[str, Any]) -> dict[str, Any]:
     """Return the result of an action so that Ansible registers it, and never shows it."""
     _require_secrecy()
     return {**result, "_ansible_no_log": True}
+
+
+def is_hidden(result: Mapping[str, Any]) -> bool:
+    """Whether Ansible would not show a result, as that of a task with no_log."""
+    return bool(result.get("_ansible_no_log"))
