@@ -10,9 +10,12 @@
     - name: Run the pending hook
       ansible.builtin.include_tasks: visit_after_return.yml
   rescue:
+    # Ansible sets neither variable when an include fails to load.
     - name: Record the failure
       ansible.builtin.set_fact:
-        visit_failed: "{{ ansible_failed_task.name or ansible_failed_task.action }}: {{ ansible_failed_result | quorum.kubeadm.why_failed }}"
+        visit_failed: >-
+          {{ ansible_failed_task.name | default('Load a role or task file') or ansible_failed_task.action }}:
+          {{ ansible_failed_result | default({}) | quorum.kubeadm.why_failed }}
 
 - name: Apply the rules at the start
   ansible.builtin.include_tasks: wave_check.yml

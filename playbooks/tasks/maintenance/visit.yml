@@ -85,9 +85,12 @@
       ansible.builtin.set_fact:
         visit_stage: done
   rescue:
+    # Ansible sets neither variable when an include fails to load.
     - name: Record the failure
       ansible.builtin.set_fact:
-        visit_failed: "{{ ansible_failed_task.name or ansible_failed_task.action }}: {{ ansible_failed_result | quorum.kubeadm.why_failed }}"
+        visit_failed: >-
+          {{ ansible_failed_task.name | default('Load a role or task file') or ansible_failed_task.action }}:
+          {{ ansible_failed_result | default({}) | quorum.kubeadm.why_failed }}
 
     - name: Recover a node that is unchanged or was rolled back
       when: inventory_hostname not in plan.etcd_hosts and (visit_stage == 'enter' or ansible_failed_result.restored | default(false))
@@ -109,12 +112,18 @@
           rescue:
             - name: Record that the hook is still pending
               ansible.builtin.set_fact:
-                visit_failed: "{{ visit_failed }}; and the hook after the return failed: {{ ansible_failed_result | quorum.kubeadm.why_failed }}"
+                visit_failed: "{{ visit_failed }}; and the hook after the return failed: {{ ansible_failed_result | default({}) | quorum.kubeadm.why_failed }}"
       rescue:
         # The host has to stay in the run until the last play has said what is left.
         - name: Record that the node is still out of service
           ansible.builtin.set_fact:
-            visit_failed: "{{ visit_failed }}; and the node is not back in service: {{ ansible_failed_result | quorum.kubeadm.why_failed }}"
+            visit_failed: "{{ visit_failed }}; and the node is not back in service: {{ ansible_failed_result | default({}) | quorum.kubeadm.why_failed }}"
+
+    # After an include that failed to load, the host counts as failed despite the rescue, and Ansible ends the run with status 0 if that is the whole batch.
+    # In a larger batch this would revive hosts that have lost their connection; next_wave.yml ends the play there.
+    - name: Keep the host in the run
+      ansible.builtin.meta: clear_host_errors
+      when: wave_nodes is not defined
   always:
     - name: Record the end time
       ansible.builtin.set_fact:
