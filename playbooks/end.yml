@@ -75,6 +75,7 @@
                 cordoned: "{{ plan.visits | quorum.kubeadm.still_cordoned(hostvars, living.cluster.nodes | default([])) }}"
                 left: "{{ cordoned | join(', ') }}: still cordoned, as an earlier run left {{ (cordoned | length > 1) | ternary('them', 'it') }}."
                 other_way: "{{ uncordon_advice | default('') | replace('{hosts}', cordoned | join(',')) }}"
+                # A gate or a stop may halt the same command again before it gets to those nodes.
                 next: >-
-                  Correct this, and run `ansible-playbook quorum.kubeadm.{{ procedure }}` again with the same options: it returns the nodes to service, and
-                  continues.
+                  Correct this, and run `ansible-playbook quorum.kubeadm.{{ procedure }}` again with the same options{{
+                  hostvars.localhost.__progress.halted | default('') | ternary('', ': it returns the nodes to service, and continues') }}.

@@ -48,8 +48,8 @@ class ActionModule(SecretAction):
             if moment == "listed":
                 progress = Progress.start(rules, plain(variables["walk"]["visits"]["nodes"]), progress if variables.get("round") else None)
             elif moment == "locked":
-                # What an unfinished run has left half done may be why a gate does not hold. The gates then wait until a further node is to go.
-                if not (progress.awaited or (progress.left and variables["planned"]["plan"]["lease"]["left"])):
+                # A node that is out of service may be why a gate does not hold. The gates then wait until it is back, or a further node is to go.
+                if not progress.awaited:
                     self._admit(rules, progress, variables)
             elif moment == "before":
                 if not progress.only_returns(wave):
@@ -66,8 +66,9 @@ class ActionModule(SecretAction):
                 Display().display(f"{said}\nTo continue, {stopped['continue']}.", color=constants.COLOR_WARN)
         except Closed as closed:
             where = f"{moment} {abridged(wave, 5)}" if wave else "at the start"
-            Display().display("\n".join(filter(None, [f"✗ {where}: {closed}", closed.output, progress.advice(rules)])), color=constants.COLOR_ERROR)
-            return {**result, "failed": True, "reason": f"{where}: {closed}", "msg": f"{closed}; see the messages above"}
+            Display().display("\n".join(filter(None, [f"✗ {where}: {closed}", closed.output])), color=constants.COLOR_ERROR)
+            reason = ". ".join(filter(None, [f"{where}: {closed}", progress.advice(rules)]))
+            return {**result, "failed": True, "reason": reason, "msg": f"{closed}; see the messages above"}
         return {**result, "progress": asdict(progress)}
 
     def _admit(self, rules: Rules, progress: Progress, variables: dict[str, Any]) -> None:

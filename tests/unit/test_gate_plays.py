@@ -43,7 +43,7 @@ NAMES = {
     "procedure_lease:marked": "marked",
 }
 PLAYS = """
-- hosts: workers
+- hosts: all
   gather_facts: false
   tasks:
     - quorum.kubeadm.cluster_plan: {procedure: reboot, cluster: "{{ living.cluster }}"}
@@ -67,6 +67,7 @@ HOOK = "- command: echo {{ hook_name }} {{ hook_node }} {{ hook_procedure }} {{ 
 MANUAL_HOOK = re.findall(r"(?s)```yaml\n(- .*?)```", (ROOT / "docs/operations/gates.md").read_text(encoding="utf-8"))[0]
 VISIT = "pending hook drain return hook settled"
 CLOSED, FAILED = {"status": 127, "output": "line 1: {{ login }}: command not found"}, {"failed": True, "msg": "it says no"}
+SECRET = {**FAILED, "msg": "hunter2 is wrong"}
 UNFINISHED = {**LEASE, "run": "", "failed": "a gate"}
 PENDING = [{**node, "annotations": {HOOK_PENDING: ""} if node["name"] == "w2" else {}} for node in marked()]
 
@@ -110,6 +111,8 @@ def test_a_failed_gate_ends_the_run_and_its_output_stays_out_of_the_lease(run, t
     succeeds, calls, output = run("-ereboot_all=yes cluster_workers_at_once=2", lease=UNFINISHED, hook=MANUAL_HOOK, answers={"gate_command.2": CLOSED})
     assert (succeeds, calls) == (False, f"gate {VISIT} gate marked") and CLOSED["output"] in output
     assert '"failed": "after w1: the gate ceph cannot run (exit status 127)"' in (tmp_path / "arguments").read_text()
+    # Also after a left Lease, the first gate precedes whatever a procedure changes before its first wave.
+    assert re.search("gate_command|wave_info", (tmp_path / "calls").read_text())[0] == "gate_command"
 
 
 def test_a_gate_that_fails_at_the_start_leaves_nothing(run):
@@ -118,14 +121,25 @@ def test_a_gate_that_fails_at_the_start_leaves_nothing(run):
     assert run("-ereboot_all=yes", "-vvvv", hook=hook, answers={"gate_command.1": CLOSED})[:2] == (False, "gate free")
 
 
-@pytest.mark.parametrize(("answers", "result"), [({}, (True, "hook settled gate free")), ({"command.1": FAILED}, (False, "hook marked"))])
+@pytest.mark.parametrize(("answers", "result"), [({}, (True, "hook settled gate free")), ({"command.1": SECRET}, (False, "hook marked"))])
 def test_hook_and_gate_are_made_up_for_although_no_node_needs_work(run, answers, result):
-    assert run(nodes=PENDING, lease=UNFINISHED, answers=answers)[:2] == result
+    assert run(nodes=PENDING, lease=UNFINISHED, hook=f"{HOOK}\n  no_log: true", answers=answers)[:2] == result
 
 
 @pytest.mark.parametrize(("answers", "calls"), [({"node_drain:drained.1": FAILED}, f"{VISIT} marked"), ({"command.1": None}, "pending hook")])
 def test_a_failed_drain_is_undone_and_a_lost_hook_is_no_success(run, answers, calls):
     assert run("-ereboot_all=yes", lease=UNFINISHED, answers=answers)[:2] == (False, f"gate {calls}")
+
+
+def test_a_hook_with_a_missing_role_fails_its_visit(run):
+    succeeds, calls, output = run("-ereboot_all=yes", hook="- include_role: {name: no_such_role}")
+    assert (succeeds, calls) == (False, "gate pending return marked") and "w1: Load a role or task file: it failed; and the hook" in output
+
+
+def test_a_gate_before_a_control_plane_says_how_to_return_a_worker(run):
+    succeeds, calls, output = run("-ereboot_all=yes", "--limit=cp2,w2", nodes=marked("w2"), lease=UNFINISHED, answers={"gate_command.1": CLOSED})
+    assert (succeeds, calls) == (False, "gate marked") and "it returns the nodes" not in output
+    assert re.search(r"with --limit w2\.\s+Correct this", output)
 
 
 def test_a_hook_with_an_unknown_module_is_refused_before_the_lease(run, tmp_path):
