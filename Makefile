@@ -94,6 +94,7 @@ bench: setup ## Run the benchmarks
 	.venv/bin/python bench/run reconfigure
 	.venv/bin/python bench/wave_choice
 	.venv/bin/python bench/waves
+	.venv/bin/python bench/waves --running --boot 60
 
 compat: check-tools ## Run the unit tests with each supported version of ansible-core and Python
 	tests/run_compat
