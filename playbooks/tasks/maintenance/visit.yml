@@ -123,7 +123,7 @@
     # In a larger batch this would revive hosts that have lost their connection; next_wave.yml ends the play there.
     - name: Keep the host in the run
       ansible.builtin.meta: clear_host_errors
-      when: wave_nodes is not defined
+      when: planned.rules is defined and wave_nodes is not defined
   always:
     - name: Record the end time
       ansible.builtin.set_fact:
