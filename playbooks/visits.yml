@@ -22,6 +22,15 @@
 
     - name: Work on the node
       ansible.builtin.include_tasks: tasks/maintenance/{{ (ansible_play_batch | length > 1) | ternary('waves.yml', __wave_tasks) }}
+  post_tasks:
+    # After an outage client-go waits up to a minute before it watches again. Until then an operator or kube-proxy would not follow a drain.
+    - name: Give the clients of the only API server time to reconnect
+      ansible.builtin.wait_for:
+        timeout: 60
+      when:
+        - plan.drains and walk.visits.workers | length > 0 and plan.backends | length == 1
+        - inventory_hostname in plan.nodes
+        - walk.visits.nodes | quorum.kubeadm.failed_visits(hostvars) | length == 0
 
 - name: Work on the workers, in waves
   hosts: "{{ groups['visited_workers' ~ round | default('')] | default([]) }}"
