@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import contextlib
+import re
 import time
 from types import SimpleNamespace
 
@@ -128,11 +129,12 @@ def test_upgrade_by_the_playbook(cluster):
     with measured() as seen:
         cluster.inventory.describe(applications.UPGRADED)
         try:
-            run = cluster.run("upgrade")
+            run = cluster.run("upgrade", cluster_gates=GATES)
         finally:
             if VERSION not in client.kubelet_versions().values():
                 cluster.inventory.describe(applications.INPUTS)
     assert_version(VERSION, NODES)
+    assert re.search(r"time to reconnect\].*\nok: \[cp1\]", run.output)
     assert_stayed_up(run, seen)
 
 
