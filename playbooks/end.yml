@@ -78,4 +78,4 @@
                 # A gate or a stop may halt the same command again before it gets to those nodes.
                 next: >-
                   Correct this, and run `ansible-playbook quorum.kubeadm.{{ procedure }}` again with the same options{{
-                  hostvars.localhost.__progress.halted | default('') | ternary('', ': it returns the nodes to service, and continues') }}.
+                  hostvars.localhost.__progress.halted | default('') | ternary('', ': it continues, and returns any node that is out of service') }}.

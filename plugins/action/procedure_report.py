@@ -61,11 +61,16 @@ class ActionModule(ControllerAction):
         served = applications([visit for visit in visits if visit.hosts[0] in in_table], records)
         for row in (*found["visits"], found["total"]):
             row["interrupted"] = served.interrupted(row["hosts"])
-        *table, totals = lines(found)
-        shown = [*table, *(served.lines() if records else []), totals]
+        shown, effects = lines(found), served.lines() if records else []
         bad = bool(found["lost_writes"] or any(one["failed"] for one in found["visits"]))
+        if found["clients"]:
+            Display().display("Effect on the Kubernetes API:")
         for line in (*shown[:-1], *failure_reasons(records, visits)):
             Display().display(line, color=constants.COLOR_ERROR if line.startswith("✗") else None)
         Display().display(shown[-1], color=constants.COLOR_ERROR if bad else constants.COLOR_OK)
+        if effects:
+            Display().display("Effect on applications:")
+        for line in effects:
+            Display().display(line, color=constants.COLOR_WARN if found["total"]["interrupted"] else None)
         warnings = [*found["doubts"], *(f"{client} was to measure, and did not" for client in found["silent"])]
-        return {"changed": False, "msg": shown[-1], "lines": shown, "cost": {**found, **served._asdict()}, "warnings": warnings}
+        return {"changed": False, "msg": shown[-1], "lines": shown, "application_lines": effects, "cost": {**found, **served._asdict()}, "warnings": warnings}

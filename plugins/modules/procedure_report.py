@@ -61,10 +61,16 @@ EXAMPLES = r"""
 
 RETURN = r"""
 lines:
-  description: What was printed, the totals last.
+  description: What was printed about the visits and the API, the totals last.
   returned: success
   type: list
   elements: str
+application_lines:
+  description: What was printed about Services and URLs.
+  returned: success
+  type: list
+  elements: str
+  version_added: 0.16.0
 msg:
   description: The totals in one sentence.
   returned: success

@@ -133,12 +133,12 @@ def test_a_failed_drain_is_undone_and_a_lost_hook_is_no_success(run, answers, ca
 
 def test_a_hook_with_a_missing_role_fails_its_visit(run):
     succeeds, calls, output = run("-ereboot_all=yes", hook="- include_role: {name: no_such_role}")
-    assert (succeeds, calls) == (False, "gate pending return marked") and "w1: Load a role or task file: it failed; and the hook" in output
+    assert (succeeds, calls) == (False, "gate pending return marked") and "w1: Load a role or task file: it failed (hook before_drain); and the hook" in output
 
 
 def test_a_gate_before_a_control_plane_says_how_to_return_a_worker(run):
     succeeds, calls, output = run("-ereboot_all=yes", "--limit=cp2,w2", nodes=marked("w2"), lease=UNFINISHED, answers={"gate_command.1": CLOSED})
-    assert (succeeds, calls) == (False, "gate marked") and "it returns the nodes" not in output
+    assert (succeeds, calls) == (False, "gate marked") and "returns any node" not in output
     assert re.search(r"with --limit w2\.\s+Correct this", output)
 
 

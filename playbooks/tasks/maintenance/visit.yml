@@ -90,7 +90,7 @@
       ansible.builtin.set_fact:
         visit_failed: >-
           {{ ansible_failed_task.name | default('Load a role or task file') or ansible_failed_task.action }}:
-          {{ ansible_failed_result | default({}) | quorum.kubeadm.why_failed }}
+          {{ ansible_failed_result | default({}) | quorum.kubeadm.why_failed }}{{ ' (hook ' ~ visit_hook ~ ')' if visit_hook | default('') else '' }}
 
     - name: Recover a node that is unchanged or was rolled back
       when: inventory_hostname not in plan.etcd_hosts and (visit_stage == 'enter' or ansible_failed_result.restored | default(false))

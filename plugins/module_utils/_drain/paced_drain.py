@@ -118,7 +118,10 @@ class PacedDrain(Drain):
         """Ask the API server to evict a pod; return why it does not."""
         answer = self._transport("POST", path_of("v1", "pods/eviction", pod.namespace, pod.name), json.dumps(eviction(pod)), {})
         if answer.status < 300 and (job := self._overdue.get(pod)):
-            self.warnings[job] = f"{job} was still running on {self.node}, and is interrupted. cluster_drain_job_timeout gives Jobs more time."
+            self.warnings[job] = (
+                f"{job} was still running on {self.node}. Its pod was evicted, which may count against its backoffLimit. "
+                "cluster_drain_job_timeout gives Jobs more time."
+            )
         gone = answer.status < 300 or answer.status == 404 or "Precondition failed" in answer.text
         return "" if gone else f"the API server does not evict it: {replace_first.message_of(answer)}"
 

@@ -89,10 +89,8 @@ class Pacer:
             problem, advice = "it loses no pod on a second node", "give it a PodDisruptionBudget that allows more"
         else:
             return
-        raise Refused(
-            f"{node} is not drained: {owner} {recovery}, so {problem}. Make room on another node, work on fewer nodes at the same time, or {advice}; "
-            "then repeat the run"
-        )
+        fewer = "work on fewer nodes at the same time, " if self._scene.shared else ""
+        raise Refused(f"{node} is not drained: {owner} {recovery}, so {problem}. Let another node accept the pod, {fewer}or {advice}; then repeat the run")
 
     def _hold(self, owner: Owner, standing: Standing, allowed: Collection[str]) -> list[KubernetesObject]:
         """Return the ready pods of a workload that may not leave now."""

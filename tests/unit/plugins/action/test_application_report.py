@@ -37,7 +37,7 @@ def client(*changes, start=0, end=90, first=None, fails=None):
 def told(ahead=0, **clients):
     facts = {"w1": {"visit_began": 10, "visit_ended": 40}, "w3": {"visit_began": 50, "visit_ended": 80}}
     result = report(facts, measured=[{"item": host, "records": "\n".join(map(json.dumps, lines)), "ahead": ahead} for host, lines in clients.items()])
-    return "".join(line[0] for line in result["lines"][1:3]), result["lines"][4:-1], json.loads(json.dumps(result["cost"]))
+    return "".join(line[0] for line in result["lines"][1:3]), result["application_lines"], json.loads(json.dumps(result["cost"]))
 
 
 @pytest.mark.parametrize(

@@ -32,6 +32,8 @@ def test_a_visit_and_what_it_cost(printed: list[str]) -> None:
     assert (visit["hosts"], visit["took"], visit["lost"]) == (["cp1"], 5.0, figures["failed"])
     assert (result["cost"]["clients"], result["cost"]["lost_writes"]) == (["w1"], 0)
     assert "w3 was to measure, and did not" in result["warnings"]
+    assert printed.pop(0) == "Effect on the Kubernetes API:"
+    assert [printed.pop(-2), printed.pop()] == ["Effect on applications:", *result["application_lines"]]
     assert printed.pop(-2) == "Failed writes: 1 × write: no answer within 2 s"
     assert printed.pop(-2) == "Failed requests: 7 × connect: no answer within 2 s; 6 × connect: reset"
     assert printed == result["lines"] and printed[-1] == result["msg"]

@@ -59,7 +59,7 @@ def test_the_visits_as_they_are_printed() -> None:
         "Plan: reboot visits 5 nodes, in this order.",
         "  cp1         control plane, drained",
         "  cp2         control plane, drained; etcd leader",
-        "  w1, w2, w3  workers, in waves of at most 2, drained; w2 an earlier run has not put it back into service",
+        "  w1, w2, w3  workers, in waves of at most 2, drained; w2: an earlier run has not put it back into service",
     ]
     assert lines(visits(ORDER, {"w1"}, 1), "renew_certificates", [], {})[1:] == ["  w1  worker, not drained"]
     assert lines(visits(ORDER, [], 1), "reboot", [], {}) == ["Plan: no node of this run needs reboot."]
