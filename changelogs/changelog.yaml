@@ -489,6 +489,82 @@ releases:
       name: drill_stalls
       namespace: ''
     release_date: '2026-12-29'
+  0.16.0:
+    changes:
+      minor_changes:
+      - A drain gives running Jobs ``cluster_drain_job_timeout`` seconds to finish.
+        ``cluster_drain_timeout`` begins again whenever a pod leaves.
+      - Nodes that a run has yet to drain have the taint ``quorum.kubeadm/drain-pending:PreferNoSchedule``,
+        so that evicted pods prefer the nodes that are done.
+      - Rolling procedures measure the URLs in ``cluster_measure_urls`` as they do
+        the API.
+      - Rolling procedures visit workers in waves instead of fixed batches. ``cluster_workers_at_once``
+        is the upper limit; each wave is in one zone, leaves room for the evicted
+        pods, and stays within what workloads and PodDisruptionBudgets tolerate.
+      - The report of a rolling procedure, and its JSON, name each Service that was
+        without a ready endpoint, when and for how long. The row of such a visit begins
+        with ``!``. While they run, the measuring clients have a ClusterRole to list
+        and watch EndpointSlices.
+      - With ``cluster_drain_replace_first``, a Deployment of one replica gets its
+        replacement before its pod is evicted.
+      - node_drain - keeps each workload serving without a PodDisruptionBudget, waits
+        for the pods of operators and for CSI volumes to be detached, and notices
+        an unschedulable replacement early. New options are ``wave``, ``job_timeout``,
+        ``replace_first`` and ``interrupted``.
+      - reboot, upgrade - after a cluster's only control plane, the run waits a minute
+        before it drains a worker, so that operators and kube-proxy have reconnected.
+      - reboot, upgrade, remove_node - the plan lists what will be interrupted, also
+        in check mode. The result file has the whole list as ``interruptions``.
+      - reboot, upgrade, remove_node - whether pods under a budget have another node
+        is also judged by affinity, volumes, host ports and free resources.
+      - remove_node - waits for the evicted pods before it resets a machine, also
+        the last one. If they do not run, a repeated run waits again; the message
+        says how to continue without them.
+      - rolling procedures - ``-e stop_after=N`` and ``-e stop_before=TIME`` stop
+        a run cleanly. The JSON result has the new key ``stopped``.
+      - rolling procedures - ``cluster_gates`` lists commands and ``kubectl wait``
+        conditions that must hold before the first wave and after each.
+      - rolling procedures - ``cluster_hook_before_drain`` and ``cluster_hook_after_return``
+        run your own task files around each node.
+      - upgrade - healthy installations of CloudNativePG and Longhorn no longer need
+        ``upgrade_despite_budgets``.
+      - verify - warns if etcd would lose its quorum with one zone.
+      release_summary: 'Applications stay up through reboots, upgrades and removals:
+        drains wait for replacements, workers go in waves, gates and hooks surround
+        them, and the plan and the report name what is interrupted.'
+    fragments:
+    - gates.yml
+    - interruptions.yml
+    - paced-drain.yml
+    - report-services.yml
+    - summary.yml
+    - waves.yml
+    modules:
+    - description: Choose the hosts of a procedure's next wave
+      name: cluster_wave
+      namespace: ''
+    - description: Run the command of a gate once
+      name: gate_command
+      namespace: ''
+    - description: Record that a node's hook after the return has yet to run
+      name: pending_hook
+      namespace: ''
+    - description: Wait for the gates, and decide whether a rolling procedure goes
+        on
+      name: wave_check
+      namespace: ''
+    - description: Find nodes that can be out of service together
+      name: wave_info
+      namespace: ''
+    - description: Find what the maintenance of nodes would interrupt
+      name: workload_info
+      namespace: ''
+    plugins:
+      filter:
+      - description: Return the sizes of the groups from which waves are chosen
+        name: wave_group_sizes
+        namespace: null
+    release_date: '2026-12-29'
   0.2.0:
     changes:
       breaking_changes:
