@@ -14,8 +14,8 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.host_needs i
 ROOT = Path(__file__).parents[2]
 # Essential packages, systemd, the package manager, and what the requirements and node_info demand.
 ON_EVERY_SYSTEM = """
-    apt apt-cache apt-get apt-mark bash cat cd chmod cp df dnf dpkg echo findmnt grep head hostname hostnamectl ip journalctl ls mkdir mv python3 rm rpm
-    sha256sum sudo systemctl systemd-analyze tar timeout uname
+    apt apt-cache apt-get apt-mark bash cat cd chmod command cp df dnf dpkg echo findmnt grep head hostname hostnamectl ip journalctl ls mkdir mv python3 rm rpm
+    sha256sum sudo systemctl systemd-analyze tar test timeout uname
 """
 ON_THE_CONTROLLER = "ansible ansible-doc ansible-galaxy ansible-playbook ansible-vault docker git make pip python ssh ssh-keygen"
 # Commands that only these files may name.

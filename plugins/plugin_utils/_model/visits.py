@@ -110,7 +110,7 @@ def lines(made: Visits, procedure: str, drained: Collection[str], notes: Mapping
     kinds_of_workers = [list(hosts) for _drained, hosts in groupby(made["workers"], lambda host: host in drained)]
     for hosts in kinds_of_workers if made["at_once"] > 1 else [[host] for host in made["workers"]]:
         kind = f"workers, in waves of at most {min(made['at_once'], len(hosts))}" if len(hosts) > 1 else "worker"
-        rows.append((hosts, "; ".join([f"{kind}, {cost(hosts)}", *(f"{host}: {notes[host]}" for host in hosts if host in notes)])))
+        rows.append((hosts, "; ".join([f"{kind}, {cost(hosts)}", *(f"{host} {notes[host]}" for host in hosts if host in notes)])))
     noun = "host" if made.get("etcd") else "node"
     return [f"Plan: {procedure} visits {len(nodes)} {noun}{'' if len(nodes) == 1 else 's'}, in this order.", *aligned(rows)]
 

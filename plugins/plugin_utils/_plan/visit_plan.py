@@ -57,7 +57,7 @@ def _notes(situation: Situation) -> dict[str, str]:
         (situation.etcd_leader, "etcd leader"),
         (situation.active_router, "holds the virtual IP"),
         *((host, IS_ENDPOINT) for hosts in endpoint_hosts(situation) if len(hosts) == 1 for host in hosts),
-        *((host, "an earlier run has not put it back into service") for host in situation.left_in_maintenance),
+        *((host, "was left out of service by an earlier run") for host in situation.left_in_maintenance),
         *situation.request.procedure.notes(situation).items(),
     ]
     return {

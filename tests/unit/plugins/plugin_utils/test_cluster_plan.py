@@ -2160,7 +2160,7 @@ def test_who_has_something_to_be_done(differs: dict[str, Any], todo: list[str]) 
 
 
 def test_what_an_earlier_run_has_left_is_said() -> None:
-    assert walked(cluster=cluster(nodes=marked("w1")))["notes"] == {"w1": "an earlier run has not put it back into service"}
+    assert walked(cluster=cluster(nodes=marked("w1")))["notes"] == {"w1": "was left out of service by an earlier run"}
 
 
 @pytest.mark.parametrize(

@@ -55,11 +55,11 @@ def test_those_that_have_something_to_be_done_keep_their_order() -> None:
 
 def test_the_visits_as_they_are_printed() -> None:
     made = visits(ORDER, {"cp1", "cp2", "w1", "w2", "w3"}, 2)
-    assert lines(made, "reboot", {*CONTROL_PLANES, *WORKERS}, {"cp2": "etcd leader", "w2": "an earlier run has not put it back into service"}) == [
+    assert lines(made, "reboot", {*CONTROL_PLANES, *WORKERS}, {"cp2": "etcd leader", "w2": "was left out of service by an earlier run"}) == [
         "Plan: reboot visits 5 nodes, in this order.",
         "  cp1         control plane, drained",
         "  cp2         control plane, drained; etcd leader",
-        "  w1, w2, w3  workers, in waves of at most 2, drained; w2: an earlier run has not put it back into service",
+        "  w1, w2, w3  workers, in waves of at most 2, drained; w2 was left out of service by an earlier run",
     ]
     assert lines(visits(ORDER, {"w1"}, 1), "renew_certificates", [], {})[1:] == ["  w1  worker, not drained"]
     assert lines(visits(ORDER, [], 1), "reboot", [], {}) == ["Plan: no node of this run needs reboot."]
