@@ -82,6 +82,11 @@ options:
     type: bool
     default: false
     version_added: 0.4.0
+  thorough:
+    description: Whether RV(node.damage) includes the evidence that is slow to gather.
+    type: bool
+    default: false
+    version_added: 0.17.0
   etcd_revision:
     description: Whether to read the revision of etcd's data.
     type: bool
@@ -427,6 +432,10 @@ node:
       returned: when that is so
       type: bool
       version_added: 0.4.0
+    damage:
+      description: Evidence for the playbook C(quorum.kubeadm.repair), by subject. Its content is internal, and may change in any release.
+      type: dict
+      version_added: 0.17.0
     endpoint_use:
       description:
         - The servers of the host's C(kubeconfigs) and their C(addresses), the collection's C(own_entries) in C(/etc/hosts), what O(resolve) is
@@ -501,6 +510,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods i
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.settings_files import METRICS_UNIT
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.upgrade_facts import read_upgrade_facts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import read_etcd_facts
+from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.readers import read_damage
 from ansible_collections.quorum.kubeadm.plugins.module_utils._uploads.status import read_uploads
 
 ROOT = Path("/")
@@ -691,6 +701,7 @@ def node(
     pending_updates: bool = False,
     endpoint_use: bool = False,
     unused_second_address: str | None = None,
+    thorough: bool = False,
 ) -> dict[str, Any]:
     """Read the node."""
     busy = wait_for_earlier(root, patience)
@@ -706,6 +717,7 @@ def node(
         reboot = side_by_side.submit(reboot_required, runner, reboot_hint, root)
         condition = side_by_side.submit(read_condition, kernel_modules, socket.gethostname(), runner, root)
         taken = side_by_side.submit(lambda: taken_by(unused_address, machine.parse_addresses(addresses.result().stdout), root)) if unused_address else None
+        damage = side_by_side.submit(read_damage, root, thorough)
         sockets = listening(root)
         restoring = (root / BEGUN.lstrip("/")).is_dir() and (root / UNFINISHED_MARK).exists()
         # A restored cluster has its clients as soon as its API server is ready, whatever kubeadm has left undone.
@@ -789,6 +801,7 @@ def node(
         **({"restorable": keys_to_restore(root)} if etcd_revision else {}),
         "restoring": restoring,
         "upgrade": facts,
+        "damage": damage.result(),
         **({"has_old_endpoint": True} if (root / ENDPOINT_RECORD).exists() else {}),
         **({"endpoint_use": read_endpoint_use(resolve, serves, runner, from_dns, root)} if endpoint_use else {}),
     }
@@ -813,6 +826,7 @@ def main() -> None:
             "unused_second_address": {"type": "str"},
             "snapshot": {"type": "path"},
             "endpoint_use": {"type": "bool", "default": False},
+            "thorough": {"type": "bool", "default": False},
             "etcd_revision": {"type": "bool", "default": False},
         },
         supports_check_mode=True,

@@ -130,6 +130,7 @@ class Node(Membership):
     upgrade: UpgradeFacts | None
     has_old_endpoint: NotRequired[bool]
     endpoint_use: NotRequired[EndpointUse]
+    damage: NotRequired[dict[str, Any]]
 
 
 class Postponed(Exception):

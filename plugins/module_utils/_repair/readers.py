@@ -1,0 +1,26 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The evidence of damage on a host, by subject.
+
+A reader changes nothing, is bounded in time, and returns no secret. Unless it is asked to be thorough, it starts no process on a healthy host.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+from typing import Any
+
+READERS: dict[str, Callable[[Path, bool], Any]] = {
+}
+
+
+def read_damage(root: Path, thorough: bool) -> dict[str, Any]:
+    """Return what each reader finds. One that fails is listed under `errors`: unforeseen damage must not hide the host from every playbook."""
+    with ThreadPoolExecutor() as side_by_side:
+        reads = {subject: side_by_side.submit(read, root, thorough) for subject, read in READERS.items()}
+    # The text of an exception may quote a key.
+    errors = {subject: type(read.exception()).__name__ for subject, read in reads.items() if read.exception()}
+    return {**{subject: read.result() for subject, read in reads.items() if subject not in errors}, **({"errors": errors} if errors else {})}

@@ -1,0 +1,20 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""All diagnoses, and the order of their causes."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable
+
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.cause import Cause
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import Facts
+
+# Within a rank, causes keep this order: machine, address, files, etcd, objects.
+DIAGNOSES: tuple[Callable[[Facts], Iterable[Cause]], ...] = (
+)
+
+
+def diagnose(facts: Facts) -> list[Cause]:
+    """All causes, the most urgent first."""
+    return sorted((cause for diagnosis in DIAGNOSES for cause in diagnosis(facts)), key=lambda cause: cause.rank)
