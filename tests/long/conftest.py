@@ -30,8 +30,8 @@ def pytest_addoption(parser):
     group.addoption("--running", action="store_true", help="use the lab's cluster that is up, and leave it there")
     group.addoption("--keep", action="store_true", help="leave the last cluster there at the end")
     group.addoption("--no-replace", action="store_true", help="skip the tests if the lab has machines, such as the demo's")
-    group.addoption("--rounds", type=int, default=20, help="kill_anywhere: the number of rounds, each with the next seed")
-    group.addoption("--seed", type=int, help="kill_anywhere: the first seed; a random one by default")
+    group.addoption("--rounds", type=int, help="kill_anywhere, faults: the number of rounds, each with the next seed; 20 and 12 by default")
+    group.addoption("--seed", type=int, help="kill_anywhere, faults: the first seed; a random one by default")
     group.addoption("--kill", choices=list(VICTIMS), help="kill_anywhere: the run to kill, whatever the seed says")
     group.addoption("--pods", type=int, help="virtual_machines: the pods of a full node; 110 with KVM, 25 without")
 

@@ -28,7 +28,7 @@ def needs_of(drawn):
 def pytest_generate_tests(metafunc):
     option = metafunc.config.option
     first = random.randrange(100_000) if option.seed is None else option.seed
-    rounds = [draw(seed, option.kill) for seed in range(first, first + option.rounds)]
+    rounds = [draw(seed, option.kill) for seed in range(first, first + (option.rounds or 20))]
     metafunc.parametrize("drawn", [pytest.param(one, id=f"seed-{one.seed}", marks=pytest.mark.needs(**needs_of(one))) for one in rounds])
 
 
