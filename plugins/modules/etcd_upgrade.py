@@ -55,6 +55,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import answer
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import last_check
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet_server, static_pods
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import ETCD, NotUp
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state import old_manifests
@@ -88,6 +89,7 @@ def upgrade(params: Mapping[str, Any], check_mode: bool, runner: Runner, root: P
         # Also where nothing changes: a run that was killed may have left the kubelet with another API server, and the member starting.
         with kubelet_server.elsewhere(runner, root, when=changed):
             if changed:
+                last_check.wait_until_spare(root)
                 replace(old, re.sub(rf"(?<=[\s\"']){re.escape(there)}(?=[\s\"']|$)", wanted, old), timeout, root)
             else:
                 static_pods.wait_up(ETCD, [], timeout, root)

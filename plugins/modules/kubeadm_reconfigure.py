@@ -118,7 +118,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._node.reconfigurati
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import COMPONENTS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import TextFile
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import raft_log
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import last_check, raft_log
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import image
 
 ROOT = Path("/")
@@ -152,6 +152,8 @@ def reconfigure(params: Mapping[str, Any], change: Change, check_mode: bool, run
             raft_log.prepare_for_3_7(root)
         kept_files.keep(kept_by(change, params["files"], root), root)
         with kubelet_server.elsewhere(runner, root, when=static_pods.ETCD in started):
+            if static_pods.ETCD in started:
+                last_check.wait_until_spare(root)
             started = Trial(runner, PATIENCE, root).run(change)
     return Outcome(changed=bool(started), started=started, files=[file["path"] for file in change.files], diff=differences(change))
 

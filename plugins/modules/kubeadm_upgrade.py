@@ -111,7 +111,7 @@ from typing import Any, Callable, Mapping, NoReturn, Sequence, TypedDict
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._edits import addon_edits
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import authority, etcd, raft_log
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import authority, etcd, last_check, raft_log
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import ADDONS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet_server
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state import kept_files, old_manifests
@@ -300,11 +300,13 @@ def run_kubeadm(
     kubectl: Kubectl | None = None,
 ) -> Result:
     """Let kubeadm upgrade the node, and wait until its API server is ready, where it has one; raise Stopped with the old manifests back."""
+    before = old_manifests.read_manifests(root)
     try:
-        result = run_keeping_edits(arguments, params, runner, kubectl, root) if kubectl else kubeadm(runner, arguments, [document])
+        with last_check.guarding_kubeadm(root, lambda: old_manifests.read_manifests(root) == before) as reasons:
+            result = run_keeping_edits(arguments, params, runner, kubectl, root) if kubectl else kubeadm(runner, arguments, [document])
     except KubeadmError as error:
         if read_images(root):
-            stop(str(error), error.result, root, old, params)
+            stop("\n".join([*reasons, str(error)]), error.result, root, old, params)
         raise Stopped(str(error), error.result) from None
     server = read_api_server(root)
     reason = wait_ready(root, server, params["ready_timeout"]) if server else None

@@ -22,6 +22,11 @@ description:
 extends_documentation_fragment: quorum.kubeadm.attributes.changes
 attributes: {diff_mode: {support: full}}
 options:
+  keep_quorum:
+    description: Restart a member of an etcd with three or more voters only while the others have a quorum. Waits a minute for that, and then fails.
+    type: bool
+    default: false
+    version_added: 0.17.0
   timeout:
     description: How many seconds each component may take to be well again.
     type: int
@@ -50,6 +55,8 @@ from typing import Sequence
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import last_check
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet_server
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner, run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import (
@@ -66,12 +73,14 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods i
 ROOT = Path("/")
 
 
-def bring_up(timeout: int, check_mode: bool, runner: Runner, root: Path = ROOT) -> list[str]:
+def bring_up(timeout: int, check_mode: bool, runner: Runner, root: Path = ROOT, keep_quorum: bool = False) -> list[str]:
     """Start anew what is outdated, and return it; raise NotUp where a component is not well at the end, whether it was started anew or not."""
     old = outdated(root)
     if check_mode:
         return old
     with kubelet_server.elsewhere(runner, root, when=ETCD in old):
+        if keep_quorum and ETCD in old:
+            last_check.wait_until_spare(root)
         _bring_up(old, timeout, root)
     return old
 
@@ -89,10 +98,11 @@ def _bring_up(old: Sequence[str], timeout: int, root: Path) -> None:
 
 def main() -> None:
     """Entry point."""
-    module = AnsibleModule(argument_spec={"timeout": {"type": "int", "default": 120}}, supports_check_mode=True)
+    arguments = {"timeout": {"type": "int", "default": 120}, "keep_quorum": {"type": "bool", "default": False}}
+    module = AnsibleModule(argument_spec=arguments, supports_check_mode=True)
     try:
-        started = bring_up(module.params["timeout"], module.check_mode, run)
-    except (NotUp, OSError) as error:
+        started = bring_up(module.params["timeout"], module.check_mode, run, keep_quorum=module.params["keep_quorum"])
+    except (NotUp, OSError, Refused) as error:
         module.fail_json(msg=str(error))
     module.exit_json(changed=bool(started), started=started, diff={"prepared": "".join(f"{one}: restarted\n" for one in started)} if started else {})
 

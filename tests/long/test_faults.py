@@ -57,34 +57,33 @@ def prepare(cluster, drawn, register, vault, archives):
     """Give the procedure something to do, and return its command."""
     node, before = drawn.node, cluster.inventory.inputs
     cluster.inventory.describe(inputs_after(drawn.procedure, before))
-    match drawn.procedure:
-        case "renew_certificates":
-            return Command("renew_certificates", ("--limit", node.name, "-e", "renew_all=yes"))
-        case "reboot" | "reboot_worker":
-            return Command("reboot", ("--limit", node.name, "-e", "reboot_all=yes"))
-        case "etcd_defragment":
-            key = base64.b64encode(b"/ballast").decode()
-            for _ in range(4):
-                client.etcd("kv/put", {"key": key, "value": base64.b64encode(bytes(1 << 20)).decode()}, node)
-            client.etcd("kv/compaction", {"revision": client.etcd("kv/deleterange", {"key": key}, node)["header"]["revision"], "physical": True}, node)
-            return Command("etcd_defragment", ("--limit", node.name, "-e", "etcd_defragment_above=2"))
-        case "remove_node":
-            return Command("remove_node", ("-e", f"remove={node.name}"))
-        case "join":
-            cluster.run("remove_node", remove=node.name, cluster_measure=False)
-            return Command("site")
-        case "repair":
-            with kinds.hung(node, "etcd"):
-                node.run("truncate", "--size=20000", "/var/lib/etcd/member/snap/db")
-                kinds.signal(node, "etcd", "KILL")
-            return Command("repair", ("-e", f"repair={repair.name(cluster)}"))
-        case "restore":
-            # A restore announces that it discards later writes. Reads go on.
-            register.writing.clear()
-            cluster.run("snapshot", vault, cluster_snapshot_directory=archives)
-            return Command("restore", (vault, "-e", f"restore={max(archives.glob('*.tar'))}", "-e", f"restore_over={repair.name(cluster)}"))
-        case "rotate_encryption_key" if "cluster_encryption_keys" not in before:
-            cluster.run("reconfigure", cluster_measure=False)
+    if drawn.procedure == "renew_certificates":
+        return Command("renew_certificates", ("--limit", node.name, "-e", "renew_all=yes"))
+    if drawn.procedure in ("reboot", "reboot_worker"):
+        return Command("reboot", ("--limit", node.name, "-e", "reboot_all=yes"))
+    if drawn.procedure == "etcd_defragment":
+        key = base64.b64encode(b"/ballast").decode()
+        for _ in range(4):
+            client.etcd("kv/put", {"key": key, "value": base64.b64encode(bytes(1 << 20)).decode()}, node)
+        client.etcd("kv/compaction", {"revision": client.etcd("kv/deleterange", {"key": key}, node)["header"]["revision"], "physical": True}, node)
+        return Command("etcd_defragment", ("--limit", node.name, "-e", "etcd_defragment_above=2"))
+    if drawn.procedure == "remove_node":
+        return Command("remove_node", ("-e", f"remove={node.name}"))
+    if drawn.procedure == "join":
+        cluster.run("remove_node", remove=node.name, cluster_measure=False)
+        return Command("site")
+    if drawn.procedure == "repair":
+        with kinds.hung(node, "etcd"):
+            node.run("truncate", "--size=20000", "/var/lib/etcd/member/snap/db")
+            kinds.signal(node, "etcd", "KILL")
+        return Command("repair", ("-e", f"repair={repair.name(cluster)}"))
+    if drawn.procedure == "restore":
+        # A restore announces that it discards later writes. Reads go on.
+        register.writing.clear()
+        cluster.run("snapshot", vault, cluster_snapshot_directory=archives)
+        return Command("restore", (vault, "-e", f"restore={max(archives.glob('*.tar'))}", "-e", f"restore_over={repair.name(cluster)}"))
+    if drawn.procedure == "rotate_encryption_key" and "cluster_encryption_keys" not in before:
+        cluster.run("reconfigure", cluster_measure=False)
     return Command(drawn.procedure)
 
 

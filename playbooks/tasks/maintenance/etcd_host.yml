@@ -18,5 +18,6 @@
 
 - name: Wait until the member is ready with its current certificates
   quorum.kubeadm.static_pods:
+    keep_quorum: true
     timeout: 300
   register: __visit_member_ready

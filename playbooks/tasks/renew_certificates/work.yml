@@ -8,5 +8,6 @@
 
 - name: Restart the control plane components
   quorum.kubeadm.static_pods:
+    keep_quorum: true
   when: node.control_plane
   register: __visit_restarted

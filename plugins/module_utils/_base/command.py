@@ -12,6 +12,8 @@ from typing import Mapping, NamedTuple, Optional, Protocol, Sequence
 
 # The exit status of a command that was ended because it took too long, as timeout(1) has it.
 TOO_SLOW = 124
+# Seconds for a command without a bound of its own: ctr and crictl wait for ever for a runtime that hangs during an import or a pull.
+LONGEST = 3600.0
 
 
 class Result(NamedTuple):
@@ -50,7 +52,7 @@ def run(
     *,
     pass_fds: Sequence[int] = (),
     extra_environment: Mapping[str, str] | None = None,
-    timeout: float | None = None,
+    timeout: float | None = LONGEST,
 ) -> Result:
     """Run a command to its end; a command that is missing or too slow is a result too."""
     try:

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import re
 import textwrap
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
@@ -20,6 +21,8 @@ HOLD, HOLD_AT_MOST = 3.0, 30.0
 WAITS, SILENCE = (20.0, 60.0, 180.0), 300.0
 # A phase with more changes only counts them, except in check mode.
 LISTED_CHANGES = 3
+AGAIN = "Correct this, and run the same command again."
+SAYS_AGAIN = re.compile(r"same command again|again with the same options")
 MARGIN = " " * 9
 
 Style = Literal["plain", "changed", "ok", "warning", "error", "faint"]
@@ -140,6 +143,9 @@ class Progress:
             for kind, words in (("error", "failed"), ("unreachable", "unreachable")):
                 if hosts := [host for note in journal.errors if note.kind == kind for host in note.hosts]:
                     parts.append(f"{words}: {host_list(hosts, 60)}")
+            # A host that is lost, or a task that fails outside a visit, ends the run before any task can say this. A refusal has its own advice.
+            if (journal.changed or journal.unreachable) and not any(note.is_printed or SAYS_AGAIN.search(note.text) for note in journal.errors):
+                self._print([Text(""), Text(AGAIN)], now, is_text=True)
         ending = Text(f"{'Failed after' if failed else 'Finished in'} {clock(now)}: {'; '.join(parts)}.", "error" if failed else "plain")
         self._print([*[Text("")] * (not self._after_text), ending], now)
 

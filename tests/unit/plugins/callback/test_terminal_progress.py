@@ -274,3 +274,14 @@ def test_a_warning_about_the_cluster_names_no_host(terminal, module, once):
     terminal.ended(failure("w1", task, "timed out", "unreachable", ignored=True, delegate="cp1"), 1)
     terminal.flush(1)
     assert terminal.lines == ["[WARNING]: Deployment shop/web: evicted pods may not be replaced.", "[WARNING]: cp1: unreachable: timed out"]
+
+
+@pytest.mark.parametrize(
+    ("changed", "status", "message", "times"),
+    [(True, "failed", "no space", 1), (False, "unreachable", "no route", 1), (True, "failed", "run the same command again", 1), (False, "failed", "no", 0)],
+)
+def test_a_run_that_stops_halfway_says_once_how_to_continue(terminal, changed, status, message, times):
+    terminal.ended(Outcome("w1", WRITE, changed=changed), 1)
+    terminal.ended(failure("w1", JOIN, message, status), 2)
+    terminal.finish(3, failed=True)
+    assert " ".join(terminal.words).count("run the same command again") == times
