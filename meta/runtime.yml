@@ -72,6 +72,7 @@ plugin_routing:
     proxy_server: *on_host
     recovery_exemptions: *on_host
     replaced_control_plane: *on_host
+    repair_lock: *on_host
     repository_probe: *on_host
     run_processes: *on_host
     shared_keys: *on_host

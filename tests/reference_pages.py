@@ -15,7 +15,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.
 from ansible_collections.quorum.kubeadm.tests import role_tables
 
 ROOT = Path(__file__).parents[1]
-(VERIFY_IMAGE,) = re.findall(r"verify_image \| default\('(.+?)'\)", (ROOT / "playbooks/verify.yml").read_text(encoding="utf-8"))
+(VERIFY_IMAGE,) = re.findall(r"verify_image \| default\('(.+?)'\)", (ROOT / "playbooks/tasks/verify/checks.yml").read_text(encoding="utf-8"))
 NO = "`false`"
 # The default and the meaning of each variable, unless the role with the playbook's name describes it. Links are relative to docs/.
 MEANINGS = {
@@ -35,6 +35,10 @@ MEANINGS = {
     "remove": ("required", "The nodes to remove: a list, or names separated by commas."),
     "remove_packages": (NO, "Whether to uninstall Kubernetes and containerd too, with containerd's images."),
     "renew_all": (NO, "Whether to renew also the certificates that are not due."),
+    "repair": ("none", "The name of the cluster, to confirm that [the remedies](operations/repair.md) are applied."),
+    "repair_gone": ("none", "The hosts with etcd members that will never start again, separated by commas."),
+    "repair_survivor": ("none", "The host from whose data etcd continues after its quorum is lost for good."),
+    "repair_wait": ("`180`", "Seconds that a confirmed repair waits for a cluster that may be starting."),
     "reset": ("required", "The cluster's name, as confirmation."),
     "restore": (
         "required",

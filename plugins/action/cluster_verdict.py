@@ -13,6 +13,13 @@ from ansible import constants
 from ansible.utils.display import Display
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import drift_action
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction, registered
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.stored_results import stored
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.activity import KILLED_REPAIR
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.diagnoses import diagnose
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.text import as_results
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.repair.gathering import gathered
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.repair.rounds import CONFIRM
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.causes import arranged
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import Check, Evidence
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.pods import POD_NETWORK
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.verification import lines, verify
@@ -45,6 +52,7 @@ class ActionModule(ControllerAction):
         "ports_variable": {"type": "str", "default": "ports"},
         "kubelet_variable": {"type": "str", "default": "kubelet"},
         "encryption_variable": {"type": "str", "default": "encryption"},
+        "provisional": {"type": "bool", "default": False},
     }
 
     def work(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
@@ -79,8 +87,18 @@ class ActionModule(ControllerAction):
                 silent={host: value["problem"] for host, value in told(arguments["found_variable"], "problem").items()},
             )
         )
-        show(checks)
         wrong = [check for check in checks if check.passed is False]
+        hostvars, found, ports = task_vars["hostvars"], arguments["found_variable"], arguments["ports_variable"]
+        facts = gathered(plan, arguments["cluster"], task_vars, lambda host: (stored(hostvars, host, found), stored(hostvars, host, ports)))
+        causes = [cause for cause in diagnose(facts) if cause.kind != KILLED_REPAIR or CONFIRM not in facts.words]
+        if wrong and arguments["provisional"]:
+            Display().display(f"The cluster may still be starting, so these checks are repeated: {'; '.join(check.name for check in wrong)}")
+        else:
+            for part in arranged(causes, checks, facts.command):
+                if isinstance(part, str):
+                    Display().display(part)
+                else:
+                    show([part])
         skipped = sum(check.passed is None for check in checks)
         return {
             "changed": False,
@@ -91,4 +109,6 @@ class ActionModule(ControllerAction):
                 else f"{len(checks)} checks, none failed" + (f", {skipped} could not run" if skipped else "")
             ),
             "checks": [check._asdict() for check in checks],
+            "causes": as_results(causes),
+            "provisional": bool(wrong) and arguments["provisional"],
         }

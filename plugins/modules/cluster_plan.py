@@ -43,6 +43,7 @@ options:
       - reset
       - snapshot
       - restore
+      - repair
       - guide
       - monitoring
     default: site

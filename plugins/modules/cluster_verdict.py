@@ -66,6 +66,11 @@ options:
     description: The variable in which control planes have the registered result of M(quorum.kubeadm.encryption_in_force).
     type: str
     default: encryption
+  provisional:
+    description: Whether the checks will be repeated if one fails. Only the names of the failed ones are printed then.
+    type: bool
+    default: false
+    version_added: 0.17.0
 seealso:
   - module: quorum.kubeadm.cluster_info
   - module: quorum.kubeadm.pod_probe
@@ -81,6 +86,17 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+causes:
+  description: What was found broken, each with its C(kind), C(hosts), C(title), C(evidence), C(remedy) and C(cost). A cause alone does not fail the task.
+  returned: always
+  type: list
+  elements: dict
+  version_added: 0.17.0
+provisional:
+  description: Whether a check has failed with O(provisional=true).
+  returned: always
+  type: bool
+  version_added: 0.17.0
 checks:
   description: Every check, also when one failed.
   returned: always

@@ -52,6 +52,7 @@ def passed(variable: str, to: str) -> list[str]:
 def choices() -> dict[str, list[Any]]:
     """The variables from which paths are computed, with every value that each can have."""
     inputs = {field.name: field.metadata["choices"] for field in fields(ClusterInputs)}
+    remedies = re.findall(r'"(\w+\.yml)"', "".join(path.read_text(encoding="utf-8") for path in ROOT.glob("plugins/plugin_utils/_causes/**/*.py")))
     systems = [{"system": {"packages": kind}} for kind in ("deb", "rpm")]
     return {
         "plan": [
@@ -62,6 +63,7 @@ def choices() -> dict[str, list[Any]]:
         "inventory_hostname": ["cp1", "etcd1"],
         "ansible_play_batch": [["w1"], ["w1", "w2"]],
         "__wave_tasks": ["visit.yml", "wave.yml"],
+        "__round": [{"next": action, "step": {"tasks": name}} for action in ("apply", "verify") for name in ["apply.yml", *remedies]],
         "etcd_work": passed("etcd_work", "visits.yml"),
         "node": [{"control_plane": True}, {"control_plane": False}],
         "work": [*passed("work", "visits.yml"), *passed("work", "visit.yml"), *passed("work", "preparation.yml")],

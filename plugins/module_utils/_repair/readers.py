@@ -13,7 +13,10 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._repair import activity
+
 READERS: dict[str, Callable[[Path, bool], Any]] = {
+    "activity": activity.read,
 }
 
 

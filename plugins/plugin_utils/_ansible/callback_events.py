@@ -47,8 +47,8 @@ def task_of(task: Any) -> Task:
 
 
 def begins_wave(task: Any) -> bool:
-    """Whether a task is the first of a wave, which is a phase of its own within its batch."""
-    return bool(task.action == "quorum.kubeadm.cluster_wave")
+    """Whether a task is the first of a wave or of a round of a repair, which is a phase of its own within its batch."""
+    return task.action in ("quorum.kubeadm.cluster_wave", "quorum.kubeadm.cluster_repair")
 
 
 def outcome_of(result: Any, status: Status, ignored: bool = False) -> Outcome:

@@ -5,7 +5,10 @@
 
 from __future__ import annotations
 
+import shlex
 from collections.abc import Iterable, Sequence
+
+RUN_REPAIR = "run `ansible-playbook quorum.kubeadm.repair`"
 
 
 def listed(names: Iterable[str]) -> str:
@@ -35,6 +38,12 @@ def aligned(rows: Iterable[tuple[Sequence[str], str]]) -> list[str]:
 def remove_command(names: Iterable[str]) -> str:
     """What a person types to take nodes out of the cluster."""
     return f"ansible-playbook quorum.kubeadm.remove_node -e remove={','.join(names)}"
+
+
+def as_option(name: str, value: object) -> str:
+    """A variable as a person types it on the command line. It is a switch, a number, or some names."""
+    text = " ".join(map(str, value)) if isinstance(value, (list, tuple)) else ("yes" if value else "no") if isinstance(value, bool) else str(value)
+    return "-e " + shlex.quote(f"{name}={','.join(text.replace(',', ' ').split())}")
 
 
 def verb(hosts: Sequence[str], one: str, several: str) -> str:

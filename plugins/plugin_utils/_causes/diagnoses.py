@@ -7,11 +7,13 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable
 
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes import activity
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.cause import Cause
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import Facts
 
 # Within a rank, causes keep this order: machine, address, files, etcd, objects.
 DIAGNOSES: tuple[Callable[[Facts], Iterable[Cause]], ...] = (
+    activity.diagnose,
 )
 
 

@@ -5,10 +5,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import datetime, timezone
 from typing import Any, NamedTuple
+
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import without_secrets
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model import procedure_run
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 
 
 class Machine(NamedTuple):
@@ -44,8 +48,52 @@ class Facts:
     words: Mapping[str, Any] = field(default_factory=dict)
     """The procedure's -e variables."""
     now: datetime = field(default_factory=lambda: datetime.now(timezone.utc))
+    judge: Callable[[str], procedure_run.Verdict] = lambda _run: "unknown"
+    """Whether the run of a name is alive."""
 
     def damage(self, subject: str) -> dict[str, Any]:
         """What the reader of a subject returned, for each host on which it returned anything."""
         read = {host: self.found[host].get("damage", {}).get(subject) for host in self.hosts if host in self.found}
         return {host: value for host, value in read.items() if value}
+
+    @property
+    def command(self) -> str:
+        """The command that applies the remedies."""
+        return f"ansible-playbook quorum.kubeadm.repair -e repair={self.inputs.get('name', 'CLUSTER_NAME')}"
+
+
+def _machines(situation: Situation) -> dict[str, Machine]:
+    members = {host.host for host in situation.etcd_members}
+    return {
+        name: Machine(
+            host=name,
+            name=host.name,
+            address=str(host.address or ""),
+            control_plane=host.control_plane,
+            node=host.node,
+            etcd=name in members,
+            proxy=situation.is_proxy(host),
+            in_run=host.in_run,
+        )
+        for name, host in situation.hosts.items()
+    }
+
+
+def of_situation(situation: Situation) -> Facts:
+    """The facts while the plan is being made."""
+    request, hosts = situation.request, _machines(situation)
+    return Facts(
+        hosts=hosts,
+        found={host: found for host, found in request.found.items() if host in hosts},
+        silent={host: said for host, said in request.silent.items() if host in hosts},
+        cluster=request.cluster if request.cluster and request.cluster["reachable"] else None,
+        inputs=without_secrets(situation.inputs),
+        words=request.words,
+        now=request.now,
+        judge=lambda run: procedure_run.judge(run, request.own_run),
+    )
+
+
+def planned(situation: Situation) -> dict[str, Any]:
+    """What a diagnosis after the plan needs of it."""
+    return {"repair": {"hosts": [machine._asdict() for machine in _machines(situation).values()]}}

@@ -31,11 +31,13 @@ Aspect = Literal[
     "walking",
     "encrypting",
     "volumes",
+    "diagnosing",
 ]
 """What a check is about: whether the inventory describes a cluster that can be; whether every host of the run answers; whether machines can become nodes;
 whether the hosts belong to one cluster; whether that has lost none of them; whether the inventory's cluster can be made of what is there; whether an API
 server of a cluster that is there is ready; whether there is one; whether what can never change of it is as it was; whether no other procedure is at work;
-whether its nodes can be worked on one after the other; whether its API servers can go on reading what they have encrypted; and which local volumes it loses."""
+whether its nodes can be worked on one after the other; whether its API servers can go on reading what they have encrypted; and which local volumes it loses.
+With `diagnosing`, the checks pass over what damage explains, since the procedure reports its cause."""
 Check = Callable[["Situation"], Iterator[Problem]]
 
 # The variable by which a playbook tells look.yml its procedure.

@@ -17,6 +17,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.cha
     check_read_files,
     check_version,
 )
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.damage_checks import check_damage, check_no_repair, warn_of_damage
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.membership_checks import (
     check_clusters,
     check_first_init,
@@ -84,6 +85,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.metrics imp
 # In the order of a message that has several.
 CHECKS: tuple[tuple[Aspect, Check], ...] = (
     ("reached", check_reached),
+    ("registered", check_damage),
     ("description", check_variables),
     ("machines", check_systems),
     ("machines", machine_checks.check_machines),
@@ -158,6 +160,7 @@ CHECKS: tuple[tuple[Aspect, Check], ...] = (
     ("building", check_read_files),
     ("unchanged", check_calico),
     ("alone", check_lease),
+    ("alone", check_no_repair),
     ("alone", check_old_endpoint),
     ("walking", procedure_checks.check_words),
     ("walking", procedure_checks.check_nodes_serve),
@@ -179,6 +182,17 @@ OF_ENDPOINT_TYPE = (
     endpoint_checks.check_endpoint_port,
     endpoint_checks.check_ports,
     endpoint_checks.check_statistics,
+)
+# What reports only symptoms once check_damage has named a cause, with advice that would do more harm than the repair.
+OF_DAMAGE = (
+    check_registered,
+    check_outside_etcd,
+    check_serving,
+    check_members,
+    etcd_checks.check_members,
+    check_version,
+    check_changes,
+    procedure_checks.check_nodes_serve,
 )
 # What reads neither the cluster nor the addresses that its nodes have in it, and so can be checked before a snapshot says what they are.
 WITHOUT_CLUSTER = (
@@ -226,10 +240,12 @@ def run_checks(situation: Situation, checks: Iterable[Check]) -> tuple[list[Prob
     procedure = situation.request.procedure
     moot = OF_ENDPOINT_TYPE if "cluster_endpoint_type" in situation.refused_inputs else ()
     found: list[Problem] = []
-    is_postponed = False
+    is_postponed = is_damaged = False
     for check in dict.fromkeys(one for one in checks if one not in moot):
         try:
-            found.extend(check(situation))  # keeps what the check has found before it stops
+            for problem in () if is_damaged and check in OF_DAMAGE else check(situation):
+                found.append(problem)
+                is_damaged |= check is check_damage
         except Postponed:
             is_postponed = True
     # New machines tend to have a fault in common; of a node that is in service each is a case of its own.
@@ -256,6 +272,7 @@ def warnings_of(situation: Situation) -> list[str]:
         warnings.append("cluster_allow_old_containerd is set: upstream supports this Kubernetes with containerd 2.0 and later only.")
     warnings += situation.request.procedure.warnings(situation)
     warnings += etcd_checks.warnings(situation)
+    warnings += warn_of_damage(situation)
     warnings += warn_of_nodes_left(situation)
     warnings += new_nodes.warn_of_addresses(situation)
     warnings += endpoint_checks.warn_of_clouds(situation)

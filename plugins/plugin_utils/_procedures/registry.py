@@ -23,6 +23,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.reboot.
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.reconfigure.procedure import RECONFIGURE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.remove_node.procedure import REMOVE_NODE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.renew_certificates.procedure import RENEW_CERTIFICATES
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.repair.procedure import REPAIR
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.reset.procedure import RESET
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore.procedure import RESTORE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.rotate_encryption_key.procedure import ROTATE_ENCRYPTION_KEY
@@ -48,6 +49,7 @@ PROCEDURES = {
         RESET,
         SNAPSHOT,
         RESTORE,
+        REPAIR,
         GUIDE,
         MONITORING,
     )

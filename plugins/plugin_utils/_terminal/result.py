@@ -33,6 +33,7 @@ class Result:
         self._head = {"format": FORMAT, "playbook": playbook, "check_mode": check_mode}
         self._started = datetime.now(UTC)
         self._checks: list[Any] = []
+        self._causes: list[Any] = []
         self._costs: list[Any] = []
         self._corrections: list[Any] = []
         self._interruptions: list[Any] = []
@@ -42,8 +43,10 @@ class Result:
         """A task has ended on a host."""
         self.journal.record(outcome)
         self.warnings += map(as_text, outcome.result.get("warnings") or ())
-        if outcome.task.action == "quorum.kubeadm.cluster_verdict":
+        if outcome.task.action == "quorum.kubeadm.cluster_verdict" and not outcome.result.get("provisional"):
             self._checks += outcome.result.get("checks", [])
+        if outcome.task.action in ("quorum.kubeadm.cluster_verdict", "quorum.kubeadm.cluster_repair"):
+            self._causes = outcome.result.get("causes", [])
         if outcome.task.action == "quorum.kubeadm.procedure_report" and "cost" in outcome.result:
             self._costs.append(outcome.result["cost"])
         if outcome.task.action == "quorum.kubeadm.wave_check":
@@ -88,6 +91,7 @@ class Result:
             "corrections": self._corrections,
             "interruptions": self._interruptions,
             "checks": self._checks,
+            "causes": self._causes,
             "costs": self._costs,
             "stopped": self._stopped,
         }

@@ -27,7 +27,11 @@ def furnish(node=W2):
     """Create the objects, with the volume on this node, unless an earlier test has."""
     if "guard" not in client.names("namespaces"):
         node.write(LEDGER, "the only copy\n")
-        client.serving().shell((OBJECTS / "apply.sh").read_text(), node.name, stdin=(OBJECTS / "objects.yaml").read_text(), seconds=400)
+        objects = (OBJECTS / "objects.yaml").read_text()
+        if W2.name not in client.names("nodes"):
+            # The webhook's second pod needs another node.
+            objects = objects.replace("      affinity:\n", "      tolerations: [{key: node-role.kubernetes.io/control-plane}]\n      affinity:\n", 1)
+        client.serving().shell((OBJECTS / "apply.sh").read_text(), node.name, stdin=objects, seconds=400)
 
 
 def assert_intact(node=W2):

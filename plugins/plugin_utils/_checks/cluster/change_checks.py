@@ -12,7 +12,7 @@ import yaml
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import Documents, scalar
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import MEMBER_STATES
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_REPAIR, listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import as_address, release
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import split_endpoint
@@ -74,13 +74,18 @@ def check_changes(situation: Situation) -> Iterator[Problem]:
     living, inputs = situation.request.cluster, situation.inputs
     if living is None or not living["reachable"]:
         return
+    diagnosing = "diagnosing" in situation.request.procedure.aspects
+    if not (living["documents"]["cluster"] or living["name"] or living["version"]):
+        yield from () if diagnosing else [Problem("this cluster", "the ConfigMap kubeadm-config is missing", RUN_REPAIR)]
+        return
     given = {
         "cluster_name": (inputs.name, living["name"], "the name cannot be changed"),
         "cluster_dns_domain": (inputs.dns_domain, living["dns_domain"], "the domain of Services cannot be changed"),
         "cluster_pod_subnets": (_networks(inputs.pod_subnets), _networks(living["pod_subnets"]), "the pod network cannot be changed"),
         "cluster_service_subnets": (_networks(inputs.service_subnets), _networks(living["service_subnets"]), "the Service network cannot be changed"),
     }
-    yield from _changed_endpoint(situation, living["endpoint"])
+    if not (diagnosing and situation.with_old_endpoint):
+        yield from _changed_endpoint(situation, living["endpoint"])
     for name, (wanted, there, reason) in given.items():
         if wanted != there and name not in situation.refused_inputs:
             write = "write the cluster's value" if there else f"write {name}: []"

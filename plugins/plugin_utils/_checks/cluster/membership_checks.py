@@ -11,6 +11,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.maintenanc
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certificates import KUBELET_CLIENT
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed, remove_command, shortened
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.damage_checks import has_damaged_ca
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines.host_checks import _unreached
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.course import what_is_lost
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.etcd.topology import is_wasteful
@@ -24,7 +25,7 @@ def check_clusters(situation: Situation) -> Iterator[Problem]:
     if restoration and restoration.snapshot is None:
         return  # which cluster is meant is not known then
     control_planes = [host for host in situation.control_planes if host.state == "control_plane"]
-    clusters = grouped(control_planes, lambda host: host.ca_hash)
+    clusters = grouped((host for host in control_planes if not has_damaged_ca(host)), lambda host: host.ca_hash)
     if len(clusters) > 1:
         wrong = "; ".join(f"{listed(hosts)}: {shortened(ca_hash)}" for ca_hash, hosts in clusters.items())
         yield Problem(
@@ -34,8 +35,10 @@ def check_clusters(situation: Situation) -> Iterator[Problem]:
         )
     # With an unfinished `init` of the same cluster at hand, check_unfinished has more to say.
     known = {None, course.ca_hash, *(host.ca_hash for host in situation.nodes if host.state == "initialising")}
+    if has_damaged_ca(situation.hosts[course.primary]) and not restoration:
+        known |= set(clusters) or {host.ca_hash for host in situation.nodes}
     for host in situation.nodes:
-        foreign = host.state not in (None, "clean", "initialising") and host.ca_hash not in known
+        foreign = host.state not in (None, "clean", "initialising") and host.ca_hash not in known and not has_damaged_ca(host)
         if foreign and host not in control_planes:
             of = f"not to {shortened(course.ca_hash)}" if course.ca_hash else "and no control plane of it is in the inventory"
             left = "has begun to join" if host.state == "half_joined" else "belongs to"

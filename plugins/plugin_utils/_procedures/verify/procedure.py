@@ -5,14 +5,16 @@
 
 from __future__ import annotations
 
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import planned
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import Procedure
 
 VERIFY = Procedure(
     name="verify",
     playbook="quorum.kubeadm.verify",
-    aspects=frozenset({"description", "one cluster", "unchanged"}),
+    aspects=frozenset({"description", "one cluster", "unchanged", "diagnosing"}),
     needs_hosts=False,
     words=("verify_image",),
+    planned=planned,
     tests_all_ports=True,
-    questions=lambda _host, _words: {"pending_updates": True},
+    questions=lambda _host, _words: {"pending_updates": True, "thorough": True},
 )

@@ -27,7 +27,7 @@ NOTHING: dict[str, Any] = {
     "snapshot": None,
     "etcd_revision": False,
 }
-OF_VERIFY = {**NOTHING, "pending_updates": True}
+OF_VERIFY = {**NOTHING, "pending_updates": True, "thorough": True}
 
 
 @pytest.mark.parametrize(

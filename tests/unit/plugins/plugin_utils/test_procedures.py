@@ -51,7 +51,7 @@ def test_every_playbook_begins_with_the_look(path: Path) -> None:
         assert first["ansible.builtin.import_playbook"] == "site.yml" and first["vars"] == {"procedure": "restore"}
         return
     assert (path.parent / first["ansible.builtin.import_playbook"]).resolve() == ROOT / "playbooks/look.yml"
-    assert first["vars"] == {"procedure": path.stem, **({"__hosts_read_only": True} if path.stem == "verify" else {})}
+    assert first["vars"] == {"procedure": path.stem, **({"__hosts_read_only": True} if path.stem in ("verify", "repair") else {})}
     assert others
     text = path.read_text(encoding="utf-8")
     assert not any(f"quorum.kubeadm.{module}:" in text for module in ("node_info", "cluster_host_info", "cluster_info", "cluster_plan"))
@@ -94,7 +94,7 @@ def test_a_walk_survives_a_node_that_is_lost() -> None:
 
 
 def test_the_verifications_word_is_one_of_its_playbook() -> None:
-    assert all(word in (ROOT / "playbooks/verify.yml").read_text(encoding="utf-8") for word in VERIFY.words)
+    assert all(word in (ROOT / "playbooks/tasks/verify/checks.yml").read_text(encoding="utf-8") for word in VERIFY.words)
 
 
 @pytest.mark.parametrize("procedure", PROCEDURES.values(), ids=lambda row: row.name)

@@ -1,0 +1,24 @@
+---
+- name: Test the ports
+  ansible.builtin.import_tasks: ../verify/ports.yml
+
+- name: Diagnose the cluster
+  quorum.kubeadm.cluster_repair:
+  run_once: true
+  register: __round
+
+- name: Fail if a cause is left
+  ansible.builtin.fail:
+    msg: "{{ __round.causes | length }} cause{{ 's' if __round.causes | length > 1 else '' }}; see the messages above"
+  when: __round.next == 'fail'
+  run_once: true
+
+- name: Apply a remedy, or verify the cluster
+  ansible.builtin.include_tasks:
+    file: "{{ (__round.next == 'apply') | ternary('apply.yml', 'finish.yml') }}"
+  when: __round.next != 'wait'
+
+- name: Gather facts and plan again
+  ansible.builtin.import_tasks: ../nodes/facts_and_plan.yml
+  vars:
+    __hosts_read_only: false

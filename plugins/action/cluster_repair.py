@@ -1,0 +1,57 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Controller side of cluster_repair: diagnoses, prints the causes, and chooses what comes next."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Mapping
+from dataclasses import asdict
+from typing import Any
+
+from ansible import constants
+from ansible.utils.display import Display
+
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.ansible_values import plain
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.stored_results import stored
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.activity import KILLED_REPAIR
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.diagnoses import diagnose
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.text import as_results
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.repair import rounds
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.repair.gathering import gathered
+
+PAUSE = 3
+
+
+class ActionModule(ControllerAction):
+    """In check mode it never chooses a remedy."""
+
+    def work(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
+        hostvars, last, now = task_vars["hostvars"], plain(task_vars.get("__round", {})), time.monotonic()
+        cluster = task_vars["living"].get("cluster", {})
+        facts = gathered(task_vars["planned"]["plan"], cluster, task_vars, lambda host: (stored(hostvars, host, "found"), stored(hostvars, host, "ports")))
+        causes = diagnose(facts)
+        causes += list(rounds.unexplained(facts, causes))
+        history = rounds.History(**last.get("history", {"since": now}))
+        is_confirmed = rounds.CONFIRM in facts.words and not self._task.check_mode
+        for host in last.get("step", {}).get("hosts", ()):
+            results = [value for name, value in hostvars.raw_get(host).items() if name.startswith("__repair_") and isinstance(value, Mapping)]
+            for line in (line for result in results if result.get("note") for line in history.once([f"{host}: {result['note']}"])):
+                Display().display(line)
+        decision = rounds.decide(facts, causes, history, now) if is_confirmed else rounds.preview(facts, causes)
+        if decision.lines:
+            Display().display("\n".join(decision.lines), color=constants.COLOR_ERROR if decision.next == "fail" else None)
+        if decision.next == "wait":
+            time.sleep(PAUSE)
+        is_locked = is_confirmed and (bool(history.applied) or any(cause.kind == KILLED_REPAIR for cause in causes))
+        return {
+            "changed": False,
+            "next": decision.next,
+            **({"step": asdict(decision.step)} if decision.step else {}),
+            "causes": as_results(causes),
+            "provisional": decision.provisional,
+            "lock": {**rounds.lock(facts, is_locked), "run": task_vars["planned"]["plan"]["lease"]["run"]},
+            "history": asdict(history),
+        }

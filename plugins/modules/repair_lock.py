@@ -1,0 +1,94 @@
+#!/usr/bin/python
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Keep other runs away during a repair."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: repair_lock
+short_description: Lock out other runs during a repair, with or without an API server
+version_added: 0.17.0
+author: Quorum contributors (@quorum)
+description:
+  - Writes the name of the run to C(/run/quorum.kubeadm.repair), where the plans of other runs find it. Fails if another run has the lock.
+  - Never reports a change.
+extends_documentation_fragment:
+  - quorum.kubeadm.attributes.changes
+  - quorum.kubeadm.internal
+options:
+  state:
+    description: Whether to take or to release the lock.
+    type: str
+    choices: [held, free]
+    default: held
+  run:
+    description: The name of the run.
+    type: str
+    required: true
+  dead:
+    description: The runs whose locks are taken over.
+    type: list
+    elements: str
+    default: []
+  lease:
+    description: Whether to try the same with the Lease of M(quorum.kubeadm.procedure_lease), through this host's API server.
+    type: bool
+    default: false
+"""
+
+EXAMPLES = r"""
+- name: Lock out other runs
+  quorum.kubeadm.repair_lock:
+    run: "{{ plan.lease.run }}"
+  become: true
+"""
+
+RETURN = r"""
+answered:
+  description: Whether the API server has accepted the requests for the Lease.
+  returned: success
+  type: bool
+"""
+
+from contextlib import suppress
+from pathlib import Path
+
+from ansible.module_utils.basic import AnsibleModule
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl
+from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.lock import set_file, set_lease
+
+
+def main() -> None:
+    """Entry point."""
+    module = AnsibleModule(
+        argument_spec={
+            "state": {"type": "str", "choices": ["held", "free"], "default": "held"},
+            "run": {"type": "str", "required": True},
+            "dead": {"type": "list", "elements": "str", "default": []},
+            "lease": {"type": "bool", "default": False},
+        },
+        supports_check_mode=True,
+    )
+    given, kubectl = module.params, None
+    if module.check_mode:
+        module.exit_json(changed=False, answered=False)
+    hold = given["state"] == "held"
+    with suppress(NoControlPlane, OSError):
+        kubectl = local_kubectl(Deadline(8 if hold else 30)) if given["lease"] else None
+    try:
+        set_file(Path("/"), hold, given["run"], given["dead"])
+        answered = kubectl is not None and set_lease(kubectl, hold, given["run"], given["dead"])
+    except (Refused, OSError) as error:
+        module.fail_json(msg=str(error))
+    if given["lease"] and not hold and not answered:
+        module.warn("The Lease could not be released. The next confirmed run of quorum.kubeadm.repair releases it.")
+    module.exit_json(changed=False, answered=answered)
+
+
+if __name__ == "__main__":
+    main()

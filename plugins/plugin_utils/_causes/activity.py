@@ -1,0 +1,146 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Hosts that do not answer, daemons that are stopped, and procedures that are running or did not finish."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import MAINTENANCE
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import UNFINISHED_STATES
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.connections import explain
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed, remove_command
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.cause import CONTROL_PLANE_LINES, ETCD_LINES, NODE_LINES, Cause, Rank
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import Facts, Machine
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import runs_pods
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import TAKEOVER, YES
+
+PROXY_LINES = ("HAProxy", "Every HAProxy sees", "The virtual IP", "The endpoint answers")
+RUNNING, KILLED_REPAIR = "running", "killed_repair"
+REPAIR, REMOVAL = "repair", "remove_node"
+
+
+def _lines(machine: Machine) -> tuple[str, ...]:
+    return ETCD_LINES if machine.etcd else CONTROL_PLANE_LINES if machine.control_plane else NODE_LINES
+
+
+def holders(facts: Facts) -> dict[str, str]:
+    """The procedure of each other run that has the Lease or the lock of a repair."""
+    lease = (facts.cluster or {}).get("lease")
+    runs = {**{read["lock"]: REPAIR for read in facts.damage("activity").values()}, **({lease["run"]: lease["procedure"]} if lease else {})}
+    return {run: name for run, name in runs.items() if run and facts.judge(run) != "own"}
+
+
+def dead_runs(facts: Facts) -> list[str]:
+    """Those of them that have ended, as this controller sees or the user says."""
+    return [run for run in holders(facts) if facts.judge(run) == "dead" or (facts.judge(run) == "unknown" and facts.words.get(TAKEOVER) in YES)]
+
+
+def _running(facts: Facts) -> Iterator[Cause]:
+    """What another run is in the middle of looks like damage."""
+
+    def cause(hosts: list[str], title: str, evidence: str, advice: str = "") -> Cause:
+        remedy = f"wait until it has ended{advice}"
+        return Cause(RUNNING, hosts, title, [evidence], remedy, rank=Rank.MACHINE, holds_back=list(facts.hosts), transient=bool(hosts))
+
+    held, dead = holders(facts), dead_runs(facts)
+    for run in (run for run in held if run not in dead):
+        unknown = f". This controller cannot tell whether that run is alive; if it is dead, add -e {TAKEOVER}=yes to {REPAIR}"
+        yield cause([], f"{held[run]} is running", f"started by {run}", unknown if facts.judge(run) == "unknown" else "")
+    for host, found in facts.found.items() if len(held) == len(dead) else ():
+        runs = [run for run in found.get("damage", {}).get("activity", {}).get("runs", ()) if run in dead or facts.judge(run) == "alive"]
+        if runs or found.get("busy"):
+            yield cause([host], "a process of another run is still at work", f"started by {listed(runs)}" if runs else listed(found["busy"]))
+
+
+def _silent(facts: Facts) -> Iterator[Cause]:
+    for host, said in facts.silent.items():
+        machine, reason = facts.hosts[host], explain(said)
+        gone = f"; if the machine is gone for good, run `{remove_command([host])}`" if machine.node or machine.etcd else ""
+        explains = ("Every host is reachable", *_lines(machine), *(PROXY_LINES if machine.proxy else ()))
+        yield Cause("silent", [host], "the host could not be reached or read", [reason.wrong], reason.write + gone, rank=Rank.MACHINE, explains=explains)
+
+
+def _in_maintenance(facts: Facts) -> dict[str, bool]:
+    """Whether each host that a procedure has not returned to service is cordoned. The owner's own cordon has no annotation."""
+    hosts = {machine.name: host for host, machine in facts.hosts.items()}
+    nodes = (facts.cluster or {}).get("nodes", ())
+    return {hosts.get(node["name"], node["name"]): bool(node.get("unschedulable")) for node in nodes if MAINTENANCE in node.get("annotations", ())}
+
+
+def _stopped(facts: Facts) -> Iterator[Cause]:
+    for host, read in facts.damage("activity").items():
+        machine, damage = facts.hosts[host], facts.found[host]["damage"]
+        # An interrupted remedy may have stopped the kubelet, and starts it when it is repeated.
+        is_in_repair = read["lock"] or (damage.get("etcd") or {}).get("unfinished")
+        for unit, state in read.get("stopped", {}).items():
+            name = unit.removesuffix(".service")
+            of_proxy = name in ("haproxy", "keepalived")
+            # A visit stops keepalived.
+            if (machine.proxy if of_proxy else runs_pods(facts.found[host])) and not (name == "keepalived" and host in _in_maintenance(facts)):
+                command = f"systemctl unmask {name} && " * (state == "masked") + f"systemctl start {name}"
+                yield Cause(
+                    f"stopped_{name}",
+                    [host],
+                    f"{name} is stopped",
+                    [f"{unit} is {state}"],
+                    f"run `{command}` there; if it stops again, `journalctl -u {name}` says why",
+                    rank=Rank.MACHINE,
+                    explains=PROXY_LINES if of_proxy else _lines(machine),
+                    holds_back=[] if of_proxy or is_in_repair else [host],
+                )
+
+
+def _unfinished_joins(facts: Facts) -> Iterator[Cause]:
+    """`site` and `restore` hold no Lease."""
+    restoring = [host for host, found in facts.found.items() if found.get("restoring")]
+    joining = [host for host, found in facts.found.items() if found["state"] in UNFINISHED_STATES]
+    if restoring or joining:
+        name = "restore" if restoring else "site"
+        yield Cause(
+            f"unfinished_{name}",
+            restoring or joining,
+            f"{name} did not finish",
+            ["kubeadm has not completed its work there"],
+            f"unless it is still running, run `ansible-playbook quorum.kubeadm.{name}` again with the same options",
+            rank=Rank.ADVICE,
+            explains=ETCD_LINES if restoring else [line for host in joining for line in _lines(facts.hosts[host])],
+            holds_back=list(facts.hosts) if restoring else joining,
+        )
+
+
+def _unfinished(facts: Facts) -> Iterator[Cause]:
+    lease, left = (facts.cluster or {}).get("lease"), _in_maintenance(facts)
+    drained: dict[str, list[str]] = {}
+    for proxy, read in facts.damage("activity").items() if facts.cluster else ():
+        for machine in (machine for machine in facts.hosts.values() if machine.name in read.get("drained", ())):
+            drained.setdefault(machine.host, []).append(proxy)
+    backends = {host: f"HAProxy on {listed(proxies)} sends no connections to {host}" for host, proxies in drained.items()}
+    evidence = [f"{host} is {'cordoned and ' * cordoned}marked as in maintenance" for host, cordoned in left.items()]
+    evidence += [text for host, text in backends.items() if host in left]
+    explains = PROXY_LINES if any(facts.hosts[host].control_plane or facts.hosts[host].proxy for host in left if host in facts.hosts) else ()
+    if lease and lease["procedure"] != REPAIR:
+        name, options = lease["procedure"], lease.get("options")
+        command = f"ansible-playbook quorum.kubeadm.{name} {options or ''}".strip()
+        command += f" -e {TAKEOVER}=yes" if lease["run"] and facts.judge(lease["run"]) == "unknown" else ""
+        ended = f"it failed: {lease['failed']}" if lease["failed"] else f"its run, started at {lease['since']}, is dead and still has the Lease"
+        remedy = f"run `{command}`{' with the same options as before' * (options is None)}, which continues it"
+        # What a removal has taken off a node must not come back.
+        held = list(left) if name == REMOVAL else []
+        yield Cause("unfinished", list(left), f"{name} did not finish", [ended, *evidence], remedy, rank=Rank.ADVICE, explains=explains, holds_back=held)
+    elif left:
+        name = "etcd_defragment" if any(machine.etcd for machine in facts.hosts.values()) else "renew_certificates"
+        remedy = f"run `ansible-playbook quorum.kubeadm.{name}`; like every rolling procedure, it first returns such nodes to service"
+        yield Cause("unfinished", list(left), "left out of service by an earlier run", evidence, remedy, rank=Rank.ADVICE, explains=explains)
+    for host in (host for host in drained if host not in left):
+        remedy = f"run `ansible {','.join(drained[host])} --become -m quorum.kubeadm.proxy_server -a 'name={facts.hosts[host].name} state=ready'`"
+        yield Cause("drained", [host], "its API server is drained", [backends[host]], remedy, rank=Rank.ADVICE, explains=("Every HAProxy sees",))
+    if REPAIR in holders(facts).values():
+        remedy = f"run `{facts.command}`, which continues it"
+        yield Cause(KILLED_REPAIR, [], "repair did not finish", ["its run is dead and still has the lock"], remedy, rank=Rank.ADVICE)
+
+
+def diagnose(facts: Facts) -> Iterator[Cause]:
+    """All of these are advice: somebody may have stopped a daemon or a procedure on purpose."""
+    yield from list(_running(facts)) or (*_silent(facts), *_stopped(facts), *_unfinished_joins(facts), *_unfinished(facts))

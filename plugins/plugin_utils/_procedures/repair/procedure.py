@@ -1,0 +1,50 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The procedure `repair`: find the causes of a broken cluster, and apply their remedies."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import of_situation, planned
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.membership_checks import check_there
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.visits.procedure_checks import check_words
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import TAKEOVER, Procedure
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.repair.rounds import CONFIRM, SURVIVOR, WAIT
+
+
+def check_consents(situation: Situation) -> Iterator[Problem]:
+    name, words = situation.inputs.name, situation.request.words
+    if CONFIRM in words and str(words[CONFIRM]) != name:
+        write = f"write -e {CONFIRM}={name} to apply the remedies, or leave it out to see them"
+        yield Problem(f"-e {CONFIRM}", f"is {str(words[CONFIRM])!r}, and the cluster is {name!r}", write)
+    members = [host.host for host in situation.etcd_members]
+    if SURVIVOR in words and str(words[SURVIVOR]) not in members:
+        write = f"write the one of {listed(members)} that a run without it names" if members else "leave it out: someone else operates etcd"
+        yield Problem(f"-e {SURVIVOR}", f"is {str(words[SURVIVOR])!r}, which is no host with an etcd member", write)
+
+
+def check_name(situation: Situation) -> Iterator[Problem]:
+    """Without kubeadm-config, only the control planes' files tell whose inventory this is."""
+    facts, name = of_situation(situation), situation.inputs.name
+    names = [one for read in facts.damage("activity").values() for one in read.get("cluster_names", ())]
+    if names and name not in names and not (facts.cluster and facts.cluster["name"]):
+        yield Problem("cluster_name", f"is {name}, but the cluster on these hosts is {listed(names)}", "take the inventory of the cluster that you mean")
+
+
+REPAIR = Procedure(
+    name="repair",
+    playbook="quorum.kubeadm.repair",
+    # A host that is silent and a procedure that is running are causes, and so no reasons to refuse the plan.
+    aspects=frozenset({"description", "one cluster", "unchanged", "diagnosing"}),
+    words=(CONFIRM, SURVIVOR, "repair_gone", WAIT, TAKEOVER, "verify_image"),
+    numbers=(WAIT,),
+    checks=(check_there, check_words, check_consents, check_name),
+    planned=planned,
+    tests_all_ports=True,
+    questions=lambda _host, _words: {"thorough": True},
+)
