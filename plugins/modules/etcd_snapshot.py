@@ -12,7 +12,7 @@ short_description: Take and verify an etcd snapshot on a control plane
 version_added: 0.2.0
 author: Quorum contributors (@quorum)
 description:
-  - Fetches a snapshot of the local member through etcd's JSON gateway, and verifies the hash that etcd appends. The file exists only when it is complete, and
+  - Fetches a snapshot of the local member, and verifies the hash that etcd appends. The file exists only when it is complete, and
     C(etcdutl snapshot restore) accepts it.
   - On a control plane with an external etcd, it asks a healthy member with the API server's client certificate, and ignores O(trial).
   - Like etcd's own files, the snapshot contains all of the cluster's data, including Secrets. It is written with mode 0600 to a directory that only root can

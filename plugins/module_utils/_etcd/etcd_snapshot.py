@@ -1,9 +1,9 @@
 # Copyright: Quorum contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A snapshot of etcd through its JSON gateway, so that a node needs no etcdctl, and whether it is whole.
+"""A snapshot of etcd without etcdctl, and whether it is whole.
 
-It uses nothing but the standard library: the role etcd_snapshots puts this file on control planes, beside the program of its timer.
+It uses nothing but the standard library and grpc_call: the role etcd_snapshots puts both files on control planes, beside the program of its timer.
 """
 
 from __future__ import annotations
@@ -13,6 +13,7 @@ import hashlib
 import http.client
 import json
 import os
+import socket
 import ssl
 import struct
 import urllib.error
@@ -20,7 +21,11 @@ import urllib.request
 from pathlib import Path
 from typing import Any, BinaryIO, Callable, Iterable, Iterator, NamedTuple
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import grpc_call
+
 PATH = "/v3/maintenance/snapshot"
+# Fields of a SnapshotResponse (api/etcdserverpb/rpc.proto).
+REMAINING, BLOB = 2, 3
 # etcd pads its database to whole pages of at least this, and appends the SHA-256 of all of it (server/etcdserver/api/v3rpc/maintenance.go).
 PAGE = 512
 HASH = hashlib.sha256().digest_size
@@ -81,6 +86,25 @@ def blobs(lines: Iterable[bytes], begins: Callable[[int], None] = lambda _size: 
             yield blob
         except (ValueError, AttributeError) as error:
             raise SnapshotError(f"etcd's answer is not a snapshot: {error}") from None
+
+
+def _parts(endpoint: str, context: ssl.SSLContext, timeout: float, begins: Callable[[int], None]) -> Iterator[bytes]:
+    """By gRPC, which costs etcd a fraction of the CPU time of JSON. If that gives nothing, by the gateway, which also tells why etcd refuses."""
+    messages = (dict(grpc_call.fields(message)) for message in grpc_call.call(endpoint, context, "Maintenance/Snapshot", b"", timeout, timeout))
+    try:
+        first = next(messages, None)
+    except socket.timeout:
+        raise
+    except grpc_call.FAILURES:
+        first = None
+    if first:
+        begins(len(first[BLOB]) + first.get(REMAINING, 0))
+        yield first[BLOB]
+        yield from (message.get(BLOB, b"") for message in messages)
+        return
+    opener = urllib.request.build_opener(urllib.request.ProxyHandler({}), urllib.request.HTTPSHandler(context=context))
+    with opener.open(urllib.request.Request(endpoint.rstrip("/") + PATH, b"{}", {"Content-Type": "application/json"}), timeout=timeout) as answer:
+        yield from blobs(answer, begins)
 
 
 def write(parts: Iterable[bytes], target: BinaryIO) -> None:
@@ -181,20 +205,17 @@ def fetch(endpoint: str, path: Path, context: ssl.SSLContext, timeout: float = 6
     context: trusts etcd's CA, and has a certificate for its clients. timeout: seconds that etcd may be silent. copies: how many the caller will have of the
     database beside this file, itself included. Raises SnapshotError when etcd does not answer, or not with a snapshot, and where there is no room for it.
     """
-    opener = urllib.request.build_opener(urllib.request.ProxyHandler({}), urllib.request.HTTPSHandler(context=context))
-    url = endpoint.rstrip("/") + PATH
     path.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
     partial = path.with_name(f".{path.name}.partial")
     descriptor = os.open(partial, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600)
     try:
         with os.fdopen(descriptor, "wb") as target:
             try:
-                with opener.open(urllib.request.Request(url, b"{}", {"Content-Type": "application/json"}), timeout=timeout) as answer:
-                    write(blobs(answer, lambda size: require_room(path.parent, size, copies)), target)
+                write(_parts(endpoint, context, timeout, lambda size: require_room(path.parent, size, copies)), target)
             except urllib.error.HTTPError as error:
-                raise SnapshotError(f"{url} answers {error.code}: {error.read(500).decode('utf-8', 'replace').strip()}") from None
-            except (OSError, http.client.HTTPException) as error:
-                raise SnapshotError(f"{url}: {error}") from None
+                raise SnapshotError(f"{error.url} answers {error.code}: {error.read(500).decode('utf-8', 'replace').strip()}") from None
+            except (*grpc_call.FAILURES, http.client.HTTPException) as error:
+                raise SnapshotError(f"{endpoint}: {error}") from None
             target.flush()
             os.fsync(target.fileno())
         written = verify(partial)

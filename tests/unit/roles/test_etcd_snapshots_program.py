@@ -6,6 +6,8 @@
 from __future__ import annotations
 
 import importlib.util
+import re
+import subprocess
 import sys
 import urllib.error
 from collections.abc import Sequence
@@ -27,9 +29,12 @@ program: Any = importlib.util.module_from_spec(SPEC)
 SPEC.loader.exec_module(program)
 
 
-def test_what_it_shares_with_the_module_needs_nothing_but_python() -> None:
-    text = Path(etcd_snapshot.__file__).read_text(encoding="utf-8")
-    assert "import ansible" not in text and "from ansible" not in text
+def test_the_installed_files_need_nothing_but_python(tmp_path: Path) -> None:
+    for name in re.findall(r'programs }}/(.*)"', (SOURCE.parents[1] / "vars/main.yml").read_text(encoding="utf-8")):
+        file = tmp_path / name
+        file.parent.mkdir(parents=True, exist_ok=True)
+        file.symlink_to(SOURCE if name == SOURCE.name else Path(etcd_snapshot.__file__).with_name(file.name))
+    subprocess.run([sys.executable, "-BES", "-c", "import etcd_snapshots"], cwd=tmp_path, check=True)
 
 
 def test_one_after_the_other() -> None:

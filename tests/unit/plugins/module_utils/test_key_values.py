@@ -14,7 +14,7 @@ import pytest
 from ansible_collections.quorum.kubeadm.lab.schemas.release import program
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, wait_until
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd, external, key_values
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd, etcd_snapshot, external, grpc_call, key_values
 from ansible_collections.quorum.kubeadm.plugins.module_utils._metrics.collectors import etcd_samples
 
 BUNDLE = (Path(__file__).parents[4] / "lab/.state/bundle").resolve()
@@ -75,6 +75,22 @@ def guard(named, root, prefix, *ignored):
     external.refuse_another_cluster({"etcd": {"external": named}, "apiServer": {"extraArgs": [{"name": "etcd-prefix", "value": prefix}]}}, root, *ignored)
 
 
+def assert_snapshots(named, root, gateway, monkeypatch):
+    (url,), context = named["endpoints"], external.client(named, root)
+    if gateway == "authentication":
+        with pytest.raises(etcd_snapshot.SnapshotError, match="snapshot answers 400"):
+            etcd_snapshot.fetch(url, root / "etcd.db", context)
+        return
+    announced = []
+    monkeypatch.setattr(etcd_snapshot, "require_room", lambda _directory, size, _copies: announced.append(size))
+    monkeypatch.setattr(grpc_call, "WINDOW", 2**17)
+    assert [etcd_snapshot.fetch(url, root / "etcd.db", context, 20).size] == announced
+    assert announced[0] > 20 * grpc_call.WINDOW
+    if gateway == "works":
+        monkeypatch.setattr(grpc_call, "PREFACE", b"This is no request of HTTP/2\r\n\r\n")
+        assert etcd_snapshot.fetch(url, root / "etcd.db", context).size >= announced[0]
+
+
 @pytest.mark.needs("bundle", "openssl")
 @pytest.mark.parametrize("gateway", GATEWAYS)
 def test_etcd_is_read_whatever_its_gateway_does(tmp_path, monkeypatch, gateway, programs):
@@ -95,6 +111,7 @@ def test_etcd_is_read_whatever_its_gateway_does(tmp_path, monkeypatch, gateway, 
             etcdctl(f"put {key}", value)
         monkeypatch.setattr(key_values, "PAGE", 2)
         assert list(key_values.Reader(named["endpoints"], lambda: external.client(named, tmp_path)).below("/rows")) == list(large.items())
+        assert_snapshots(named, tmp_path, gateway, monkeypatch)
     assert next(etcd_samples(ask, named["endpoints"]))[:2] == ("etcd_has_leader", False)
 
 
