@@ -6,8 +6,10 @@
 from __future__ import annotations
 
 import gzip
+import io
 import os
 from pathlib import Path
+from typing import Iterator
 
 # So much of a file travels at once. Ansible keeps what a module prints in memory several times.
 PART = 16 * 2**20
@@ -22,10 +24,17 @@ def read_part(path: Path, number: int, size: int = PART) -> bytes:
     return gzip.compress(content, 1, mtime=0) if content else b""
 
 
+def decompressed(part: bytes) -> Iterator[bytes]:
+    """Return the content of a part in small pieces; raise OSError, EOFError or zlib.error if it is damaged."""
+    with gzip.GzipFile(fileobj=io.BytesIO(part)) as file:
+        while piece := file.read(2**18):
+            yield piece
+
+
 def write_part(path: Path, number: int, compressed: bytes, size: int = PART) -> None:
     """Write a part where it belongs; the first makes the file, mode 0600, in a directory that root alone reads."""
     path.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
     descriptor = os.open(path, os.O_WRONLY | os.O_CREAT | (0 if number else os.O_TRUNC), 0o600)
     with os.fdopen(descriptor, "wb") as file:
         file.seek(number * size)
-        file.write(gzip.decompress(compressed))
+        file.writelines(decompressed(compressed))

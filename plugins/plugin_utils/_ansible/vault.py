@@ -52,4 +52,4 @@ def opened_archive(loader: Any, path: str, identity_file: str | None) -> Archive
         identity = str(loader.get_text_file_contents(os.path.abspath(os.path.expanduser(str(identity_file))))) if is_needed else ""
     except AnsibleError:
         raise RefusedValue("the identity file cannot be read: check its path, and add the vault password if it is encrypted") from None
-    return Archive(Path(path), lambda text: decrypt(loader, text), identity)
+    return Archive(Path(path), lambda text: decrypt(loader, text), identity, constants.DEFAULT_LOCAL_TMP)

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import contextlib
+import os
 import re
 import subprocess
 import tempfile
@@ -46,13 +47,15 @@ def secret_keys(identity: str) -> list[str]:
     return re.findall(r"AGE-SECRET-KEY-1[0-9A-Z]{58}", from_utf16(identity))
 
 
-def decrypted(path: Path, identity: str) -> IO[bytes]:
+def decrypted(path: Path, identity: str, scratch: str = "") -> IO[bytes]:
     """Return a temporary file without a name, so that a killed run leaves no plain text behind. Raises RefusedValue."""
     keys = "\n".join(secret_keys(identity))
     if not keys:
         raise RefusedValue(f"{path.name} is encrypted with age, and no identity file with a secret key is given")
+    # /tmp is often small, or in memory.
+    directory = scratch if scratch and not os.environ.get("TMPDIR") else tempfile.gettempdir()
     with contextlib.ExitStack() as on_failure:
-        plain = on_failure.enter_context(tempfile.TemporaryFile())
+        plain = on_failure.enter_context(tempfile.TemporaryFile(dir=directory))
         try:
             command = ["age", "--decrypt", "--identity", "-", str(path.absolute())]
             done = subprocess.run(command, input=keys, stdout=plain, stderr=subprocess.PIPE, text=True, timeout=TIMEOUT, check=False)
@@ -62,6 +65,9 @@ def decrypted(path: Path, identity: str) -> IO[bytes]:
             raise RefusedValue(f"age has not decrypted {path.name} within {TIMEOUT} seconds") from None
         if "no identity matched" in done.stderr:
             raise RefusedValue(f"{path.name} is encrypted for other keys than those in the identity file")
+        if re.search("no space left|quota exceeded", done.stderr):
+            needed = (path.stat().st_size >> 20) + 1
+            raise RefusedValue(f"decrypting {path.name} needs {needed} MiB in {directory} on the controller: free them, or set TMPDIR to another directory")
         if done.returncode:
             raise RefusedValue(f"{path.name} cannot be decrypted, and may be damaged or incomplete ({done.stderr.partition(chr(10))[0]})")
         on_failure.pop_all()

@@ -34,6 +34,7 @@ from datetime import datetime
 from pathlib import Path
 from typing import IO, Any, cast
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.file_parts import decompressed
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import archive, etcd_snapshot
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.archive import DESCRIPTION, FILES, FORMAT, SECRETS, SUMS, Contents, Description, part_count
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import RefusedValue
@@ -54,12 +55,13 @@ def checked(parts: Iterable[bytes], description: Description) -> Iterator[bytes]
     digest, tail, length = hashlib.sha256(), b"", 0
     for part in parts:
         try:
-            content = tail + zlib.decompress(part, GZIP)
-        except zlib.error as error:
+            for piece in decompressed(part):
+                content = tail + piece
+                digest.update(content[:-HASH])
+                length += len(piece)
+                tail = content[-HASH:]
+        except (OSError, EOFError, zlib.error) as error:
             raise RefusedValue(f"a part of the database is damaged: {error}") from None
-        digest.update(content[:-HASH])
-        length += len(content) - len(tail)
-        tail = content[-HASH:]
         yield part
     if (length, digest.digest(), tail.hex()) != (description["size"], tail, description["sha256"]):
         raise RefusedValue("the database does not match the hash that etcd gave it")
@@ -102,13 +104,14 @@ def write(path: Path, description: Description, contents: Contents, parts: Itera
 class Archive:
     """An archive that is read. Whatever it returns was checked before."""
 
-    def __init__(self, path: Path, decrypt: Cipher, identity: str = "") -> None:
+    def __init__(self, path: Path, decrypt: Cipher, identity: str = "", scratch: str = "") -> None:
         """Read the small part; raise RefusedValue when it is no archive, or `decrypt` does not know its password.
 
         decrypt: raises ValueError with a reason where it cannot. identity: the secret key, for an archive that is encrypted with age.
+        scratch: the directory in which such an archive is decrypted.
         """
         self.path = path
-        self._decrypted: IO[bytes] | None = age.decrypted(path, identity) if age.is_encrypted(path) else None
+        self._decrypted: IO[bytes] | None = age.decrypted(path, identity, scratch) if age.is_encrypted(path) else None
         if self._decrypted:
             weakref.finalize(self, self._decrypted.close)
         with self._opened() as tar:

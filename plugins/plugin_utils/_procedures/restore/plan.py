@@ -119,7 +119,7 @@ def _snapshot(request: Request, controller: ControllerFiles) -> tuple[Snapshot |
             return from_host(host, request.found[host]["snapshot"] if host in request.groups.control_planes and host in request.found else None), None
         archive = local_archive(path, request, controller)
         write = "check -e restore_identity, or name an older archive" if archive.identity else write
-        snapshot: Snapshot = {**from_archive(archive.path, controller.decrypt, archive.identity), "url": archive.url}
+        snapshot: Snapshot = {**from_archive(archive.path, controller.decrypt, archive.identity, controller.scratch), "url": archive.url}
     except Unavailable as error:
         return None, error.problem
     except RefusedValue as error:

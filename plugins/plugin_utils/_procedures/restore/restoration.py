@@ -44,9 +44,9 @@ OF_NO_CLUSTER: Mapping[str, Any] = {
 }
 
 
-def from_archive(path: str, decrypt: Cipher, identity: str = "") -> Snapshot:
+def from_archive(path: str, decrypt: Cipher, identity: str = "", scratch: str = "") -> Snapshot:
     """Read an archive and check all of it; raise RefusedValue with the reason why no cluster can be restored from it."""
-    archive = Archive(Path(path), decrypt, identity)
+    archive = Archive(Path(path), decrypt, identity, scratch)
     files = archive.contents["files"]
     lacking = missing(files)
     if lacking:

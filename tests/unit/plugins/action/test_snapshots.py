@@ -7,6 +7,8 @@ from __future__ import annotations
 
 import base64
 import gzip
+import hashlib
+import tracemalloc
 from pathlib import Path
 from types import ModuleType
 from typing import Any
@@ -93,6 +95,18 @@ def test_there_and_back(tmp_path: Path, printed: list[str]) -> None:
     host.calls.clear()
     host.run(kubeadm_restore, {**restore, "phase": "started"})
     assert [name for name, _given in host.calls] == ["kubeadm_restore"] and "_files" not in host.calls[0][1]
+
+
+def test_the_controller_holds_less_than_one_part_of_the_database() -> None:
+    content = bytes(2**22)
+    digest = hashlib.sha256(content * 2).digest()
+    parts = [gzip.compress(content, 1)] * 2 + [gzip.compress(digest)]
+    tracemalloc.start()
+    try:
+        assert list(snapshot_archive.archive.checked(parts, {"size": 2 * len(content) + len(digest), "sha256": digest.hex()})) == parts
+        assert tracemalloc.get_traced_memory()[1] < len(content)
+    finally:
+        tracemalloc.stop()
 
 
 def test_the_oldest_archive_goes(tmp_path: Path, printed: list[str]) -> None:

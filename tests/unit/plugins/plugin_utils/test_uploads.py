@@ -107,6 +107,17 @@ def test_an_archive_that_does_not_open(encrypted, tmp_path, key, cut, words):
         vault.opened_archive(loader(None), str(encrypted), key and str(tmp_path / key))
 
 
+@pytest.mark.parametrize("has_tmpdir", [False, True])
+def test_a_full_disk_is_named_and_is_not_tmp(encrypted, tmp_path, monkeypatch, has_tmpdir):
+    used = []
+    monkeypatch.setenv("TMPDIR", str(tmp_path) if has_tmpdir else "")
+    monkeypatch.setattr("tempfile.tempdir", None)
+    monkeypatch.setattr("tempfile.TemporaryFile", lambda **options: used.append(options.get("dir")) or open("/dev/full", "wb"))
+    with pytest.raises(RefusedValue, match="needs 1 MiB in .* set TMPDIR"):
+        vault.opened_archive(loader(None), str(encrypted), str(tmp_path / "key"))
+    assert used == [str(tmp_path) if has_tmpdir else vault.constants.DEFAULT_LOCAL_TMP]
+
+
 @pytest.mark.needs("age")
 def test_an_error_of_age_is_reported(tmp_path):
     with pytest.raises(Refused, match="malformed recipient"), uploader.encrypting(tmp_path / "archive", ["age1x"]) as pipe:
