@@ -95,6 +95,7 @@ bench: setup ## Run the benchmarks
 	.venv/bin/python bench/wave_choice
 	.venv/bin/python bench/waves
 	.venv/bin/python bench/waves --running --boot 60
+	.venv/bin/python bench/repair
 
 compat: check-tools ## Run the unit tests with each supported version of ansible-core and Python
 	tests/run_compat
