@@ -49,6 +49,7 @@ plugin_routing:
     kubeadm_reconfigure: *on_host
     kubeadm_upgrade: *on_host
     kubeadm_upload: *on_host
+    repair_objects: *on_host
     kubelet_bootstrap: *on_host
     lost_node: *on_host
     maintenance_gate: *on_host

@@ -40,7 +40,7 @@ class ActionModule(HostAction):
             told: dict[str, Any] = self._execute_module(module_name=MODULE, module_args=asked, task_vars=task_vars)
         except AnsibleError as error:
             return {"changed": False, "problem": diagnosed(str(error), self._exit_status)}
-        return {"changed": False, "problem": said(told)} if told.get("failed") else told
+        return {"changed": False, "problem": diagnosed(said(told), self._exit_status)} if told.get("failed") else told
 
     def _exit_status(self, command: str) -> int:
         """Run a command without sudo; 255, as of OpenSSH, where the host does not answer."""

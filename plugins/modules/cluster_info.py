@@ -213,6 +213,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.drain_fact
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.local_volumes import read_local_volumes
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.objects.reader import denial
 
 # Seconds for a page of pods, at least.
 PODS_TIMEOUT = 120
@@ -253,6 +254,9 @@ def main() -> None:
     )
     answer: dict[str, Any] = {"changed": False}
     try:
+        # kubectl would take it for the answer of a starting API server, and try again for minutes.
+        if denied := denial(ROOT):
+            raise KubectlError(denied)
         answer["cluster"] = cluster(local_kubectl(Deadline(module.params["timeout"])))
         if module.params["drain_facts"]:
             patient = local_kubectl(Deadline(max(PODS_TIMEOUT, module.params["timeout"])))

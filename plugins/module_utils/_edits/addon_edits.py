@@ -55,7 +55,7 @@ def read(kubectl: Kubectl, addons: Iterable[str] = tuple(ADDONS)) -> Objects:
     return {known.name_of(one): one for one in found}
 
 
-def _render(addon: str, cluster: str, patches: Path | None, runner: Runner, kubectl: Kubectl, root: Path) -> Objects:
+def render(addon: str, cluster: str, patches: Path | None, runner: Runner, kubectl: Kubectl, root: Path) -> Objects:
     server = read_api_server(root)
     init: dict[str, Any] = {"localAPIEndpoint": {"advertiseAddress": server.address, "bindPort": server.port}} if server else {}
     init.update({"patches": {"directory": str(patches)}} if patches else {})
@@ -111,9 +111,9 @@ def find(live: Objects, patches: Path | None, runner: Runner, kubectl: Kubectl, 
     for addon, section in ADDONS.items():
         names = [name for name in known.OBJECTS[addon] if name in workloads or (name in live and known.touched(live[name]))]
         if names and (section, "disabled") not in switched_on:
-            plain = _render(addon, cluster, None, runner, kubectl, root)
+            plain = render(addon, cluster, None, runner, kubectl, root)
             is_patched = patches and any(any(patches.glob(f"{known.PATCH_TARGETS[name]}*")) for name in names if name in known.PATCH_TARGETS)
-            wanted = _render(addon, cluster, patches, runner, kubectl, root) if is_patched else plain
+            wanted = render(addon, cluster, patches, runner, kubectl, root) if is_patched else plain
             found.update({name: compare(live[name], plain[name], wanted[name]) for name in names})
             for name in workloads.intersection(names):
                 found[name].patched.extend(from_earlier_patches(live[name], plain[name], wanted[name], kubectl))

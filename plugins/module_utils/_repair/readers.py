@@ -13,10 +13,13 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._repair import activity
+from ansible_collections.quorum.kubeadm.plugins.module_utils._repair import activity, machine
+from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.objects import reader as objects
 
 READERS: dict[str, Callable[[Path, bool], Any]] = {
     "activity": activity.read,
+    "machine": machine.read,
+    "objects": objects.read,
 }
 
 

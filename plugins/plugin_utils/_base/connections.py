@@ -23,6 +23,14 @@ BECOME_TIMEOUT = "waiting for privilege escalation prompt|Timed out waiting for 
 UNRESOLVED = "sudo: unable to resolve host"
 # Resolves the host's own name as sudo does; timeout(1) ends with 124 where that is slow.
 RESOLVE_OWN_NAME, TIMED_OUT = 'timeout 3 getent ahosts "$(uname -n)"', 124
+DISK_ERRORS = {"full": "No space left on device", "read-only": "Read-only file system"}
+# These errors do not say why a file could not be written.
+UNWRITTEN = "Failed to create temporary directory|No usable temporary directory|(?i:failed to transfer file)"
+# Each writes nothing, and succeeds if that holds for a directory of Ansible's. Some file systems do not count inodes.
+DISK_TESTS = {
+    "full": "stat -f -c '%a %d %c' ~ /tmp | grep -Eq '^[0-9]{1,2} | [0-9] [1-9][0-9]*$'",
+    "read-only": "{ findmnt -n -o OPTIONS -T ~; findmnt -n -o OPTIONS -T /tmp; } | grep -Eq '^ro(,|$)'",
+}
 # What is looked for, in this order, and what helps. Of a longer text, the line that has it is shown.
 ADVICE = (
     ("REMOTE HOST IDENTIFICATION HAS CHANGED", "if the machine was reinstalled, remove its old key with `ssh-keygen -R` and connect once with `ssh`"),
@@ -41,6 +49,7 @@ ADVICE = (
     ("account is currently not available", "write a user with a shell into ansible_user"),
     ("assword (change required|has expired)", "log in once with `ssh`, and change the password"),
     ("No space left on device", "free some disk space on the host"),
+    ("Read-only file system", "see `dmesg` and `findmnt` on the host, or set ansible_remote_tmp to a directory that the user can write to"),
     ("Failed to create temporary directory", "set ansible_remote_tmp to a directory that the user can write to"),
     ("not in the sudoers file|not allowed to execute|may not run sudo", "allow the user to run everything with sudo, or write another ansible_user"),
     ("Missing \\w+ password|a password is required", "run with --ask-become-pass, or write ansible_become_password into a vault"),
@@ -81,7 +90,10 @@ def explain(text: str) -> Reason:
 
 
 def diagnosed(problem: str, exit_status: Callable[[str], int]) -> str:
-    """Add the cause where sudo timed out because it waits for DNS. `exit_status` runs a command on the host, without sudo."""
+    """Add the cause where sudo timed out because it waits for DNS, or a disk takes no file. `exit_status` runs a command on the host, without sudo."""
+    for state, command in DISK_TESTS.items() if re.search(UNWRITTEN, problem) else ():
+        if exit_status(command) == 0:
+            return f"{problem}\n/tmp or the user's home directory: {DISK_ERRORS[state]}"
     slow = re.search(BECOME_TIMEOUT, problem) and exit_status(RESOLVE_OWN_NAME) == TIMED_OUT
     return f"{problem}\n{UNRESOLVED}" if slow else problem
 

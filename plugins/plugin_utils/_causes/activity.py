@@ -9,7 +9,7 @@ from collections.abc import Iterator
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import MAINTENANCE
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import UNFINISHED_STATES
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.connections import explain
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.connections import DISK_ERRORS, explain
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed, remove_command
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.cause import CONTROL_PLANE_LINES, ETCD_LINES, NODE_LINES, Cause, Rank
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import Facts, Machine
@@ -56,6 +56,8 @@ def _running(facts: Facts) -> Iterator[Cause]:
 
 def _silent(facts: Facts) -> Iterator[Cause]:
     for host, said in facts.silent.items():
+        if any(words in said for words in DISK_ERRORS.values()):
+            continue
         machine, reason = facts.hosts[host], explain(said)
         gone = f"; if the machine is gone for good, run `{remove_command([host])}`" if machine.node or machine.etcd else ""
         explains = ("Every host is reachable", *_lines(machine), *(PROXY_LINES if machine.proxy else ()))

@@ -7,13 +7,15 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes import activity
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes import activity, machine, objects
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.cause import Cause
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import Facts
 
 # Within a rank, causes keep this order: machine, address, files, etcd, objects.
 DIAGNOSES: tuple[Callable[[Facts], Iterable[Cause]], ...] = (
+    machine.diagnose,
     activity.diagnose,
+    objects.diagnose,
 )
 
 

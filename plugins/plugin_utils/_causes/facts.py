@@ -28,6 +28,7 @@ class Machine(NamedTuple):
     """Whether it has a member of a stacked or a dedicated etcd. No host has one of an external etcd."""
     proxy: bool = False
     in_run: bool = True
+    skipped_phases: Sequence[str] = ()
 
 
 @dataclass(frozen=True)
@@ -74,6 +75,7 @@ def _machines(situation: Situation) -> dict[str, Machine]:
             etcd=name in members,
             proxy=situation.is_proxy(host),
             in_run=host.in_run,
+            skipped_phases=list(host.inputs.kubeadm_node_config.get("skipPhases", ())),
         )
         for name, host in situation.hosts.items()
     }

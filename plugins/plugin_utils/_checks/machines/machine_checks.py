@@ -27,6 +27,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.node_files import NamedFile, named_files
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines import virtual_ips
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import HostInputs
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.machine import APART
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model import host_needs, upgrade
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.etcd import dedicated
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import OTHER_KUBERNETES, Host, grouped
@@ -41,8 +42,8 @@ OLDEST_KERNEL = (5, 4)
 WORKER_MEMORY_MB = 900
 # DefaultEvictionHard in pkg/kubelet/eviction/defaults_linux.go: with less than this part free, the kubelet takes no pods.
 KEPT_FREE = {"/var/lib/containerd": ("imagefs.available", "15%"), "/var/lib/kubelet": ("nodefs.available", "10%")}
-# Seconds. An API server refuses the service account tokens of another one whose clock is a minute ahead (DefaultLeeway of go-jose); etcd warns from one on.
-APART, NOTABLY_APART = 30, 2
+# Seconds. etcd warns from one on.
+NOTABLY_APART = 2
 # What Calico writes; containerd takes the first by name.
 CALICO_CONFIGURATION = POD_NETWORKS["calico"].configuration
 

@@ -1,0 +1,105 @@
+#!/usr/bin/python
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Create kubeadm's deleted objects again."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: repair_objects
+short_description: Create kubeadm's deleted objects again
+version_added: 0.17.0
+author: Quorum contributors (@quorum)
+description:
+  - Creates those of the named objects that do not exist, as C(kubeadm init) would, and waits for the pods of kube-proxy and CoreDNS. Replaces those pods
+    if their ServiceAccount was deleted.
+  - Meanwhile, its requests are exempt from admission rules, as by M(quorum.kubeadm.recovery_exemptions). It also removes exemptions that were there before.
+  - Runs on a control plane, and requires C(become).
+extends_documentation_fragment:
+  - quorum.kubeadm.attributes.changes
+  - quorum.kubeadm.described
+  - quorum.kubeadm.cluster.wait
+  - quorum.kubeadm.internal
+options:
+  objects:
+    description: The objects, each as C(Kind namespace/name) or C(Kind name).
+    type: list
+    elements: str
+    default: []
+  version:
+    description: The Kubernetes version that the cluster runs.
+    type: str
+    required: true
+"""
+
+EXAMPLES = r"""
+- name: Give admin.conf its rights back
+  quorum.kubeadm.repair_objects:
+    objects: ["ClusterRoleBinding kubeadm:cluster-admins"]
+    version: 1.37.2
+"""
+
+RETURN = r"""
+created:
+  description: The objects that were created.
+  returned: success
+  type: list
+  elements: str
+"""
+
+from contextlib import nullcontext
+from pathlib import Path
+from typing import Any, Mapping
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import run
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import KubectlError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import ARGUMENTS, described
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import KubeadmError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._recovery import exemptions
+from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.objects import remedy
+from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.objects.catalogue import ADMINISTRATORS, KUBEADM_CONFIG, OBJECTS, PROXY_CONFIG
+from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.objects.reader import denial
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.config_files import SilentModule
+
+
+def repair(params: Mapping[str, Any], check_mode: bool, work: Path, root: Path = Path("/")) -> dict[str, Any]:
+    """Create what is missing."""
+    names, version = params["objects"], params["version"]
+    if unknown := sorted(set(names) - {ADMINISTRATORS, *OBJECTS}):
+        raise Refused(f"kubeadm does not create {', '.join(unknown)}")
+    usual = local_kubectl(Deadline(params["timeout"]), root)
+    with remedy.super_admin(usual, version, run, root) if ADMINISTRATORS in names else nullcontext(usual) as kubectl:
+        absent = remedy.absent(kubectl, names)
+        if ADMINISTRATORS in names and ADMINISTRATORS not in absent and denial(root):
+            advice = "As another administrator, let it bind the group kubeadm:cluster-admins to the ClusterRole cluster-admin, or delete it and run again"
+            raise Refused(f"the {ADMINISTRATORS} exists, but gives admin.conf no rights; that may be intended. {advice}")
+        if KUBEADM_CONFIG in absent or PROXY_CONFIG in absent:
+            remedy.require_same_endpoint(described(params), root)
+        objects = remedy.render(absent, described(params), version, work, run, kubectl, root)
+        changed = bool(objects or exemptions.set_condition(kubectl, "", True).changed) if check_mode else remedy.restore(kubectl, objects, root)
+    return {"changed": changed, "created": absent}
+
+
+def main() -> None:
+    """Entry point."""
+    module = SilentModule(
+        argument_spec={
+            **ARGUMENTS,
+            "objects": {"type": "list", "elements": "str", "default": []},
+            "version": {"type": "str", "required": True},
+            "timeout": {"type": "float", "default": 300},
+        },
+        supports_check_mode=True,
+    )
+    try:
+        module.exit_json(**repair(module.params, module.check_mode, Path(module.tmpdir)))
+    except (KubeadmError, KubectlError, NoControlPlane, OSError, Refused) as error:
+        module.fail_json(msg=str(error))
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,88 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Which deleted objects are created again, where, and who refuses until then."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pytest
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.objects import catalogue as known
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.cause import Step
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import Facts, Machine
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.objects import diagnose
+
+INPUTS = {"kubernetes_version": "1.38.0", "kubeadm_config": {}, "kubeadm_defaults": False, "service_subnets": ["fd00::/108"]}
+PROXY = known.WORKLOADS[known.PROXY]
+
+
+def facts(*missing: str, stored: str = "", skipped: Any = (), **inputs: Any) -> Any:
+    found = {
+        host: {
+            "state": "control_plane",
+            "kubeadm": {"version": version},
+            "images": {"kube-apiserver": f"192.0.2.1:5000/kube-apiserver:v{version}"},
+            "damage": {"objects": {"missing": list(missing), "exempt": False, "in_force": {"service_subnets": "fd00:0::/108"}}},
+        }
+        for host, version in (("cp1", "1.37.10"), ("cp2", "1.37.2"))
+    }
+    hosts = {host: Machine(host, host, "", control_plane=host in found, skipped_phases=skipped) for host in (*found, "w1")}
+    return Facts(hosts, found, cluster={"documents": {"cluster": stored}, "lease": None}, inputs={**INPUTS, **inputs})
+
+
+def test_objects_are_created_at_the_oldest_running_version() -> None:
+    (cause,) = diagnose(facts(PROXY))
+    assert cause.refuses and cause.step == Step("objects.yml", ["cp2"], {"objects": [PROXY], "version": "1.37.2"})
+
+
+@pytest.mark.parametrize(
+    "given",
+    [
+        facts(),
+        facts(PROXY, kubeadm_config={"proxy": {"disabled": True}}),
+        facts(known.COREFILE, stored="dns:\n  disabled: true\n"),
+        facts(PROXY, known.COREFILE, known.CLUSTER_INFO, skipped=["addon", "bootstrap-token"]),
+        facts(*known.HARDENING, kubeadm_defaults=True),
+    ],
+)
+def test_what_is_not_wanted(given: Facts) -> None:
+    assert not list(diagnose(given))
+
+
+@pytest.mark.parametrize("other", [{"restoring": True}, facts().found["cp1"]])
+def test_a_restore_or_an_api_server_that_has_the_object(other: Any) -> None:
+    given = facts(PROXY)
+    given.found["cp1"].update(other)
+    assert not list(diagnose(given))
+
+
+def test_only_runs_that_need_the_object_are_refused() -> None:
+    given = facts(known.CLUSTER_INFO, PROXY, kubeadm_defaults=True)
+    assert not next(diagnose(given)).refuses
+    given.found["w1"] = {"state": "clean"}
+    assert next(diagnose(given)).refuses
+
+
+def test_an_inventory_with_another_subnet_is_not_uploaded() -> None:
+    (cause,) = diagnose(facts(known.KUBEADM_CONFIG, service_subnets=["10.96.0.0/12"]))
+    assert cause.step is None and cause.remedy.endswith("cluster_service_subnets: ['fd00:0::/108']")
+
+
+@pytest.mark.parametrize("able", [["cp1"], []])
+def test_the_administrators_binding_needs_a_key(able: list[str]) -> None:
+    given = facts()
+    for host, found in given.found.items():
+        found["damage"]["objects"] = {"denied": "forbidden", "has_key": host in able}
+    (cause,) = diagnose(given)
+    assert (cause.kind, cause.step.hosts if cause.step else []) == ("admin_binding", able)
+
+
+@pytest.mark.parametrize(("lease", "kinds"), [(None, ["left_exemptions"]), ({"procedure": "repair"}, ["left_exemptions"]), ({"procedure": "restore"}, [])])
+def test_exemptions_of_a_killed_run(lease: Any, kinds: list[str]) -> None:
+    given = facts()
+    given.cluster["lease"] = lease
+    for found in given.found.values():
+        found["damage"]["objects"]["exempt"] = True
+    assert [cause.kind for cause in diagnose(given)] == kinds
