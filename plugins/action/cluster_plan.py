@@ -74,6 +74,7 @@ class ActionModule(ControllerAction):
         "found_elsewhere": {"type": "list", "elements": "dict", "default": []},
         "cluster": {"type": "dict"},
         "online": {"type": "bool", "default": False},
+        "must_pass": {"type": "bool", "default": True},
     }
 
     def work(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
@@ -117,6 +118,8 @@ class ActionModule(ControllerAction):
             plan = make_plan(request)
             rules = read_rules(request, plan, task_vars.get("planned", {}), _directories(task_vars), self._text, time.time())
         except RefusedPlan as refused:
+            if not arguments["must_pass"]:
+                return {"changed": False, "refusal": [str(problem) for problem in refused.problems]}
             # Printed, since Ansible shows the message of a failure twice, the second time as one line of JSON.
             Display().display(str(refused), color=constants.COLOR_ERROR)
             count = len(refused.problems)

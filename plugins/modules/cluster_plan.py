@@ -46,6 +46,7 @@ options:
       - repair
       - guide
       - monitoring
+      - support_archive
     default: site
   control_planes:
     description: The hosts of the inventory that are to be control planes. When not given, the group of that name.
@@ -83,6 +84,11 @@ options:
     description: Whether to read the manifests behind URLs before a cluster is made, so that it is known whether the controller can have them.
     type: bool
     default: false
+  must_pass:
+    description: Whether a refusal fails the task. Otherwise it is returned in place of the plan.
+    type: bool
+    default: true
+    version_added: 0.17.0
 seealso:
   - module: quorum.kubeadm.cluster_host_info
   - module: quorum.kubeadm.cluster_info
@@ -97,6 +103,12 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+refusal:
+  description: The problems that prevent a plan.
+  returned: if there are any, and O(must_pass=false)
+  type: list
+  elements: str
+  version_added: 0.17.0
 rules:
   description: The names of the gates, the paths of the hooks, and where the run stops; for M(quorum.kubeadm.wave_check).
   returned: if a rolling procedure has any of them

@@ -36,6 +36,7 @@ LAYERS = [
     "module_utils._endpoint_change",
     "module_utils._comparison",
     "module_utils._repair",
+    "module_utils._support",
     "module_utils._drill",
     "module_utils._compat",
     "plugin_utils._base",

@@ -45,5 +45,6 @@
         found_elsewhere: "{{ elsewhere.results }}"
         cluster: "{{ living.cluster | default(omit) }}"
         online: true
+        must_pass: "{{ __plan_must_pass | default(true) }}"
       run_once: true
       register: planned

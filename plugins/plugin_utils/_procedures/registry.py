@@ -29,6 +29,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.rotate_encryption_key.procedure import ROTATE_ENCRYPTION_KEY
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.site.procedure import SITE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.snapshot.procedure import SNAPSHOT
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.support_archive.procedure import SUPPORT_ARCHIVE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade.procedure import UPGRADE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.procedure import VERIFY
 
@@ -52,6 +53,7 @@ PROCEDURES = {
         REPAIR,
         GUIDE,
         MONITORING,
+        SUPPORT_ARCHIVE,
     )
 }
 

@@ -46,6 +46,10 @@ def test_no_directory_has_the_name_of_a_playbook() -> None:
 @pytest.mark.parametrize("path", PLAYBOOKS, ids=lambda path: path.stem)
 def test_every_playbook_begins_with_the_look(path: Path) -> None:
     first, *others = read(path)
+    if path.stem == "support_archive":
+        # It goes on after their errors.
+        assert first["tasks"][0]["ansible.builtin.import_tasks"] == "tasks/nodes/facts_and_plan.yml" and first["vars"]["procedure"] == path.stem
+        return
     if path.stem == "restore":
         # What is restored is built as `site` builds it; what a playbook is imported with counts for all that it imports.
         assert first["ansible.builtin.import_playbook"] == "site.yml" and first["vars"] == {"procedure": "restore"}
