@@ -140,6 +140,16 @@ def test_monitoring_writes_targets_that_answer(cluster, tmp_path):
 
 
 @needs(BUILT, SMALL)
+def test_support_archive_has_logs_and_no_key(cluster, tmp_path):
+    with no_bytecode_written():
+        cluster.run("support_archive", support_archive_output=tmp_path / "case.tar.gz", support_archive_log_mb=4)
+    with tarfile.open(tmp_path / "case.tar.gz") as archive:
+        files = {member.name.removeprefix("case/"): archive.extractfile(member).read().decode() for member in archive}
+    assert {"plan.json", "hosts/cp1/api/pods.json", "hosts/cp1/etcd/members.json", "hosts/w1/logs/kubelet.log"} <= set(files)
+    assert [name for name, text in files.items() if in_use.KEY["secret"] in text or "lab-only" in text] == []
+
+
+@needs(BUILT, SMALL)
 def test_change_endpoint_moves_its_name_and_port(cluster):
     cluster.inventory.describe(MOVED)
     cluster.run("change_endpoint")
