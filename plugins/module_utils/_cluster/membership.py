@@ -78,15 +78,14 @@ def _look(root: Path, server: ApiServer) -> Survey:
     return survey(kubectl.objects("get", "nodes,pods,configmaps,deployments,daemonsets", "--all-namespaces"), read_node_name(root))
 
 
-def _kubelets_server(root: Path) -> ApiServer | None:
-    kubeconfig = root / KUBELET_KUBECONFIG
-    url = urlsplit((kubeconfig_server(kubeconfig.read_text(encoding="utf-8")) or "") if kubeconfig.exists() else "")
+def _server_of(kubeconfig: Path) -> ApiServer | None:
+    url = urlsplit((kubeconfig_server(kubeconfig.read_text(encoding="utf-8", errors="replace")) or "") if kubeconfig.exists() else "")
     return ApiServer(url.hostname, url.port or 443) if url.hostname else None
 
 
 def registered_node(root: Path) -> dict[str, Any] | None:
     """Return the Node object that the cluster has of this node, or None when it has none, or nobody says so."""
-    name, server = read_node_name(root), read_api_server(root) or _kubelets_server(root)
+    name, server = read_node_name(root), read_api_server(root) or _server_of(root / KUBELET_KUBECONFIG)
     return read_own_node(root, server, name) if name and server else None
 
 
@@ -108,10 +107,23 @@ def _is_member(root: Path, traces: Traces) -> bool:
         return False
 
 
+def has_joined_as_control_plane(root: Path) -> bool:
+    """Ask the endpoint whether the Node has the label that a join sets last. Without etcd's manifest and its usual data directory, no file tells."""
+    name = read_node_name(root)
+    try:
+        server = _server_of(root / ADMIN_KUBECONFIG)
+    except ValueError:
+        return False
+    node = read_own_node(root, server, name) if name and server else None
+    return node is not None and parse_node(node)["control_plane"]
+
+
 def actual_membership(root: Path, patience: float = 0.0) -> Membership:
     """Tell what the node is; a cluster that may only be starting is asked for as many seconds as there is patience."""
     membership, traces = read_membership(root), read_traces(root)
-    state = classify(traces._replace(unfinished=None))
+    state = classify(traces._replace(unfinished=None, registered=traces.registered and traces.unfinished is None))
+    if traces.unfinished is None and state == "half_joined" and has_joined_as_control_plane(root):
+        return {**membership, "state": "control_plane"}
     if traces.unfinished is None or state not in MEMBER_STATES or read_node_name(root) is None:
         return membership
     if not wait_until(lambda: _is_member(root, traces), Deadline(patience), 0.5):

@@ -267,7 +267,7 @@ def local_endpoints(root: Path = Path("/")) -> list[str]:
     manifest = root / ETCD_MANIFEST
     if not manifest.exists():
         return []
-    return (flag(manifest.read_text(encoding="utf-8"), "advertise-client-urls") or f"https://127.0.0.1:{ETCD_CLIENTS}").split(",")
+    return (flag(manifest.read_text(encoding="utf-8", errors="replace"), "advertise-client-urls") or f"https://127.0.0.1:{ETCD_CLIENTS}").split(",")
 
 
 def leaving_members(members: Iterable[Member], name: str | None, address: str | None, living: bool = False) -> list[Member]:
@@ -307,7 +307,7 @@ def forget_own_member(root: Path, advertise_address: str | None, kubectl: Kubect
     """
     manifest = root / API_SERVER_MANIFEST
     # The address that the join took, not one that was corrected since.
-    address = (flag(manifest.read_text(encoding="utf-8"), "advertise-address") if manifest.exists() else None) or advertise_address
+    address = (flag(manifest.read_text(encoding="utf-8", errors="replace"), "advertise-address") if manifest.exists() else None) or advertise_address
     if not address or not (root / CLIENT_CERTIFICATE).exists() or not (root / ADMIN_KUBECONFIG).exists():
         return None  # kubeadm had not come so far as to speak to etcd
     host = url_host(address)

@@ -78,7 +78,7 @@ def move_past_v2_entries(member: Path, wal: Path, url: str, context: ssl.SSLCont
 def prepare_for_3_7(root: Path) -> None:
     """Prepare the member on this node, if there is one and it runs etcd 3.6."""
     member, file = root / ETCD_DATA / "member", root / ETCD_MANIFEST
-    manifest = file.read_text(encoding="utf-8") if member.is_dir() and file.exists() else ""
+    manifest = file.read_text(encoding="utf-8", errors="replace") if member.is_dir() and file.exists() else ""
     if re.search(r":v?3\.6\.", image(manifest) or ""):
         elsewhere = flag(manifest, "wal-dir")
         move_past_v2_entries(member, root / elsewhere.lstrip("/") if elsewhere else member / "wal", etcd.local_endpoints(root)[0], etcd.client(root))

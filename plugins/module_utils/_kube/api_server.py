@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-import base64
 import hashlib
 import http.client
 import json
@@ -29,6 +28,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state i
     located,
 )
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import PORTS
+from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.key_pairs import decoded
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.tls_answer import subject_alt_names
 
 CLIENT = f"{PKI}/apiserver-kubelet-client"
@@ -40,11 +40,11 @@ _MOUNTED_HOST_PATHS = re.compile(r'^volume_manager_total_volumes\{plugin_name="k
 def administrators_context(root: Path) -> ssl.SSLContext:
     """Present the certificate of the administrator's kubeconfig, in which kubeadm embeds it; raise OSError where there is none."""
     context = client_context(located(root, CA_CERTIFICATE))
-    found = yaml_reader.values((root / ADMIN_KUBECONFIG).read_text(encoding="utf-8"), CERTIFICATE_DATA, KEY_DATA)
+    found = yaml_reader.values((root / ADMIN_KUBECONFIG).read_text(encoding="utf-8", errors="replace"), CERTIFICATE_DATA, KEY_DATA)
     # ssl reads it from a file alone.
     descriptor = os.memfd_create("administrator")
     try:
-        os.write(descriptor, b"".join(map(base64.b64decode, found)))
+        os.write(descriptor, "".join(map(decoded, found)).encode())
         context.load_cert_chain(f"/proc/self/fd/{descriptor}")
     finally:
         os.close(descriptor)

@@ -35,9 +35,12 @@ class ControlPlane(NamedTuple):
 def read_control_plane(root: Path = Path("/")) -> ControlPlane:
     """Return what this control plane's files tell."""
     server = read_api_server(root)
-    authority = read_authority(root)
+    try:
+        authority = read_authority(root)
+    except ValueError as error:
+        raise NoControlPlane(f"{error}: run `ansible-playbook quorum.kubeadm.repair`") from None
     kubeconfig = root / ADMIN_KUBECONFIG
-    endpoint = kubeconfig_server(kubeconfig.read_text(encoding="utf-8")) if kubeconfig.exists() else None
+    endpoint = kubeconfig_server(kubeconfig.read_text(encoding="utf-8", errors="replace")) if kubeconfig.exists() else None
     if not (server and authority and endpoint):
         raise NoControlPlane(f"this host is not a control plane: it lacks a kube-apiserver, a cluster CA or {kubeconfig}. Run this on a working control plane")
     return ControlPlane(server, endpoint.replace("https://", "", 1), authority[1])

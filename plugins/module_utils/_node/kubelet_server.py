@@ -59,7 +59,7 @@ def pointed(kubeconfig: str, own: str, other: str | None) -> str:
 def left_elsewhere(root: Path) -> list[str]:
     """Return the API server that a killed run has left the kubelet with, and its own one after it; nothing where it talks to its own."""
     path = root / KUBELET_KUBECONFIG
-    found = next(_servers(path.read_text(encoding="utf-8")), None) if path.exists() else None
+    found = next(_servers(path.read_text(encoding="utf-8", errors="replace")), None) if path.exists() else None
     return [found[2], found[3]] if found and found[3] else []
 
 
@@ -93,7 +93,7 @@ def elsewhere(runner: Runner, root: Path, when: bool, kubectl: Kubectl | None = 
 def _point(own: str, other: str | None, runner: Runner, root: Path) -> bool:
     """Restart the kubelet with another server than its own, or with its own again; return whether it had to be."""
     path = root / KUBELET_KUBECONFIG
-    there = path.read_text(encoding="utf-8") if path.exists() else ""
+    there = path.read_text(encoding="utf-8", errors="replace") if path.exists() else ""
     wanted = pointed(there, own, other)
     if wanted != there:
         kept_files.write(path, wanted.encode(), path.stat().st_mode & 0o777)

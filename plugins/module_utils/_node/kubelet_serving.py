@@ -14,6 +14,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command impor
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import API_SERVER_MANIFEST, KUBELET_FILES, flag
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import NotUp
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.unit_files import unit_properties
 
 # What the kubelet signs for itself, once, where serverTLSBootstrap is off; it never makes it anew (pkg/kubelet: GenerateSelfSignedCertKey).
@@ -42,7 +43,7 @@ class KubeletServing(TypedDict):
 def requests_certificate(root: Path) -> bool:
     """Tell whether the kubelet is configured to request its certificate from the cluster."""
     configuration = root / KUBELET_FILES["config.yaml"]
-    return configuration.exists() and yaml_reader.is_true(yaml_reader.setting(configuration.read_text(encoding="utf-8"), "serverTLSBootstrap"))
+    return yaml_reader.is_true(yaml_reader.setting(text_of(configuration), "serverTLSBootstrap"))
 
 
 def read_serving(runner: Runner, root: Path) -> KubeletServing:
@@ -52,7 +53,7 @@ def read_serving(runner: Runner, root: Path) -> KubeletServing:
     shown = unit_properties(runner(["systemctl", "show", "--property=Id,ActiveState", APPROVER]).stdout) if installed else []
     return KubeletServing(
         requested=requests_certificate(root),
-        required=manifest.exists() and flag(manifest.read_text(encoding="utf-8"), REQUIRES) is not None,
+        required=flag(text_of(manifest), REQUIRES) is not None,
         approver="".join(unit["ActiveState"] for unit in shown),
     )
 

@@ -58,8 +58,15 @@ class RestorableKeys(TypedDict):
     etcd_ca_hash: str | None
 
 
+def _lacking_keys(root: Path) -> list[str]:
+    try:
+        return shared_keys.missing(shared_keys.read(root))
+    except UnicodeDecodeError:
+        return ["an undamaged copy of the cluster's keys"]
+
+
 def _has_keys(root: Path) -> bool:
-    return not shared_keys.missing(shared_keys.read(root)) and not (root / UNFINISHED_MARK).exists()
+    return not _lacking_keys(root) and not (root / UNFINISHED_MARK).exists()
 
 
 def _place_of_keys(root: Path) -> Path | None:
@@ -70,7 +77,10 @@ def _place_of_keys(root: Path) -> Path | None:
 def keys_to_restore(root: Path) -> RestorableKeys | None:
     """Tell of the keys that this node has; None if it lacks one."""
     place = _place_of_keys(root)
-    authority = read_authority(place) if place else None
+    try:
+        authority = read_authority(place) if place else None
+    except CertificateError:
+        return None
     return RestorableKeys(ca_hash=authority[1], ca_certificate=authority[0], etcd_ca_hash=read_ca_hash(place)) if place and authority else None
 
 
@@ -126,7 +136,7 @@ def find(root: Path, path: str) -> FoundSnapshot:
     except (OSError, CertificateError, etcd_snapshot.SnapshotError) as error:
         found["problem"] = str(error)
     # The control planes have the keys for a dedicated etcd's data.
-    lacking = [] if is_dedicated(root) else shared_keys.missing(shared_keys.read(keys))
+    lacking = [] if is_dedicated(root) else _lacking_keys(keys)
     if lacking and not found["problem"]:
         found["problem"] = f"this node lacks {', '.join(lacking)}, without which etcd's data are of no use; an archive has them"
     return found

@@ -194,7 +194,7 @@ def why_not_served(component: str, root: Path = Path("/")) -> str | None:
             authority = located(root, f"{PKI}/etcd/ca.crt" if component == ETCD else f"{PKI}/ca.crt")
             context = client_context(authority, *(_client(root) if component == ETCD else ()))
             shown = shown_certificate(server.address, server.port, context)
-            wanted = der_certificate(located(root, path).read_text(encoding="utf-8"))
+            wanted = der_certificate(located(root, path).read_text(encoding="utf-8", errors="replace"))
         except (OSError, CertificateError) as error:
             return f"{server.url} shows no certificate: {error}"
         if shown != wanted:

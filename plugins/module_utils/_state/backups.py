@@ -49,6 +49,11 @@ def is_unedited(path: str, content: bytes) -> bool | None:
     return _checksum(content) in recorded if recorded else None
 
 
+def last_written(path: str) -> float:
+    """Return when the collection last wrote to a path, in seconds since the epoch; 0 without a record."""
+    return _record(path).stat().st_mtime if _record(path).exists() else 0.0
+
+
 def _backup_path(file: TextFile) -> Path | None:
     """Return where the present content has to be copied to; None where replacing it loses nothing."""
     # Retired keys must not stay on the disk, and the plan refuses a file at this path that somebody else wrote.

@@ -126,10 +126,10 @@ def file_on_host(manifest: str) -> Optional[str]:
 def read(root: Path) -> EncryptionAtRest:
     """Return what this node has."""
     manifest, file = root / API_SERVER_MANIFEST, root / FILE.lstrip("/")
-    text = manifest.read_text(encoding="utf-8") if manifest.exists() else ""
+    text = manifest.read_text(encoding="utf-8", errors="replace") if manifest.exists() else ""
     named, on_host = flag(text, FILE_FLAG), file_on_host(text)
     try:
-        found = layout(json.loads(file.read_text(encoding="utf-8"))) if file.exists() else None
+        found = layout(json.loads(file.read_text(encoding="utf-8", errors="replace"))) if file.exists() else None
     except (ValueError, KeyError, TypeError, AttributeError):
         # Somebody else has written it. No provider is one that anybody knows.
         found = {}

@@ -37,7 +37,7 @@ def find_copies(root: Path, every: bool) -> list[Path]:
     source = root / ADMIN_KUBECONFIG
     if not source.exists():
         return []
-    text = source.read_text(encoding="utf-8")
+    text = source.read_text(encoding="utf-8", errors="replace")
     copies = []
     for path in (path for place in PLACES for path in sorted(root.glob(place))):
         # A link to the real one is always the newest.

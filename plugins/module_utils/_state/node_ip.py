@@ -14,5 +14,5 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state i
 
 def read_node_ip(root: Path) -> str | None:
     """Return the kubelet's first --node-ip, else the API server's --advertise-address, else None."""
-    found = re.search(r"--node-ip=([0-9A-Fa-f.:]+)", text_of(root / KUBELET_FILES["kubeadm-flags.env"]))
+    found = re.search(r"--node-ip=([0-9A-Fa-f.:]+)[\s,\"']", text_of(root / KUBELET_FILES["kubeadm-flags.env"]))
     return found.group(1) if found else flag(text_of(root / API_SERVER_MANIFEST), "advertise-address")

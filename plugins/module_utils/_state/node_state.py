@@ -6,12 +6,14 @@
 from __future__ import annotations
 
 import re
+import socket
 from pathlib import Path
 from typing import Literal, NamedTuple, TypedDict
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import yaml_reader
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import CertificateError, common_name, first_certificate, public_key_pin
+from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.key_pairs import decoded, is_certificate, names_issuer
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import API_SERVER
 
 State = Literal["clean", "initialising", "control_plane", "worker", "half_joined"]
@@ -62,6 +64,9 @@ class Traces(NamedTuple):
     etcd: bool = False
     local_etcd_expected: bool = False
     certificates: bool = False  # beside the CA
+    registered: bool = False  # the cluster has given the kubelet a certificate or a pod; a reset removes both
+    controllers: bool = False  # what a control plane has beside the API server's manifest
+    etcd_data: bool = False
 
 
 class Membership(TypedDict):
@@ -95,6 +100,12 @@ def classify(traces: Traces) -> State:
     """Tell what a node with these traces is."""
     if traces.unfinished is not None and (has_node_traces(traces) or traces.ca_certificate):
         return "initialising" if traces.unfinished == "init" else "half_joined"
+    # A member stays one when it loses files: an unfinished node would be reset.
+    if traces.registered and traces.unfinished is None:
+        if traces.api_server or traces.controllers or (traces.etcd_data and not traces.ca_certificate and not traces.kubelet_kubeconfig):
+            return "half_joined" if traces.local_etcd_expected and not (traces.etcd or traces.etcd_data) else "control_plane"
+        if not traces.ca_key:
+            return "worker"
     if traces.kubelet_kubeconfig:
         if not traces.api_server:
             return "worker"
@@ -115,10 +126,16 @@ def has_node_traces(traces: Traces) -> bool:
     return any((traces.certificates, traces.kubelet_kubeconfig, traces.bootstrap_kubeconfig, traces.api_server, traces.etcd))
 
 
+def _lacks_image(manifest: str) -> bool:
+    return "kind: Pod" in manifest and "image:" not in manifest
+
+
 def flag(manifest: str, name: str) -> str | None:
     """Return the value of a component's flag in its static pod manifest."""
     prefix = f"--{name}="
     found = yaml_reader.search(manifest, lambda entry: entry.name == yaml_reader.ITEM and entry.value.startswith(prefix))
+    # Where a file was cut short or overwritten, a part of an address would be another address.
+    found = [entry for entry in found if not re.search("[\0\ufffd]", entry.value) and (entry.node.end < len(manifest) or not _lacks_image(manifest))]
     # Its first word: YAML joins a line that is indented too far to the one before it.
     return re.split(r"[\"'\s]", found[0].value[len(prefix) :], maxsplit=1)[0] if found else None
 
@@ -139,14 +156,28 @@ def kubeconfig_server(kubeconfig: str) -> str | None:
     return next((entry.value for entry in yaml_reader.search(kubeconfig, lambda entry: entry.name == "server" and len(entry.path) > 1)), None)
 
 
+def _whole_server(kubeconfig: str) -> str | None:
+    """Return the server, unless the file was cut short within it."""
+    server = kubeconfig_server(kubeconfig)
+    return server if server and server.isprintable() and not kubeconfig.endswith(server) else None
+
+
 def certificates_dir(root: Path) -> str:
     """Return kubeadm's certificatesDir on this node, relative to the root directory; PKI also where that is a link to it."""
     # A flag that nobody overrides. A worker has only the CA, which its kubelet names.
     named = re.search(r"--proxy-client-key-file=/(\S+)/front-proxy-client\.key", text_of(root / API_SERVER_MANIFEST))
+    named = named or re.search(r"--requestheader-client-ca-file=/(\S+)/front-proxy-ca\.crt", text_of(root / MANIFESTS / "kube-controller-manager.yaml"))
     if named is None and not (root / CA_CERTIFICATE).exists():
         named = re.search(r"clientCAFile: *[\"']?/(\S+)/ca\.crt", text_of(root / KUBELET_FILES["config.yaml"]))
-    is_other = named is not None and (root / named[1] / "ca.crt").exists() and (root / named[1]).resolve() != (root / PKI).resolve()
-    return named[1] if named and is_other else PKI
+    if named is None or (root / named[1]).resolve() == (root / PKI).resolve():
+        return PKI
+    is_used = any((root / named[1] / name).exists() for name in ("ca.crt", "sa.key"))
+    return named[1] if is_used or (_is_registered(root) and not (root / CA_CERTIFICATE).exists()) else PKI
+
+
+def _is_registered(root: Path) -> bool:
+    kubelet = root / "var/lib/kubelet"
+    return any(kubelet.glob("pki/kubelet-client-*.pem")) or any(kubelet.glob("pods/*/volumes/kubernetes.io~projected"))
 
 
 def located(root: Path, path: str) -> Path:
@@ -174,6 +205,10 @@ def read_traces(root: Path) -> Traces:
         etcd=(root / ETCD_MANIFEST).exists(),
         local_etcd_expected=any(host in (flag(manifest, "etcd-servers") or "") for host in ("//127.0.0.1:", "//[::1]:", "//localhost:")),
         certificates=pki.is_dir() and any(entry.name not in apart for entry in pki.iterdir()),
+        registered=_is_registered(root),
+        controllers=any((root / MANIFESTS / f"{name}.yaml").exists() for name in STATIC_PODS[1:])
+        or sum(path.exists() for path in (root / KUBERNETES / "scheduler.conf", located(root, f"{PKI}/sa.key"), root / ETCD_DATA / "member")) > 1,
+        etcd_data=(root / ETCD_DATA / "member").exists(),
     )
 
 
@@ -189,24 +224,42 @@ def read_authority(root: Path) -> tuple[str, str] | None:
         raise CertificateError(f"{path}: {error}") from None
 
 
+def _members_authority(root: Path) -> tuple[str, str] | None:
+    """Return the CA of a member's cluster. If ca.crt is damaged or was replaced, its kubeconfigs still have it."""
+    copies, client = [text_of(located(root, CA_CERTIFICATE))], text_of(root / KUBELET_CERTIFICATE)
+    if not names_issuer(client, copies[0]):
+        copies += [decoded(yaml_reader.first(text_of(root / path), "certificate-authority-data") or "") for path in (KUBELET_KUBECONFIG, ADMIN_KUBECONFIG)]
+    best = max(filter(is_certificate, copies), key=lambda copy: names_issuer(client, copy), default=None)
+    return (first_certificate(best), public_key_pin(best)) if best else None
+
+
 def read_membership(root: Path) -> Membership:
     """Tell what the node below ``root`` is and to which cluster it belongs."""
-    authority = read_authority(root)
+    traces = read_traces(root)
+    state = classify(traces)
+    authority = _members_authority(root) if state in MEMBER_STATES or traces.registered else read_authority(root)
     return Membership(
-        state=classify(read_traces(root)),
+        state=state,
         ca_certificate=authority[0] if authority else None,
         ca_hash=authority[1] if authority else None,
         # A control plane's kubelet speaks to the API server beside it; the administrator's kubeconfig has the endpoint of the cluster.
-        endpoint=kubeconfig_server(text_of(root / ADMIN_KUBECONFIG) or text_of(root / KUBELET_KUBECONFIG)),
-        node_name=read_node_name(root),
+        endpoint=_whole_server(text_of(root / (ADMIN_KUBECONFIG if state == "control_plane" or (root / ADMIN_KUBECONFIG).exists() else KUBELET_KUBECONFIG))),
+        node_name=read_node_name(root) or (_configured_name(root) if state in MEMBER_STATES and traces.registered else None),
     )
+
+
+def _configured_name(root: Path) -> str | None:
+    """Return the Node's name by the kubelet's flags, for a member that has lost its certificate."""
+    flags = text_of(root / KUBELET_FILES["kubeadm-flags.env"])
+    named = re.search(r"--hostname-override=([\w.-]+)[\s\"]", flags)
+    return named[1] if named else socket.gethostname().lower() if flags.count('"') == 2 and flags.startswith("KUBELET") else None
 
 
 def read_node_name(root: Path) -> str | None:
     """Return the name under which the kubelet speaks to the cluster: the CN of its client certificate."""
     try:
         name = common_name(text_of(root / KUBELET_CERTIFICATE)) or ""
-    except CertificateError:
+    except ValueError:
         return None
     return name[len("system:node:") :] if name.startswith("system:node:") else None
 
@@ -216,4 +269,5 @@ def read_api_server(root: Path) -> ApiServer | None:
     manifest = text_of(root / API_SERVER_MANIFEST)
     if not manifest:
         return None
-    return ApiServer(flag(manifest, "advertise-address") or "127.0.0.1", int(flag(manifest, "secure-port") or API_SERVER))
+    port = flag(manifest, "secure-port") or ""
+    return ApiServer(flag(manifest, "advertise-address") or "127.0.0.1", int(port) if port.isdecimal() else API_SERVER)

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes import activity, machine, objects
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes import activity, files, machine, objects
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.cause import Cause
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import Facts
 
@@ -15,6 +15,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts impor
 DIAGNOSES: tuple[Callable[[Facts], Iterable[Cause]], ...] = (
     machine.diagnose,
     activity.diagnose,
+    files.diagnose,
     objects.diagnose,
 )
 

@@ -1,0 +1,121 @@
+#!/usr/bin/python
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Replace a member's damaged manifests, certificates, keys and kubeconfigs."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: repair_files
+short_description: Replace a member's damaged manifests, certificates, keys and kubeconfigs
+version_added: 0.17.0
+author: Quorum contributors (@quorum)
+description:
+  - Copies shared keys from peers, issues certificates and kubeconfigs, and lets kubeadm render manifests and the kubelet's files. Needs no API server.
+  - What is replaced is kept in C(/var/lib/quorum.kubeadm/backups).
+extends_documentation_fragment:
+  - quorum.kubeadm.attributes.changes
+  - quorum.kubeadm.described
+  - quorum.kubeadm.described.node
+  - quorum.kubeadm.internal
+options:
+  state:
+    description:
+      - V(offered) reads on a peer what a damaged host needs. The result is secret, so the task needs C(no_log).
+      - V(written) replaces the damaged files, and starts the components that are down.
+      - V(restarted) restarts the components that still run with the old files, if the cluster can spare them. Run it on one host at a time.
+    type: str
+    choices: [offered, written, restarted]
+    required: true
+  work:
+    description: What the diagnosis wants of this host.
+    type: dict
+    required: true
+  offers:
+    description: RV(offer) of each peer.
+    type: list
+    elements: str
+    default: []
+"""
+
+EXAMPLES = r"""
+- name: Restart the components that use repaired files
+  quorum.kubeadm.repair_files:
+    state: restarted
+    work: "{{ step[inventory_hostname] }}"
+  throttle: 1
+"""
+
+RETURN = r"""
+offer:
+  description: The files for the damaged host, encoded.
+  returned: with O(state=offered)
+  type: str
+note:
+  description: What was written or restarted, and what could not be known.
+  returned: unless O(state=offered)
+  type: str
+  sample: restarted kube-scheduler
+"""
+
+import base64
+import json
+from pathlib import Path
+from typing import Any, Mapping
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner, run
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import ARGUMENTS, NODE_ARGUMENTS, described
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import answer
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import NotUp
+from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.files import restarts
+from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.files.remedy import Host, Remedy, offer
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.config_files import SilentModule
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state import backups
+
+ROOT = Path("/")
+
+
+def repair(params: Mapping[str, Any], check_mode: bool, runner: Runner, root: Path = ROOT) -> dict[str, Any]:
+    """Write or restart."""
+    work, offers = params["work"], [json.loads(base64.b64decode(one)) for one in params["offers"]]
+    remedy = Remedy(Host(described(params), runner, root), work["etcd"], offers, work["names"])
+    if check_mode:
+        return {"changed": bool(remedy.faults()), "note": ""}
+    restarted: list[str] = []
+    notes = []
+    if params["state"] == "written":
+        remedy.run()
+        if remedy.written:
+            notes = [f"replaced {', '.join(remedy.written)}; what was there is in {backups.DIRECTORY / backups.BACKUPS}", *remedy.notes]
+    # A repaired manifest can name a further damaged file. Until the next round has replaced that, a running process may have the only good copy.
+    if not any(fault["needed"] for fault in remedy.faults()):
+        if params["state"] == "written":
+            notes += restarts.start_stopped(runner, root)
+        else:
+            restarted, notes = restarts.restart_running(work["api_servers"], work["members"], runner, root)
+    return {"changed": bool(remedy.written or restarted), "note": "\n".join([*([f"restarted {', '.join(restarted)}"] if restarted else []), *notes])}
+
+
+def main() -> None:
+    """Entry point."""
+    module = SilentModule(
+        argument_spec={
+            **ARGUMENTS,
+            **NODE_ARGUMENTS,
+            "state": {"type": "str", "choices": ["offered", "written", "restarted"], "required": True},
+            "work": {"type": "dict", "required": True},
+            "offers": {"type": "list", "elements": "str", "default": [], "no_log": True},
+        },
+        supports_check_mode=True,
+    )
+    if module.params["state"] == "offered":
+        # As one word: Ansible would render templates in the files, and hide every part of a secret structure wherever it occurs in a message.
+        made = offer(Host(described(module.params), run, ROOT), module.params["work"])
+        module.exit_json(changed=False, offer=base64.b64encode(json.dumps(made).encode()).decode())
+    answer(module, repair, NotUp, Refused)
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,214 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Manifests, certificates, keys and kubeconfigs that are missing, damaged or expired, and the peers that can help."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, field
+from typing import Any
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.issuing import authority_of
+from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.files.formats import MISSING
+from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.files.reader import (
+    AUTHORITIES,
+    EXPIRED,
+    FOREIGN,
+    KUBELET_CONF,
+    EtcdRole,
+    Fault,
+    Files,
+    ours,
+)
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ETCD_MANIFEST, MANIFESTS, PKI
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.cause import ETCD_LINES, NODE_LINES, Cause, Rank, Step
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import Facts, Machine
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.machine import diagnose as machine_causes
+
+LINES = ("No certificate", "The cluster is what", "The endpoint answers")
+PAGE = "docs/operations/repair-files.md"
+# The peers whose changes by hand are compared.
+COMPARED = 2
+# Seconds by which kubeadm backdates a certificate.
+BACKDATED = 300
+
+
+@dataclass
+class Work:
+    """What one host needs."""
+
+    faults: list[Fault]
+    peers: dict[str, dict[str, Any]] = field(default_factory=dict)
+    obstacles: list[str] = field(default_factory=list)
+    """What the owner has to do first."""
+
+    def of(self, peer: str) -> dict[str, Any]:
+        """What is wanted of a peer."""
+        return self.peers.setdefault(peer, {"host": peer, "copies": [], "edited": [], "node": ""})
+
+
+def _etcd_role(facts: Facts, host: str) -> EtcdRole:
+    return "member" if facts.hosts[host].etcd else "client" if any(one.etcd for one in facts.hosts.values()) else "none"
+
+
+def _holders(facts: Facts, read: Mapping[str, Files], name: str) -> dict[str, str]:
+    """The hosts with an intact copy, and its hash. A CA that has signed a host's certificates counts before one that has not."""
+    hosts = sorted((host for host in read if name in read[host]["shared"]), key=lambda host: not facts.hosts[host].control_plane)
+    stem = name.rpartition(".")[0]
+    used = {files["shared"].get(f"{stem}.crt") for files in read.values() if stem not in files["unused"]} - {None}
+    return {host: read[host]["shared"][name] for host in hosts if not used or read[host]["shared"][name] in used}
+
+
+def _faults(facts: Facts, read: Mapping[str, Files], host: str) -> list[Fault]:
+    faults, directory = list(read[host]["faults"]), facts.found[host].get("certificates_dir", f"/{PKI}")
+    for stem in read[host]["unused"]:
+        for name in (f"{stem}.crt", f"{stem}.key"):
+            if name in read[host]["shared"] and host not in _holders(facts, read, name):
+                faults.append(Fault(name=name, path=f"{directory}/{name}", problem="is of another CA than the cluster's", source="copied", needed=True))
+    # Against a wrong CA, every certificate looks foreign.
+    wrong = [stem for stem in AUTHORITIES if any(fault["name"] == f"{stem}.crt" for fault in faults)]
+    faults = [fault for fault in faults if fault["problem"] != FOREIGN or authority_of(fault["name"]) not in wrong]
+    # A CA's key that no host has and no component needs is kept elsewhere.
+    return [one for one in ours(faults, _etcd_role(facts, host)) if one["needed"] or one["problem"] != MISSING or _holders(facts, read, one["name"])]
+
+
+def _without_copy(facts: Facts, fault: Fault) -> str:
+    if fault["problem"].startswith(EXPIRED):
+        return "check the clock; no playbook replaces a CA that has expired: rotate it by hand"
+    if silent := [host for host in facts.silent if host in facts.hosts and (facts.hosts[host].control_plane or facts.hosts[host].etcd)]:
+        return f"bring back {listed(silent)}, which may have {fault['path']}"
+    return (
+        f"no host has an intact {fault['path']}, and it is never generated: copy it from a backup or a snapshot archive to one control plane, "
+        "or run `ansible-playbook quorum.kubeadm.restore` with an archive"
+    )
+
+
+def _runs_alike(path: str, one: Machine, other: Machine) -> bool:
+    if path.startswith(f"/{MANIFESTS}/"):
+        return other.etcd if path == f"/{ETCD_MANIFEST}" else other.control_plane
+    return path.endswith("/config.yaml") and (one.control_plane, one.node) == (other.control_plane, other.node)
+
+
+def _work(facts: Facts, read: Mapping[str, Files], host: str) -> Work:
+    work, machine = Work(_faults(facts, read, host)), facts.hosts[host]
+    for fault in work.faults:
+        name = fault["name"]
+        if fault["source"] == "copied":
+            holders = _holders(facts, read, name)
+            if len(set(holders.values()) - {""}) > 1:
+                work.obstacles.append(f"{listed(holders)} have different copies of {fault['path']}: copy the right one to the others")
+            elif holders:
+                work.of(max(holders, key=lambda peer: bool(read[peer]["shared"][name])))["copies"].append(name)
+            else:
+                work.obstacles.append(_without_copy(facts, fault))
+        elif fault["source"] == "issued":
+            key = f"{authority_of(name)}.key"
+            signers = sorted(_holders(facts, read, key), key=lambda peer: min(facts.found[peer].get("clock_ahead", [0])) > BACKDATED)
+            # A key whose certificate is damaged is not listed as intact.
+            keepers = [one for one in read if facts.hosts[one].control_plane and all(other["name"] != key for other in read[one]["faults"])]
+            if not signers and not keepers:
+                work.obstacles.append(f"no host has an intact {key}: put it on one control plane, or replace {fault['path']} with the help of your CA")
+            elif name == KUBELET_CONF and not machine.control_plane:
+                work.of((signers or keepers)[0])["node"] = machine.name
+        elif fault["source"] == "rendered":
+            alike = [peer for peer in read if _runs_alike(name, machine, facts.hosts[peer]) and all(one["name"] != name for one in read[peer]["faults"])]
+            for peer in alike[:COMPARED]:
+                work.of(peer)["edited"].append(name)
+    return work
+
+
+def _common_names(facts: Facts, host: str, name: str) -> list[str]:
+    """The names that this certificate has on all peers, without the peers' own."""
+    lists = []
+    for peer, found in facts.found.items():
+        if peer != host and peer in facts.hosts and all(fault["name"] != name for fault in facts.damage("files").get(peer, {}).get("faults", [])):
+            own = {facts.hosts[peer].name, facts.hosts[peer].address}
+            lists += [set(one["names"]) - own for one in found.get("certificates", []) if one["name"] == name]
+    return sorted(set.intersection(*lists)) if lists else []
+
+
+def _step(facts: Facts, works: Mapping[str, Work]) -> Step:
+    arguments = {
+        host: {
+            "damaged": [fault["path"] for fault in work.faults],
+            "peers": list(work.peers.values()),
+            "etcd": _etcd_role(facts, host),
+            "names": {one["name"]: _common_names(facts, host, one["name"]) for one in work.faults if one["path"].endswith(".crt")},
+            "api_servers": [one.address for one in facts.hosts.values() if one.control_plane and one.host != host],
+            "members": [one.address for one in facts.hosts.values() if one.etcd and one.host != host],
+        }
+        for host, work in works.items()
+    }
+    return Step("files.yml", list(works), arguments)
+
+
+def _remedy(work: Work) -> str:
+    sources = {fault["source"] for fault in work.faults}
+    parts = [f"copy {listed(wanted['copies'])} from {peer}" for peer, wanted in work.peers.items() if wanted["copies"]]
+    if "issued" in sources:
+        parts.append(f"issue {listed(dict.fromkeys(fault['name'] for fault in work.faults if fault['source'] == 'issued'))} again")
+    if "rendered" in sources:
+        names = listed(fault["name"].rpartition("/")[2] for fault in work.faults if fault["source"] == "rendered")
+        parts.append(f"write {names} again from the inventory, for the version that the node runs")
+    return "; ".join([*parts, *(["let the kubelet make a new serving certificate"] if "kubelet" in sources else [])])
+
+
+def _cost(facts: Facts, machine: Machine, work: Work) -> str:
+    parts = ["the kubelet restarts, and its pods keep running"]
+    if machine.control_plane or machine.etcd:
+        parts = ["the components that use the files restart, one node at a time; applications keep running"]
+        if sum(one.control_plane for one in facts.hosts.values()) == 1 or sum(one.etcd for one in facts.hosts.values()) in (1, 2):
+            parts.append("the API may be unavailable meanwhile")
+    if any(fault["source"] == "rendered" for fault in work.faults):
+        parts.append("changes by hand are kept only as far as the peers, the mirror pod, a backup or the damaged file show them")
+    return "; ".join(parts)
+
+
+def _cause(facts: Facts, files: Files, machine: Machine, work: Work, step: Step) -> Cause:
+    broken = [fault for fault in work.faults if not fault["problem"].startswith(EXPIRED)]
+    is_worker = not (machine.control_plane or machine.etcd)
+    return Cause(
+        kind="files",
+        hosts=[machine.host],
+        title="files of Kubernetes are missing or damaged" if broken else "certificates have expired",
+        evidence=[f"{fault['path']} {fault['problem']}" for fault in work.faults],
+        remedy=f"{'; '.join(dict.fromkeys(work.obstacles))} ({PAGE})" if work.obstacles else _remedy(work),
+        cost="" if work.obstacles else _cost(facts, machine, work),
+        rank=Rank.NODES if is_worker else Rank.FILES,
+        explains=(*(NODE_LINES if is_worker else ETCD_LINES), *LINES),
+        # The procedures have their own checks of expiry.
+        refuses=any(fault["needed"] for fault in broken),
+        # A killed reconfigure may have removed the API server's certificate, and issues it when it is repeated.
+        handled_by=("reconfigure",) if files["reconfiguring"] and all(fault["name"] == "apiserver" for fault in broken) else (),
+        step=None if work.obstacles else step,
+    )
+
+
+def diagnose(facts: Facts) -> Iterator[Cause]:
+    """One cause for each host. Control planes and etcd hosts share a step, since none may come up alone; the workers share another."""
+    read: dict[str, Files] = {host: files for host, files in facts.damage("files").items() if not facts.found[host].get("busy")}
+    works = {host: _work(facts, read, host) for host in read}
+    # In a shared step, one host with a full disk would hold back all.
+    held = {host for cause in machine_causes(facts) for host in cause.holds_back} if any(work.faults for work in works.values()) else set()
+    central = [host for host in read if facts.hosts[host].control_plane or facts.hosts[host].etcd]
+    for group in (central, [host for host in read if host not in central]):
+        # Without any API server, those of undamaged hosts are in CrashLoopBackOff too.
+        wakes = group is central and not any(found.get("api_ready") for found in facts.found.values())
+        chosen = {host: works[host] for host in group if facts.hosts[host].in_run and host not in held and not works[host].obstacles}
+        shared = _step(facts, {host: work for host, work in chosen.items() if work.faults or wakes})
+        for host in (host for host in group if works[host].faults):
+            yield _cause(facts, read[host], facts.hosts[host], works[host], shared if host in chosen else _step(facts, {host: works[host]}))
+    for host in (host for host in read if read[host]["pending"] and not works[host].faults):
+        yield Cause(
+            kind="files not loaded",
+            hosts=[host],
+            title="components have not restarted since their files were repaired",
+            evidence=["an earlier repair was interrupted, or the cluster could not spare them"],
+            remedy="restart them, if etcd keeps its quorum and another API server is ready",
+            cost=_cost(facts, facts.hosts[host], works[host]),
+            rank=Rank.OBJECTS,
+            explains=LINES,
+            step=_step(facts, {host: works[host]}),
+        )

@@ -1,0 +1,339 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Damaged files, from the reader through the diagnosis to the remedy, on hosts whose files the real kubeadm has written."""
+
+from __future__ import annotations
+
+import base64
+import functools
+import json
+import re
+import shutil
+from datetime import datetime, timedelta
+
+import pytest
+import yaml
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result, run
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import Answer
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster import membership
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_render
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import kubeadm
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet_server, kubelet_serving, restored_node, static_pods
+from ansible_collections.quorum.kubeadm.plugins.module_utils._pki import certificates, key_pairs
+from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.files import formats, reader, remedy, restarts, settings
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state import backups, encryption_at_rest, node_state
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import STANDALONE_KUBELET
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import API_SERVER_MANIFEST, ETCD_MANIFEST, KUBELET_CERTIFICATE, PKI
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import Facts, Machine
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.files import diagnose
+
+from ...needs import BUNDLE, need
+
+CLUSTER = {"controlPlaneEndpoint": "api.lab.test:6443", "encryptionAlgorithm": "ECDSA-P256", "apiServer": {"certSANs": ["inventory.test"]}}
+ADDRESSES = {"cp1": "192.0.2.1", "cp2": "192.0.2.2", "cp3": "192.0.2.3", "w1": "192.0.2.4"}
+CONFIG, KUBELET_CONF, SCHEDULER = "var/lib/kubelet/config.yaml", "etc/kubernetes/kubelet.conf", "etc/kubernetes/manifests/kube-scheduler.yaml"
+GARBAGE = b"\0\xff\xfe" * 20
+
+
+@functools.cache
+def version():
+    return run([str(BUNDLE / "bin/kubeadm"), "version", "--output=short"]).stdout.strip()[1:]
+
+
+def run_in(directory):
+    def runner(argv, stdin=None):
+        if "version" in argv[1]:
+            return Result(0, f"v{version()}", "")
+        return run([str(BUNDLE / "bin" / argv[0]), *argv[1:]], stdin, extra_environment={kubeadm_render.DIRECTORY: directory})
+
+    return runner
+
+
+def host(root, **cluster):
+    init = {"localAPIEndpoint": {"advertiseAddress": ADDRESSES[root.name]}, "nodeRegistration": {"name": root.name, "criSocket": f"unix://{root}/cri"}}
+    return remedy.Host(kubeadm_render.Described({**CLUSTER, **cluster}, init, {}, {}, [], root.name != "w1"), run_in(""), root, run_in)
+
+
+def write(path, text):
+    path.parent.mkdir(parents=True, exist_ok=True)
+    path.write_text(text)
+
+
+def edit(path, old, new):
+    assert old in path.read_text()
+    path.write_text(path.read_text().replace(old, new, 1))
+
+
+@pytest.fixture(name="built", scope="module")
+def fixture_built(tmp_path_factory):
+    need("bundle", "root")
+    root = tmp_path_factory.mktemp("built") / "cp1"
+    documents = kubeadm_render.documents(host(root, certificatesDir=str(root / PKI), apiServer={"certSANs": ["hand.test"]}).described, version(), None)
+    kubeadm(run_in(""), ["init", "phase", "certs", "all"], documents)
+    kubeadm(run_in(""), ["init", "phase", "kubeconfig", "all", f"--kubeconfig-dir={root}/etc/kubernetes"], documents)
+    rendered = host(root).rendered()
+    for path, text in rendered.items():
+        write(root / path, text)
+    embedded = (root / KUBELET_CONF).read_text()
+    for path in (KUBELET_CERTIFICATE, KUBELET_CERTIFICATE.replace("current", "2026")):
+        write(root / path, "".join(map(key_pairs.decoded, re.findall(r"client-\w+-data: (.*)", embedded))))
+    write(root / KUBELET_CONF, re.sub(r"(client-\w+)-data: .*", rf"\1: /{KUBELET_CERTIFICATE}", embedded))
+    (root / "var/lib/etcd/member").mkdir(parents=True)
+    return root, rendered
+
+
+@pytest.fixture(name="make")
+def fixture_make(built, tmp_path, monkeypatch):
+    """Makes hosts from that control plane. No API server knows them, and kubeadm's rendering is reused."""
+
+    def rendered(name):
+        return {path: text.replace(ADDRESSES["cp1"], ADDRESSES[name]).replace("=cp1", f"={name}") for path, text in built[1].items()}
+
+    def make(name):
+        root = tmp_path / name
+        if name == "w1":
+            shutil.copytree(built[0] / "var/lib/kubelet", root / "var/lib/kubelet")
+            for path in (KUBELET_CONF, f"{PKI}/ca.crt"):
+                write(root / path, (built[0] / path).read_text())
+        else:
+            shutil.copytree(built[0], root)
+            for path, text in rendered(name).items():
+                write(root / path, text)
+        return root
+
+    monkeypatch.setattr(kubeadm_render, "render", lambda described, *_rest: rendered(described.init["nodeRegistration"]["name"]))
+    monkeypatch.setattr(remedy, "request", lambda *_arguments: Answer(404, "{}"))
+    monkeypatch.setattr(membership, "read_own_node", lambda *_arguments: None)
+    return make
+
+
+def problems(root, thorough=False):
+    return {fault["path"][1:]: fault["problem"] for fault in reader.read(root, thorough)["faults"]}
+
+
+def causes(*roots, etcd=True):
+    machines = {one.name: Machine(one.name, one.name, ADDRESSES[one.name], one.name != "w1", etcd=etcd and one.name != "w1") for one in roots}
+    return list(diagnose(Facts(machines, {root.name: {"api_ready": True, "damage": {"files": reader.read(root, False)}} for root in roots})))
+
+
+def repair(root, *peers):
+    work = causes(root, *peers)[0].step.arguments[root.name]
+    done = remedy.Remedy(host(root), work["etcd"], [remedy.offer(host(root.with_name(one["host"])), one) for one in work["peers"]], work["names"])
+    done.run()
+    assert not done.faults()
+    return done
+
+
+def test_healthy_hosts_have_no_cause(make):
+    root = make("cp1")
+    for optional in ("etc/kubernetes/super-admin.conf", f"{PKI}/front-proxy-ca.key"):
+        (root / optional).unlink()
+    (root / SCHEDULER).rename(root / f"{SCHEDULER}.renamed")
+    edit(root / API_SERVER_MANIFEST, "=/etc/kubernetes/pki/apiserver.crt", "=/etc/kubernetes/pki/own.crt")
+    (root / PKI / "apiserver.key").unlink()
+    assert not causes(root, make("w1"))
+
+
+@pytest.mark.parametrize("problem", [formats.MISSING, formats.EMPTY, formats.BINARY, formats.INCOMPLETE])
+def test_every_file_is_found_and_the_host_stays_a_control_plane(make, problem):
+    root = make("cp1")
+    files = [path for path in (root / "etc").rglob("*.*") if path.name != "super-admin.conf"] + [root / CONFIG, root / "var/lib/kubelet/kubeadm-flags.env"]
+    for path in files:
+        path.write_bytes({formats.BINARY: GARBAGE, formats.INCOMPLETE: path.read_bytes()[: path.stat().st_size * 3 // 4]}.get(problem, b""))
+        if problem == formats.MISSING:
+            path.unlink()
+    assert problems(root) == {str(path.relative_to(root)): problem for path in files}
+    assert node_state.read_membership(root)["state"] == "control_plane"
+    assert (encryption_at_rest.read(root)["flag"], kubelet_server.left_elsewhere(root), restored_node.keys_to_restore(root)) == (None, [], None)
+    assert not kubelet_serving.read_serving(run_in(""), root)["requested"]
+
+
+def test_a_manifest_is_not_whole_at_any_line(built):
+    lines = built[1][SCHEDULER].splitlines(True)
+    assert [count for count in range(len(lines)) if formats.is_manifest("".join(lines[:count]))] == [lines.index("status: {}\n")]
+
+
+def test_a_part_of_an_address_is_none(built):
+    assert node_state.flag(built[1][API_SERVER_MANIFEST].partition("address=192.0.2")[0] + "address=192.0.2", "advertise-address") is None
+
+
+def test_unfinished_work_is_no_damage(make, monkeypatch):
+    root = make("cp1")
+    (root / ETCD_MANIFEST).unlink()
+    (root / "var/lib/etcd/member").rmdir()
+    assert reader.read(root, False) is None
+    monkeypatch.setattr(membership, "read_own_node", lambda *_arguments: {"metadata": {"name": "cp1", "labels": {"node-role.kubernetes.io/control-plane": ""}}})
+    assert problems(root) == {ETCD_MANIFEST: formats.MISSING}
+    write(root / node_state.UNFINISHED_MARK, "join")
+    assert (reader.read(root, False), membership.actual_membership(root)["state"]) == (None, "half_joined")
+
+
+def test_certificates_are_issued_with_their_names_from_a_copied_ca(make):
+    root, peer = make("cp1"), make("cp2")
+    pki = root / PKI
+    for target, source in (("apiserver.key", "sa.key"), ("etcd/peer.crt", "front-proxy-client.crt"), ("etcd/peer.key", "front-proxy-client.key")):
+        shutil.copy(pki / source, pki / target)
+    for name in ("sa.key", "ca.key"):
+        shutil.copy(pki / "etcd/ca.key", pki / name)
+    assert problems(root) == {
+        f"{PKI}/apiserver.crt": reader.MISMATCHED,
+        f"{PKI}/etcd/peer.crt": reader.FOREIGN,
+        f"{PKI}/ca.key": "does not match its certificate",
+        f"{PKI}/sa.key": "does not match sa.pub",
+        f"{PKI}/sa.pub": "does not match sa.key",
+    }
+    repair(root, peer)
+    assert {"hand.test", "inventory.test"} <= set(certificates.alternative_names((pki / "apiserver.crt").read_text()))
+    assert all((pki / name).read_text() == (peer / PKI / name).read_text() for name in ("sa.key", "ca.key"))
+    assert [path.read_text() for path in backups.DIRECTORY.rglob("sa.key.*")] == [(pki / "etcd/ca.key").read_text()]
+    assert [cause.kind for cause in causes(root)] == ["files not loaded"]
+
+
+def test_a_wrong_signature_is_found(make):
+    root = make("cp1")
+    paths = [f"{PKI}/apiserver.crt", f"{PKI}/front-proxy-client.crt"]
+    for path in paths:
+        der = certificates.der_certificate((root / path).read_text())
+        write(root / path, f"-----BEGIN CERTIFICATE-----\n{base64.encodebytes(der[:-1] + bytes([der[-1] ^ 1])).decode()}-----END CERTIFICATE-----\n")
+    assert problems(root, True) == dict.fromkeys(paths, reader.FOREIGN)
+
+
+def test_a_replaced_ca_is_copied_back_and_nothing_is_issued(make):
+    root, peer = make("cp1"), make("cp2")
+    for suffix in ("crt", "key"):
+        shutil.copy(root / PKI / f"etcd/ca.{suffix}", root / PKI / f"ca.{suffix}")
+    assert node_state.read_membership(root)["ca_hash"] == node_state.read_membership(peer)["ca_hash"]
+    assert repair(root, peer).written == [f"/{PKI}/ca.crt", f"/{PKI}/ca.key"]
+
+
+@pytest.mark.parametrize("path", [f"{PKI}/sa.key", f"{PKI}/ca.key", encryption_at_rest.FILE[1:]])
+def test_a_shared_key_is_never_generated(make, path):
+    root = make("cp1")
+    if path.endswith("json"):
+        edit(root / API_SERVER_MANIFEST, "- kube-apiserver\n", f"- kube-apiserver\n    - --encryption-provider-config=/{path}\n")
+    (root / path).unlink(missing_ok=True)
+    (cause,) = causes(root)
+    assert (cause.step, cause.evidence, "quorum.kubeadm.restore" in cause.remedy) == (None, [f"/{path} is missing"], True)
+
+
+def test_expired_control_planes_share_a_step_and_refuse_nothing(make, monkeypatch):
+    monkeypatch.setattr(reader, "datetime", type("Later", (), {"now": lambda zone: datetime.now(zone) + timedelta(days=400)}))
+    first, second = causes(make("cp1"), make("cp2"))
+    assert (first.title, first.refuses, len(first.evidence)) == ("certificates have expired", False, 12)
+    assert first.step.hosts == second.step.hosts == ["cp1", "cp2"]
+
+
+def test_a_worker_gets_its_own_credentials_and_no_key_of_a_ca(make):
+    root, peer = make("w1"), make("cp1")
+    shutil.rmtree(root / "etc")
+    write(root / CONFIG, "")
+    write(root / kubelet_serving.SELF_SIGNED, "")
+    repair(root, peer)
+    found = node_state.read_membership(root)
+    assert (found["state"], found["node_name"], found["endpoint"]) == ("worker", "w1", "https://api.lab.test:6443")
+    assert [path.name for path in (root / PKI).iterdir()] == ["ca.crt"]
+    assert f"client-key: /{KUBELET_CERTIFICATE}" in (root / KUBELET_CONF).read_text()
+
+
+def test_a_node_without_its_certificate_keeps_its_name(make):
+    root = make("cp2")
+    write(root / KUBELET_CERTIFICATE, "")
+    assert (node_state.read_membership(root)["node_name"], problems(root)) == ("cp2", {KUBELET_CERTIFICATE: formats.EMPTY})
+
+
+def test_a_worker_of_another_cluster_is_not_taken_over(make):
+    root, peer = make("w1"), make("cp1")
+    (root / PKI / "ca.crt").unlink()
+    write(root / KUBELET_CERTIFICATE, "".join((peer / PKI / f"etcd/peer.{suffix}").read_text() for suffix in ("crt", "key")))
+    with pytest.raises(Refused, match="another cluster"):
+        repair(root, peer)
+
+
+def test_etcd_on_other_hosts(make):
+    root = make("cp1")
+    (root / ETCD_MANIFEST).unlink()
+    (root / PKI / "etcd/peer.key").unlink()
+    assert not causes(root, etcd=False)
+    member = root.with_name("e1")
+    for path in (f"{PKI}/etcd", "var"):
+        shutil.copytree(root / path, member / path, ignore=shutil.ignore_patterns("kubelet-client*"))
+    write(member / STANDALONE_KUBELET, "")
+    assert list(problems(member)) == [ETCD_MANIFEST, f"{PKI}/etcd/peer.key"]
+
+
+def test_a_manifest_gets_what_all_peers_have(make):
+    root, *peers = (make(name) for name in ("cp1", "cp2", "cp3"))
+    for one in (root, *peers):
+        edit(one / ETCD_MANIFEST, "http://127.0.0.1:2381", f"http://{ADDRESSES[one.name]}:2381")
+        edit(one / ETCD_MANIFEST, "memory: 100Mi", "memory: 1Gi")
+    edit(peers[0] / ETCD_MANIFEST, "- etcd\n", "- etcd\n    - --log-level=debug\n")
+    before = (root / ETCD_MANIFEST).read_text()
+    write(root / ETCD_MANIFEST, "spec:\n  containers:\n  - command:\n    - etcd\n    - --force-new-cluster\n    - --snapshot-count=7\n    - --name=c")
+    assert "changes on cp2 that the peers do not share" in repair(root, *peers).notes[0]
+    expected = before.replace("count=10000", "count=7").replace("    - --key-file", "    - --initial-cluster-state=existing\n    - --key-file")
+    assert (root / ETCD_MANIFEST).read_text() == expected
+
+
+def test_a_manifest_from_a_backup_and_its_mirror_pod(make, monkeypatch):
+    root = make("cp1")
+    edit(root / SCHEDULER, "cpu: 100m", "cpu: 200m")
+    pod = yaml.safe_load((root / SCHEDULER).read_text())
+    (root / SCHEDULER).rename(root / "etc/kubernetes/kube-scheduler.yaml")
+    pod["metadata"]["annotations"] = {"kubernetes.io/config.mirror": "1"}
+    container = pod["spec"]["containers"][0]
+    container["command"][-1] = "--vmodule=a: {{ b }} #c"
+    container["env"] = [{"name": "A", "value": "1"}]
+    container["volumeMounts"].insert(0, {"name": "own", "mountPath": "/own"})
+    pod["spec"]["volumes"].insert(0, {"name": "own", "hostPath": {"path": "/own"}})
+    monkeypatch.setattr(remedy, "request", lambda *_arguments: Answer(200, json.dumps(pod)))
+    repair(root)
+    assert yaml.safe_load((root / SCHEDULER).read_text())["spec"] == pod["spec"]
+
+
+def test_a_flag_whose_volume_is_lost_is_not_dropped(make):
+    root = make("cp1")
+    write(root / SCHEDULER, "spec:\n  containers:\n  - command:\n    - kube-scheduler\n    - --config=/own/file\n")
+    with pytest.raises(Refused, match="has --config, whose volumes are not known"):
+        repair(root)
+
+
+def test_the_version_is_that_of_the_other_manifests(make, monkeypatch):
+    root = make("cp1")
+    edit(root / API_SERVER_MANIFEST, f":v{version()}", ":v1.35.1")
+    monkeypatch.setattr(kubeadm_render, "render", lambda _described, version, *_rest: version)
+    assert host(root).rendered() == "1.35.1"
+
+
+def test_only_a_peers_own_address_is_replaced():
+    assert settings.readdressed("a=[fd::1]:1\nb=fd::11\nc=fd::1,fd::2\n", "fd::1", "fd::2") == "a=[fd::2]:1\nb=fd::11\nc=fd::1,fd::2\n"
+
+
+@pytest.mark.parametrize(("health", "spared"), [("+++", True), ("++-", False), ("-++", True), ("---", True), ("+", True), ("+++--", False), ("++L-", False)])
+def test_etcd_restarts_only_if_the_others_have_a_quorum(health, spared):
+    members = [{"learner": sign == "L", "healthy": sign != "-", "client_urls": [str(number)]} for number, sign in enumerate(health)]
+    assert restarts.can_spare(members, ["0"]) is spared
+
+
+def test_a_restart_that_the_cluster_cannot_spare_stays_pending(tmp_path, monkeypatch):
+    write(tmp_path / reader.PENDING, "pods")
+    write(tmp_path / API_SERVER_MANIFEST, "- --advertise-address=192.0.2.1\n")
+    monkeypatch.setattr(restarts, "OTHERS", 0)
+    monkeypatch.setattr(restarts, "why_not_ready", lambda *_arguments: "it does not answer")
+    monkeypatch.setattr(static_pods, "outdated", lambda _root: ["etcd", "kube-apiserver", "kube-scheduler"])
+    monkeypatch.setattr(static_pods, "start_anew", lambda *_arguments: None)
+    restarted, left = restarts.restart_running(["192.0.2.2"], [], run_in(""), tmp_path)
+    assert (restarted, len(left), (tmp_path / reader.PENDING).exists()) == (["kube-scheduler"], 2, True)
+
+
+def test_the_kubelet_is_restarted_for_a_stopped_component_and_a_second_cause_is_reported(tmp_path, monkeypatch):
+    write(tmp_path / SCHEDULER, "")
+    write(tmp_path / CONFIG, "healthzPort: 0\n")
+    (tmp_path / "proc").mkdir()
+    monkeypatch.setattr(restarts, "READY", 0)
+    monkeypatch.setattr(restarts, "STARTS", 0)
+    commands = []
+    (note,) = restarts.start_stopped(lambda argv: commands.append(argv) or Result(0, "", ""), tmp_path)
+    assert (commands, note.startswith("kube-scheduler is not up")) == ([["systemctl", "restart", "kubelet.service"]], True)
