@@ -39,7 +39,7 @@ COLLECTION = Path(__file__).resolve().parents[2]
 
 def _own_version() -> str:
     """An installed collection has the first file, and a clone the second."""
-    described = next((yaml.safe_load(path.read_bytes()) for path in (COLLECTION / "MANIFEST.json", COLLECTION / "galaxy.yml") if path.exists()), {})
+    described: Any = next((yaml.safe_load(path.read_bytes()) for path in (COLLECTION / "MANIFEST.json", COLLECTION / "galaxy.yml") if path.exists()), {})
     return str(described.get("collection_info", described).get("version"))
 
 

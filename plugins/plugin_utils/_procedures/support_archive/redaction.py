@@ -89,15 +89,18 @@ def _base64(found: re.Match[str]) -> str:
     return REDACTED if share > (0.15 if re.search(r"[\d+]", found[0]) else 0.25) else found[0]
 
 
-def _redacted(text: str, forms: Iterable[tuple[str, str, str]]) -> str:
+def _by_value(text: str, forms: Iterable[str]) -> str:
     places: list[tuple[int, int]] = []
     backwards = text[::-1]
-    for form in (form for form, head, tail in forms if head in text or tail in text):
+    for form in forms:
         if len(form) >= DISTINCT:
             places += [*_beginnings(text, form), *((len(text) - end, len(text) - start) for start, end in _beginnings(backwards, form[::-1]))]
         else:
             places += [found.span() for found in re.finditer(rf"(?:(?<![^\W_])|(?<=\\[nt])|(?<=%\w\w)){re.escape(form)}(?![^\W_])", text)]
-    text = replace(text, ((start, end, REDACTED) for start, end in places))
+    return replace(text, ((start, end, REDACTED) for start, end in places))
+
+
+def _by_form(text: str) -> str:
     # The ID of an etcd member or of a machine, which `redact` takes for the rest of a key.
     if re.fullmatch("[0-9a-f]{0,32}", text):
         return text
@@ -105,6 +108,14 @@ def _redacted(text: str, forms: Iterable[tuple[str, str, str]]) -> str:
         text = pattern.sub(replacement, text)
     text = FLAG.sub(lambda flag: _without_value(flag) if has_secret(flag) else flag[0], text)
     return _BASE64.sub(_base64, redact(ASSIGNMENT.sub(_assignment, text)))
+
+
+def _redacted(text: str, forms: Iterable[tuple[str, str, str]]) -> str:
+    present = [form for form, head, tail in forms if head in text or tail in text]
+    # Whole values go first, because a pattern may match only a part of one. Words, markers and fragments go last, because a pattern may need them.
+    whole = (form for form in present if len(form) >= DISTINCT and not re.fullmatch("[A-Za-z]+|-----.*-----", form))
+    text = replace(text, ((*found.span(), REDACTED) for form in whole for found in re.finditer(re.escape(form), text)))
+    return _by_value(_by_form(text), present)
 
 
 class Redactor:

@@ -169,6 +169,14 @@ def test_the_password_is_the_only_secret_of_the_proxies():
     assert f"insecure-password {password}" in (FIXTURES / "drill/haproxy.cfg").read_text()
 
 
+@pytest.mark.parametrize(
+    ("known", "line"),
+    [("password", "password=§"), ("eyJhbGciOiJSUzI1NiJ9.one.two", "eyJhbGciOiJSUzI1NiJ9.a.§"), ("-----END PRIVATE KEY-----", "§\n-----END PRIVATE KEY-----")],
+)
+def test_a_known_secret_does_not_hide_the_form_of_another(known, line):
+    assert SECRET not in Redactor([known]).text(line.replace("§", SECRET))
+
+
 def test_a_container_keeps_its_short_id_and_a_certificate_key_nothing():
     assert Redactor([]).text(f'containerID="{"ab" * 32}" key {"cd" * 32}') == 'containerID="ababababababa" key <redacted>'
 
