@@ -18,9 +18,10 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.visits impor
 def serving(
     hosts: Iterable[str], hostvars: Mapping[str, Mapping[str, Any]], facts_variable: str = "found", elsewhere: Iterable[Mapping[str, Any]] = ()
 ) -> list[str]:
-    """The hosts of which the registered result of node_info says api_ready."""
+    """The hosts of which the registered result of node_info says api_ready; last those with damaged files, such as admin.conf."""
     results = {host: stored(hostvars, host, facts_variable) or {} for host in hosts} | {str(result["item"]): result for result in elsewhere}
-    return [host for host, result in results.items() if result.get("node", {}).get("api_ready", False)]
+    ready = {host: result["node"] for host, result in results.items() if result.get("node", {}).get("api_ready", False)}
+    return sorted(ready, key=lambda host: any(fault["needed"] for fault in (ready[host].get("damage", {}).get("files") or {}).get("faults", ())))
 
 
 def node_names(hosts: Iterable[str], hostvars: Mapping[str, Mapping[str, Any]], elsewhere: Iterable[Mapping[str, Any]] = ()) -> list[str]:

@@ -32,8 +32,6 @@
     patches: "{{ node.patches }}"
     control_plane: "{{ node.control_plane }}"
     etcd_only: "{{ inventory_hostname in plan.etcd_hosts }}"
-  # Not if a peer was lost.
-  when: __repair_files_offered.results | default([]) | rejectattr('offer', 'defined') | list | length == 0
   register: __repair_files_written
 
 - name: Restart the components that use the files, one node at a time
@@ -41,5 +39,4 @@
     state: restarted
     work: "{{ step[inventory_hostname] }}"
   throttle: 1
-  when: __repair_files_written.note is defined
   register: __repair_files_restarted

@@ -186,6 +186,20 @@ def _cause(facts: Facts, files: Files, machine: Machine, work: Work, step: Step)
     )
 
 
+def _different_keys(read: Mapping[str, Files]) -> Iterator[Cause]:
+    """Both pairs are intact, and the owner may be rotating them."""
+    keys = {host: files["shared"]["sa.key"] for host, files in read.items() if files["shared"].get("sa.key")}
+    if len(set(keys.values())) > 1:
+        yield Cause(
+            kind="different keys",
+            hosts=list(keys),
+            title="the service account keys differ, so API servers may refuse each other's tokens",
+            evidence=[f"{host}: the public key has the hash {key[:12]}" for host, key in keys.items()],
+            remedy="unless you are rotating them, move sa.key and sa.pub away on the hosts that have the wrong ones; they are then copied from a peer",
+            rank=Rank.ADVICE,
+        )
+
+
 def diagnose(facts: Facts) -> Iterator[Cause]:
     """One cause for each host. Control planes and etcd hosts share a step, since none may come up alone; the workers share another."""
     read: dict[str, Files] = {host: files for host, files in facts.damage("files").items() if not facts.found[host].get("busy")}
@@ -200,6 +214,7 @@ def diagnose(facts: Facts) -> Iterator[Cause]:
         shared = _step(facts, {host: work for host, work in chosen.items() if work.faults or wakes})
         for host in (host for host in group if works[host].faults):
             yield _cause(facts, read[host], facts.hosts[host], works[host], shared if host in chosen else _step(facts, {host: works[host]}))
+    yield from _different_keys(read)
     for host in (host for host in read if read[host]["pending"] and not works[host].faults):
         yield Cause(
             kind="files not loaded",

@@ -15,6 +15,7 @@ from datetime import datetime, timedelta
 import pytest
 import yaml
 
+from ansible_collections.quorum.kubeadm.plugins.filter.hostvars import serving
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result, run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import Answer
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
@@ -217,6 +218,17 @@ def test_a_shared_key_is_never_generated(make, path):
     (root / path).unlink(missing_ok=True)
     (cause,) = causes(root)
     assert (cause.step, cause.evidence, "quorum.kubeadm.restore" in cause.remedy) == (None, [f"/{path} is missing"], True)
+
+
+def test_different_service_account_keys_are_only_reported():
+    found = {name: {"damage": {"files": reader.Files(faults=[], shared={"sa.key": name}, unused=[], pending=[], reconfiguring=False)}} for name in "ab"}
+    (cause,) = diagnose(Facts({name: Machine(name, name, "", True) for name in found}, found))
+    assert (cause.kind, cause.step) == ("different keys", None)
+
+
+def test_the_cluster_is_read_on_an_undamaged_control_plane():
+    nodes = {"cp1": {"api_ready": True, "damage": {"files": {"faults": [{"needed": True}]}}}, "cp2": {"api_ready": True}}
+    assert serving([], {}, elsewhere=[{"item": name, "node": node} for name, node in nodes.items()]) == ["cp2", "cp1"]
 
 
 def test_expired_control_planes_share_a_step_and_refuse_nothing(make, monkeypatch):
