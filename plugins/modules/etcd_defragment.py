@@ -15,7 +15,8 @@ description:
   - etcd rewrites its database without the unused pages. It never does so by itself, so the file, which counts against the quota, otherwise only grows.
   - The member, and the API server on the same node, do not answer for some seconds. Run this on one control plane at a time, within the role
     P(quorum.kubeadm.node_maintenance#role), which first moves traffic and etcd's leadership away.
-  - If the member had raised the alarm NOSPACE and is below its quota afterwards, the alarm is cleared, and etcd accepts writes again.
+  - Under the alarm NOSPACE, whatever O(above) says, it compacts, defragments all members one at a time, clears the alarm and tests a write, as the playbook
+    C(quorum.kubeadm.repair) does. It fails if the alarm stays, and names the largest resources.
   - Requires C(become), to read etcd's keys.
 extends_documentation_fragment: quorum.kubeadm.attributes.changes
 options:
@@ -47,17 +48,19 @@ after:
   type: int
   sample: 104857600
 disarmed:
-  description: Whether the member's alarm NOSPACE was taken back.
+  description: Whether the alarm NOSPACE was cleared.
   returned: success
   type: bool
 """
 
 from pathlib import Path
-from typing import Any
+from typing import Any, Callable
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd
+from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.etcd import member, space
 
 ROOT = Path("/")
 MEBIBYTE = 2**20
@@ -77,6 +80,22 @@ def give_back(ask: etcd.Ask, endpoints: list[str], above: int, check_mode: bool)
     return {"changed": True, "before": size, "after": after["db_size"], "disarmed": has_room and etcd.disarm(ask, endpoints, "NOSPACE")}
 
 
+def work(endpoints: list[str], above: int, timeout: float, check_mode: bool, warn: Callable[[str], None]) -> dict[str, Any]:
+    """Defragment this member, or all if etcd has no room."""
+    ask, own = etcd.asker(ROOT, timeout), member.local(ROOT)
+    # Its status lists the alarms of all members, and needs no quorum.
+    if "NOSPACE" not in str(ask(f"{endpoints[0]}/v3/maintenance/status", {}).get("errors")):
+        return give_back(ask, endpoints, above, check_mode)
+    if own is None:
+        raise Refused("etcd has raised NOSPACE, and its manifest on this host names no data directory: run this on another member")
+    before = etcd.status(ask, endpoints)
+    if check_mode:
+        return {"changed": True, "before": before["db_size"], "after": before["db_in_use"], "disarmed": False}
+    if warning := space.make_room(own, ROOT, timeout):
+        warn(warning)
+    return {"changed": True, "before": before["db_size"], "after": etcd.status(ask, endpoints)["db_size"], "disarmed": True}
+
+
 def main() -> None:
     """Entry point."""
     module = AnsibleModule(
@@ -87,7 +106,9 @@ def main() -> None:
         endpoints = etcd.local_endpoints(ROOT)
         if not endpoints:
             module.fail_json(msg="kubeadm runs no etcd on this host")
-        answer = give_back(etcd.asker(ROOT, module.params["timeout"]), endpoints, module.params["above"], module.check_mode)
+        answer = work(endpoints, module.params["above"], module.params["timeout"], module.check_mode, module.warn)
+    except Refused as error:
+        module.fail_json(msg=str(error))
     except (etcd.EtcdError, OSError) as error:
         module.fail_json(msg=f"etcd's database on this host cannot be defragmented: {error}")
     module.exit_json(**answer)

@@ -683,6 +683,16 @@ def why_not_ready(root: Path, server: ApiServer) -> str | None:
     return problem
 
 
+def why_not_serving(root: Path, server: ApiServer, member: dict[str, Any]) -> str | None:
+    """Like why_not_ready, given the evidence about the etcd member beside the API server."""
+    if member.get("empty"):
+        return "it serves an empty cluster, because its etcd member has lost its data: run quorum.kubeadm.repair"
+    if not member.get("answers") and (member.get("torn") or member.get("logged")):
+        # No election will help.
+        return wait_ready(root, server, 0)
+    return why_not_ready(root, server)
+
+
 def node(
     containerd_candidate: bool,
     runner: Runner = run,
@@ -723,7 +733,7 @@ def node(
         # A restored cluster has its clients as soon as its API server is ready, whatever kubeadm has left undone.
         may_serve = membership["state"] == "control_plane" or (restoring and membership["state"] == "initialising")
         server = read_api_server(root) if may_serve else None
-        problem = why_not_ready(root, server) if server else None
+        problem = why_not_serving(root, server, damage.result().get("etcd") or {}) if server else None
         serves = server is not None and problem is None
         facts = read_upgrade_facts(root, (lambda: metrics(root, server)) if server and serves else None) if upgrade else None
     if addresses.result().rc != 0:

@@ -133,7 +133,7 @@ def parse_alarms(answer: Mapping[str, Any]) -> dict[str, list[str]]:
     """Read the answer to `alarm list`: the alarms of each member, by its id."""
     alarms: dict[str, list[str]] = {}
     for alarm in answer.get("alarms", []):
-        alarms.setdefault(format(int(alarm["memberID"]), "x"), []).append(alarm["alarm"])
+        alarms.setdefault(format(int(alarm.get("memberID", 0)), "x"), []).append(alarm["alarm"])
     return alarms
 
 

@@ -9,6 +9,7 @@ from collections.abc import Callable, Iterable
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes import activity, files, machine, objects
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.cause import Cause
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.etcd import diagnosis as etcd
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import Facts
 
 # Within a rank, causes keep this order: machine, address, files, etcd, objects.
@@ -16,6 +17,7 @@ DIAGNOSES: tuple[Callable[[Facts], Iterable[Cause]], ...] = (
     machine.diagnose,
     activity.diagnose,
     files.diagnose,
+    etcd.diagnose,
     objects.diagnose,
 )
 

@@ -70,8 +70,8 @@ def _zones(evidence: Evidence) -> Iterator[Check]:
 
 
 ALARMS = {
-    "NOSPACE": "its database reached its quota, and etcd takes no more writes: docs/operations/etcd.md says how to make room",
-    "CORRUPT": "its data differ from those of the other members, and none answers: docs/operations/etcd.md says how to replace it",
+    "NOSPACE": "its database reached its quota, and etcd takes no more writes: run quorum.kubeadm.repair",
+    "CORRUPT": "its data differ from those of the other members, and none answers: run quorum.kubeadm.repair",
 }
 
 

@@ -241,6 +241,7 @@ def test_candidate_of_debian(node: Node) -> None:
 
 def test_api_server_that_says_no_for_a_moment(node: Node, monkeypatch: pytest.MonkeyPatch) -> None:
     answers = iter(["etcd failed", None])
+    monkeypatch.setattr(node_info, "read_damage", lambda root, thorough: {})
     monkeypatch.setattr(api_server, "why_not_ready", lambda root, server, timeout: next(answers))
     found = node_info.node(False, answering(), a_machine(node("control_plane")))
     assert (found["api_ready"], found["api_problem"]) == (True, None)
@@ -263,9 +264,16 @@ def test_an_election_on_a_busy_machine_takes_longer(node: Node, monkeypatch: pyt
         waited.append(timeout)
         return problem if len(waited) == 1 else None
 
+    monkeypatch.setattr(node_info, "read_damage", lambda root, thorough: {})
     monkeypatch.setattr(node_info, "wait_ready", wait)
     found = node_info.node(False, answering(), a_machine(node("control_plane")))
     assert waited == asked and found["api_ready"] is (len(asked) > 1)
+
+
+def test_an_api_server_without_the_data_is_not_waited_for(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(node_info, "wait_ready", lambda root, server, timeout: f"after {timeout}")
+    assert node_info.why_not_serving(tmp_path, None, {"torn": "is missing"}) == "after 0"
+    assert "serves an empty cluster" in node_info.why_not_serving(tmp_path, None, {"answers": True, "empty": True})
 
 
 def test_api_server_that_is_not_ready(node: Node, monkeypatch: pytest.MonkeyPatch) -> None:

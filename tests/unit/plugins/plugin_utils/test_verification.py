@@ -250,7 +250,7 @@ def no_connection_to_w3(world: World) -> None:
         (
             lambda w: w.cluster["etcd_members"][1].update(alarms=["NOSPACE"]),
             NAMES[6],
-            "cp2: NOSPACE, its database reached its quota, and etcd takes no more writes: docs/operations/etcd.md says how to make room",
+            "cp2: NOSPACE, its database reached its quota, and etcd takes no more writes: run quorum.kubeadm.repair",
         ),
         (lambda w: w.proxies["cp3"]["haproxy"].update(active=False), NAMES[7], "haproxy does not run on cp3: see `journalctl -u haproxy` there"),
         (lambda w: w.proxies["cp3"]["keepalived"].update(active=False), NAMES[7], "keepalived does not run on cp3: see `journalctl -u keepalived` there"),

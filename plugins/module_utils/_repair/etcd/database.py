@@ -1,0 +1,149 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Read a member's files, in constant memory and without etcd, which answers nobody if it has started without a quorum.
+
+The layouts are those of internal/common in bbolt, and of server/storage/schema and server/storage/wal in etcd.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import os
+import struct
+from collections import Counter
+from pathlib import Path
+from typing import BinaryIO, Iterator, TypedDict
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd_snapshot import ATTEMPTS, BRANCH, MAGIC, SnapshotError, revision
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.grpc_call import fields
+
+LEAF = 2
+ALARMS = {1: "NOSPACE", 2: "CORRUPT"}
+# What parsing raises if a page is damaged, or if a running member has used it again meanwhile.
+MALFORMED = (OverflowError, struct.error, ValueError, LookupError, TypeError, RecursionError)
+
+
+class Listed(TypedDict):
+    """A member as a database lists it."""
+
+    id: str
+    name: str
+    peer_url: str
+    learner: bool
+
+
+class Contents(TypedDict):
+    """What a database says about its cluster."""
+
+    members: list[Listed]
+    removed: list[str]
+    alarms: dict[str, list[str]]
+    """The IDs of the members, by alarm."""
+    revision: int
+
+
+class _Pages:
+    """The last transaction of a database."""
+
+    def __init__(self, file: BinaryIO) -> None:
+        self._file = file
+        magic, _version, self._size = self._numbers(16, "=III")
+        self._size = self._size if magic == MAGIC else os.sysconf("SC_PAGESIZE")
+        metas = [self._numbers(page + 16, "=I12xQ16xQQ") for page in (0, self._size)]
+        self.transaction, self._root, pages = max((number, root, pages) for magic, root, pages, number in metas if magic == MAGIC)
+        self.length = pages * self._size
+
+    def read(self, place: int, length: int) -> bytes:
+        # In a damaged page, a length may be any number.
+        return os.pread(self._file.fileno(), min(length, 4096), place)
+
+    def _numbers(self, place: int, layout: str) -> tuple[int, ...]:
+        return struct.unpack(layout, self.read(place, struct.calcsize(layout)))
+
+    def _below(self, page: int) -> Iterator[tuple[bytes, int, int]]:
+        flags, count = self._numbers(page + 8, "=HH")
+        if flags not in (BRANCH, LEAF):
+            raise ValueError
+        for element in range(page + 16, page + 16 * (count + 1), 16):
+            if flags == BRANCH:
+                yield from self._below(self._numbers(element + 8, "=Q")[0] * self._size)
+            else:
+                start, key, value = self._numbers(element + 4, "=III")
+                yield self.read(element + start, key), element + start + key, value
+
+    def bucket(self, name: bytes) -> Iterator[tuple[bytes, int, int]]:
+        """Each key, with the place and the length of its value."""
+        for key, place, _length in self._below(self._root * self._size):
+            if key == name:
+                # A small bucket has its only page behind its header.
+                yield from self._below(self._numbers(place, "=Q")[0] * self._size or place + 16)
+
+
+def why_torn(path: Path) -> str | None:
+    """Return what is certainly wrong with a database. That it cannot be read says something about the disk, and raises OSError."""
+    try:
+        with path.open("rb") as file:
+            needed = _Pages(file).length
+            # In this order: bbolt grows the file before it commits.
+            size = os.fstat(file.fileno()).st_size
+    except FileNotFoundError:
+        return "is missing"
+    except (struct.error, ValueError):
+        return "has no valid header"
+    return f"is cut short: it has {size} of {needed} bytes" if size < needed else None
+
+
+def contents(path: Path) -> Contents | None:
+    """Read a database that may be in use; None if that fails."""
+    for _attempt in range(ATTEMPTS):
+        with contextlib.suppress(OSError, *MALFORMED), path.open("rb") as file:
+            pages = _Pages(file)
+            found = Contents(members=[], removed=[key.decode() for key, _place, _length in pages.bucket(b"members_removed")], alarms={}, revision=0)
+            for key, place, length in pages.bucket(b"members"):
+                one = json.loads(pages.read(place, length))
+                found["members"].append(Listed(id=key.decode(), peer_url=one["peerURLs"][0], name=one.get("name", ""), learner=one.get("isLearner", False)))
+            for key, _place, _length in pages.bucket(b"alarm"):
+                alarm = dict(fields(key))
+                found["alarms"].setdefault(ALARMS[alarm[2]], []).append(format(alarm.get(1, 0), "x"))
+            if _Pages(file).transaction == pages.transaction:
+                with contextlib.suppress(SnapshotError):  # It has no key yet.
+                    found["revision"] = revision(path)
+                return found
+    return None
+
+
+def identity(wal: Path) -> tuple[str, str]:
+    """Return the IDs of the member and of its cluster, which are the second record in each file of the log; empty if they are not there."""
+    with contextlib.suppress(FileNotFoundError, *MALFORMED), max(wal.glob("*.wal")).open("rb") as file:
+        for _record in range(2):
+            length, padding = struct.unpack("<H5xB", file.read(8))
+            record = file.read(length + (padding & 7))[:length]
+        metadata = dict(fields(dict(fields(record))[3]))
+        return format(metadata[1], "x"), format(metadata[2], "x")
+    return "", ""
+
+
+def resource(key: str) -> str:
+    """Return a key without namespace and name, such as /registry/pods or /registry/example.com/widgets."""
+    parts = key.split("/")[:-1]
+    return "/".join(parts[: 1 if not key.startswith("/") else 4 if "." in "".join(parts[2:3]) else 3]) or "other keys"
+
+
+def largest(path: Path, seconds: float = 20) -> str:
+    """Name the resources that take the most room, with all revisions that are not compacted."""
+    sizes: Counter[str] = Counter()
+    deadline, whole = Deadline(seconds), False
+    with contextlib.suppress(OSError, *MALFORMED), path.open("rb") as file:
+        pages = _Pages(file)
+        for _revision, place, length in pages.bucket(b"key"):
+            if not deadline.left:
+                break
+            name = resource(next(fields(pages.read(place, min(length, 512))), (1, b""))[1].decode(errors="replace"))
+            sizes[name if name in sizes or len(sizes) < 10_000 else "other keys"] += length
+        else:
+            whole = True
+    named = ", ".join(f"{name} {size / 2**20:.1f} MiB" for name, size in sizes.most_common(5))
+    return named if whole else f"{named or 'none'} (in the part that could be read)"

@@ -1,0 +1,87 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Stop and start etcd and its clients at once.
+
+The kubelet keeps its back-off in memory, so a new one starts a crashing container without delay. Other containers keep running, and no manifest moves.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import signal
+import time
+from pathlib import Path
+from typing import Iterator, Sequence
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_of
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts, wait_until
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import why_not_ready
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet, static_pods
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import CONTROLLER_MANAGER, ETCD, KUBE_APISERVER, SCHEDULER
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import flag, read_api_server
+
+CLIENTS = (KUBE_APISERVER, CONTROLLER_MANAGER, SCHEDULER)
+# An application may run the same programs. These flags tell ours.
+OWN_FLAGS = {ETCD: "initial-advertise-peer-urls", KUBE_APISERVER: "advertise-address", CONTROLLER_MANAGER: "kubeconfig", SCHEDULER: "kubeconfig"}
+
+
+def running(component: str, root: Path) -> list[int]:
+    """Return the processes of a static pod."""
+    own = f"--{OWN_FLAGS[component]}={flag(text_of(root / static_pods.manifest_of(component)), OWN_FLAGS[component])}"
+    found = []
+    for process in static_pods.processes(component, root):
+        with contextlib.suppress(FileNotFoundError, ProcessLookupError):
+            if own in process.command and (root / f"proc/{process.pid}/ns/net").samefile(root / "proc/self/ns/net"):
+                found.append(process.pid)
+    return found
+
+
+def _kill(components: Sequence[str], root: Path) -> list[int]:
+    pids = [pid for component in components for pid in running(component, root)]
+    for pid in pids:
+        with contextlib.suppress(ProcessLookupError):
+            os.kill(pid, signal.SIGKILL)
+    return pids
+
+
+@contextlib.contextmanager
+def stopped(components: Sequence[str], runner: Runner, root: Path) -> Iterator[None]:
+    """Kill these components, which have nothing to finish, and keep them from starting until the block ends."""
+    try:
+        if (done := runner(["systemctl", "stop", "kubelet.service"])).rc:
+            raise Refused(f"the kubelet cannot be stopped: {done.stderr.strip()}")
+        _kill(components, root)
+        # The runtime finishes a start that the kubelet has asked for.
+        time.sleep(0.5)
+        if not wait_until(lambda: not _kill(components, root), Deadline(30), 0.1):
+            raise Refused(f"{' or '.join(components)} still runs 30 seconds after SIGKILL: check the disk")
+        yield
+    finally:
+        kubelet.restart(runner)
+
+
+def resume_api_server(runner: Runner, root: Path, restart: bool = False) -> str | None:
+    """Once etcd serves, spare the API server its back-off, and wait for it; return why it is not ready."""
+    server = read_api_server(root)
+    if server is None:
+        return None
+    if restart:
+        _kill(CLIENTS, root)
+        kubelet.restart(runner)
+    restarts, absent = 0, Deadline(20 if restart else 3)
+    for _attempt in attempts(Deadline(static_pods.STARTING), 0.3):
+        reason = why_not_ready(root, server, 10)
+        if reason is None:
+            break
+        if running(KUBE_APISERVER, root):
+            absent = Deadline(3)
+        elif not absent.left:
+            if restarts == 2:  # It has another problem.
+                break
+            kubelet.restart(runner)
+            restarts, absent = restarts + 1, Deadline(20)
+    return reason

@@ -1,0 +1,57 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The remedy for the alarm NOSPACE. The alarm is cleared last, so a run that was killed is simply repeated."""
+
+from __future__ import annotations
+
+import base64
+from pathlib import Path
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, wait_until
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd
+from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.etcd import database, member
+
+# Above this share of the quota, the alarm would be back at once.
+FULL = 0.95
+NEARLY_FULL = 0.8
+PROOF = {"key": base64.b64encode(b"/quorum.kubeadm/write-test").decode()}
+
+
+def _compact(ask: etcd.Ask, url: str, revision: str) -> None:
+    """Each member compacts in the background, and answers when it has finished, even if another one was asked first."""
+    try:
+        ask(f"{url}/v3/kv/compaction", {"revision": revision, "physical": True})
+    except etcd.EtcdError as error:
+        if "has been compacted" not in str(error):
+            raise
+
+
+def make_room(own: member.Local, root: Path, timeout: float) -> str | None:
+    """Compact, defragment the members that answer, clear the alarm and write. Raise Refused if live data fills etcd; return a warning if it nearly does."""
+    ask, patiently = etcd.asker(root, 10), etcd.asker(root, timeout)
+    # The defragmentation that a killed run has asked for goes on.
+    revision = patiently(f"{own.client_url}/v3/kv/range", PROOF)["header"]["revision"]
+    voters = [url for one in etcd.list_members(ask, [own.client_url]) if not one["learner"] for url in one["client_urls"][:1]]
+    urls = sorted((url for url in voters if member.agreed_members(ask, url)), key=lambda url: etcd.status(patiently, [url])["leader"])
+    for url in urls:
+        _compact(patiently, url, revision)
+        etcd.defragment(patiently, [url])
+        wait_until(lambda: member.agreed_members(ask, own.client_url), Deadline(30), 0.2)
+    statuses = [etcd.status(patiently, [url]) for url in {own.client_url, *urls}]
+    size, quota = max(((one["db_size"] or 0, one["quota"] or own.quota) for one in statuses), key=lambda pair: pair[0] / pair[1])
+    warning = None
+    if size / quota >= NEARLY_FULL:
+        warning = (
+            f"live data takes {size >> 20} of etcd's {quota >> 20} MiB. The largest resources: {database.largest(own.database)}. "
+            "Delete objects or raise the quota (docs/operations/etcd.md)"
+        )
+    if size / quota >= FULL:
+        raise Refused(f"NOSPACE is still raised, because {warning}, and run again")
+    member.disarm(ask, own.client_url, "NOSPACE")
+    ask(f"{own.client_url}/v3/kv/put", PROOF)
+    ask(f"{own.client_url}/v3/kv/deleterange", PROOF)
+    if again := member.alarmed(ask, own.client_url, "NOSPACE"):
+        raise Refused(f"the member {again[0]} has raised NOSPACE again: check that it answers this host, and run again")
+    return warning

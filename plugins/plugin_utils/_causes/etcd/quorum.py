@@ -1,0 +1,122 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""No member has a quorum: is it lost for good, and which member survives?"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Sequence
+from urllib.parse import urlsplit
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.etcd.database import Listed
+from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.etcd.reader import DISAGREES
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.cause import Cause
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.etcd.members import Seen, cause, declared_gone, step
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import Facts
+
+RESTORE = "run quorum.kubeadm.restore with a snapshot (docs/operations/backup.md)"
+STARTED_ANEW = "it has started a new cluster, of which it is the only member"
+# Errors of SSH that only a running machine causes.
+_ANSWERED = re.compile("Connection refused|Permission denied|Host key verification failed|sudo", re.IGNORECASE)
+
+
+def _destroyed(one: Seen, seen: Sequence[Seen]) -> str:
+    """Why a member can never vote again; empty if it may."""
+    if one.unmounted:
+        return ""
+    if one.never_had_peers and len(seen) > 1:
+        return STARTED_ANEW
+    return "" if one.answers else next((text for text in one.damage if DISAGREES not in text), "")
+
+
+def _fate(facts: Facts, voter: Listed, survivor: Seen, seen: Sequence[Seen]) -> tuple[str, str, str]:
+    """A voter's host; whether it is intact, destroyed, gone, silent or unknown; and the evidence."""
+    address = urlsplit(voter["peer_url"]).hostname
+    one = next((one for one in seen if one.id == voter["id"] or one.peer_url == voter["peer_url"]), None)
+    if one:
+        why = _destroyed(one, seen) or (f"it has the data of another cluster, {one.cluster}" if one.cluster not in ("", survivor.cluster) else "")
+        if one.unmounted or not (why or one.members):
+            return one.host, "unknown", "its data cannot be read"
+        if why and one.cluster in ("", survivor.cluster) and one.revision > survivor.revision and not one.never_had_peers:
+            why += f"; its database had reached revision {one.revision}"
+        return (one.host, "destroyed", why) if why else (one.host, "intact", "; ".join([f"it has data up to revision {one.revision}", *one.damage]))
+    machine = next((one for one in facts.hosts.values() if one.etcd and (one.address == address or one.name == voter["name"])), None)
+    host = machine.host if machine else voter["name"] or voter["id"]
+    if machine and host in facts.found:
+        if not facts.damage("etcd").get(host, {}).get("absent"):
+            return host, "unknown", "it answers, but has no usable manifest of etcd"
+        # At another address, the old machine may still run.
+        if machine.address == address:
+            return host, "destroyed", "the machine at its address has neither a member nor data"
+    if any(voter["peer_url"] in (one.answering or ()) for one in seen) or _ANSWERED.search(facts.silent.get(host, "")):
+        return host, "unknown", f"it cannot be inspected, but a machine answers at {address}, so it is not gone"
+    if host in declared_gone(facts) and survivor.answering is not None:
+        return host, "gone", f"it is declared gone, and nothing answers at {address}"
+    return host, "silent", "it does not answer, and may only be cut off"
+
+
+def _without_survivor(facts: Facts, seen: Sequence[Seen]) -> Iterator[Cause]:
+    evidence = [f"{one.host}: {why}" for one in seen if (why := _destroyed(one, seen))]
+    silent = [host for host, machine in facts.hosts.items() if machine.etcd and host in facts.silent]
+    if len(evidence) == len(seen):
+        remedy = f"bring back {', '.join(silent)}, whose data may be intact; failing that, {RESTORE}" if silent else RESTORE
+        # A first member that has not started yet has no data either, and `site` continues with it.
+        was_built = any(found.get("state") == "control_plane" for found in facts.found.values())
+        yield cause("no_survivor", [], "no etcd member that answers has the cluster's data", evidence, remedy, refuses=was_built)
+
+
+def diagnose(facts: Facts, seen: Sequence[Seen]) -> Iterator[Cause]:
+    for one in seen:
+        # The consent was given, and the old data is aside.
+        if one.unfinished == "continue" and (one.torn or len(one.voters) == 1):
+            yield interrupted(facts, one)
+            return
+    intact = [one for one in seen if one.members and not (one.torn or one.unmounted or _destroyed(one, seen))]
+    if not intact:
+        yield from _without_survivor(facts, seen)
+        return
+    asked = str(facts.words.get("repair_survivor") or "")
+    survivor = max(intact, key=lambda one: (one.id not in one.alarms.get("CORRUPT", ()), one.revision, one.host == asked))
+    fates = {voter["peer_url"]: _fate(facts, voter, survivor, seen) for voter in survivor.voters}
+    states = [state for _host, state, _why in fates.values()]
+    evidence = sorted(f"{host}: {why}" for host, _state, why in fates.values())
+    if set(states) <= {"intact", "destroyed", "gone"} and states.count("intact") <= len(states) // 2:
+        yield _lost(facts, survivor, asked, evidence, [url for url, fate in fates.items() if fate[1] == "gone"])
+    elif survivor.answering is not None and (asked or set(states) != {"intact"} or any(one.damage for one in seen)):
+        remedy = "start the other members, or restore the network between them: nothing is rebuilt while the quorum may come back"
+        if "silent" in states:
+            silent = sorted(host for host, state, _why in fates.values() if state in ("silent", "gone"))
+            remedy += f". Only if these machines will never start again, add -e repair_gone={','.join(silent)}"
+        yield cause("no_quorum", [], "etcd has no quorum", evidence, remedy, transient=states.count("intact") > len(states) // 2)
+
+
+def _lost(facts: Facts, survivor: Seen, asked: str, evidence: Sequence[str], gone: Sequence[str]) -> Cause:
+    host = survivor.host
+    remedy = f"continue from {host}, which has the newest intact data, and rebuild the other members from it"
+    if asked != host:
+        remedy += f". This needs a consent of its own: add -e repair_survivor={host}" + (f" instead of {asked}" if asked else "")
+    options = {"remedy": "continue", "cluster": survivor.cluster, "gone": gone}
+    return cause(
+        "quorum_lost",
+        [],
+        "etcd has lost its quorum for good",
+        evidence,
+        remedy,
+        cost=f"any write after revision {survivor.revision}, the last that {host} has, is lost, even if it was acknowledged; the control plane restarts",
+        refuses=True,
+        step=step(facts, host, options, stale=True) if asked == host else None,
+    )
+
+
+def interrupted(facts: Facts, one: Seen) -> Cause:
+    return cause(
+        "unfinished",
+        [one.host],
+        "a repair was interrupted while etcd continued from this member",
+        [f"{one.data}/quorum.kubeadm.unfinished exists"],
+        "finish it",
+        cost="no further write is lost",
+        refuses=True,
+        step=step(facts, one.host, {"remedy": "continue"}, stale=True),
+    )
