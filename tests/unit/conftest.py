@@ -92,3 +92,11 @@ def files_stay_the_users():
         if os.getuid() != 0:
             patch.setattr(os, "fchown", lambda descriptor, *owner: None if owner == (0, 0) else fchown(descriptor, *owner))
         yield
+
+
+@pytest.fixture(autouse=True, scope="session")
+def shared_bytecode(tmp_path_factory):
+    """For the programs that tests start; see tests/startup."""
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setenv("QUORUM_TEST_BYTECODE", str(tmp_path_factory.mktemp("bytecode")))
+        yield

@@ -117,7 +117,7 @@ def test_a_skip_is_named_or_is_a_failure(tmp_path, no_skips, status, said):
     for name in ("pyproject.toml", "tests/unit/conftest.py", "tests/unit/needs.py"):
         shutil.copy(ROOT / name, tmp_path / name)
     (tmp_path / "collections").symlink_to(ROOT / "collections")
-    command = [sys.executable, "-m", "pytest", "--continue-on-collection-errors", "--color=no"]
+    command = [sys.executable, "-m", "pytest", "--continue-on-collection-errors", "--color=no", "--basetemp=temporary"]
     environment = {**os.environ, "QUORUM_NO_SKIPS": no_skips, "PYTEST_DISABLE_PLUGIN_AUTOLOAD": "1"}
     done = subprocess.run(command, cwd=tmp_path, env=environment, capture_output=True, text=True, check=False)
     assert (done.returncode, [words for words in said if words not in done.stdout]) == (status, []), done.stdout
