@@ -70,6 +70,7 @@
 
         - name: Acquire the Lease
           quorum.kubeadm.procedure_lease:
+            options: "{{ planned.options | default(omit) }}"
             pending: "{{ walk.waves.pending }}"
             run: "{{ plan.lease.run }}"
             takes_over: "{{ plan.lease.takes_over }}"

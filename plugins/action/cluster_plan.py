@@ -29,10 +29,11 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_readi
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import PREFIX
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.other_variables import unread
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.etcd.topology import ETCD_TOPOLOGIES
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import ControllerFiles, Procedure
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import TAKEOVER, ControllerFiles, Procedure
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure_run import judge, this_run
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Request
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import RefusedPlan, make_plan, prepared
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.earlier_runs import options_of
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.gates.rules import read_rules, rule_lines, rule_warnings
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.registry import PROCEDURES
 
@@ -121,7 +122,10 @@ class ActionModule(ControllerAction):
             if not arguments["must_pass"]:
                 return {"changed": False, "refusal": [str(problem) for problem in refused.problems]}
             # Printed, since Ansible shows the message of a failure twice, the second time as one line of JSON.
-            Display().display(str(refused), color=constants.COLOR_ERROR)
+            text = str(refused)
+            if task_vars.get("__round", {}).get("history", {}).get("applied"):
+                text = text.replace("cannot begin; nothing on any host was changed", "cannot continue", 1)
+            Display().display(text, color=constants.COLOR_ERROR)
             count = len(refused.problems)
             failure = {"failed": True, "msg": f"{count} problem{'s' if count > 1 else ''}; see the messages above"}
             return plan_keys.failed(self._task.args, failure, refused.problems)
@@ -132,6 +136,8 @@ class ActionModule(ControllerAction):
         for line in plan["summary"]:
             Display().display(line)
         result = {"changed": False, "plan": plan_keys.planned(self._task.args, plan, request.found), "warnings": plan["warnings"]}
+        if TAKEOVER in procedure.words:
+            result["options"] = options_of(request, context.CLIARGS.get("subset") or "")
         return hidden({**result, "rules": asdict(rules)} if rules else result)
 
     def _etcd_hosts(self, hosts: list[str], task_vars: dict[str, Any]) -> list[str]:

@@ -46,6 +46,7 @@ class ActionModule(ControllerAction):
         if decision.next == "wait":
             time.sleep(PAUSE)
         is_locked = is_confirmed and (bool(history.applied) or any(cause.kind == KILLED_REPAIR for cause in causes))
+        failure = {"failed": True, "msg": f"{len(causes)} cause{'s' if len(causes) > 1 else ''}; see the messages above"}
         return {
             "changed": False,
             "next": decision.next,
@@ -53,5 +54,5 @@ class ActionModule(ControllerAction):
             "causes": as_results(causes),
             "provisional": decision.provisional,
             "lock": {**rounds.lock(facts, is_locked), "run": task_vars["planned"]["plan"]["lease"]["run"]},
-            "history": asdict(history),
+            **(failure if decision.next == "fail" else {"history": asdict(history)}),
         }

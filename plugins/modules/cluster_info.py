@@ -162,6 +162,7 @@ cluster:
       description:
         - The Lease of the procedures, None when none is running - its C(procedure), the C(run) that holds it, C(since) when, and the C(steps) that it has
           begun. Where a run ended before its procedure was done, C(run) is empty, and C(failed) says why.
+        - C(options) are those of the run's command, if it has recorded them.
       type: dict
       sample:
         procedure: reboot

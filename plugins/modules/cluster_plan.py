@@ -109,6 +109,11 @@ refusal:
   type: list
   elements: str
   version_added: 0.17.0
+options:
+  description: The C(--limit) and C(-e) options that a repetition of the run needs. A value that may be secret is replaced by dots.
+  returned: if the procedure takes the Lease
+  type: str
+  version_added: 0.17.0
 rules:
   description: The names of the gates, the paths of the hooks, and where the run stops; for M(quorum.kubeadm.wave_check).
   returned: if a rolling procedure has any of them

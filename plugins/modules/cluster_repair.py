@@ -12,7 +12,7 @@ short_description: Diagnose a cluster, and choose what a repair does next
 version_added: 0.17.0
 author: Quorum contributors (@quorum)
 description:
-  - Prints each new cause with its evidence, remedy and cost.
+  - Prints each new cause with its evidence, remedy and cost. Fails if causes are left that this run will not repair.
   - Reads the variables C(planned), C(found), C(elsewhere), C(living) and C(ports), and its own last result from C(__round).
 extends_documentation_fragment:
   - quorum.kubeadm.attributes.reads
@@ -50,6 +50,6 @@ lock:
   type: dict
 history:
   description: What the next round needs to know.
-  returned: always
+  returned: success
   type: dict
 """

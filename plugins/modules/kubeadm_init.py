@@ -311,7 +311,7 @@ def initialise(params: Mapping[str, Any], check_mode: bool, runner: Runner, root
         if reason:
             raise Refused(
                 f"this node is a control plane already, but its API server is not ready: {reason}. "
-                "Look at `journalctl -u kubelet` and `crictl ps -a` on it; kubeadm init must not run again over a cluster's data"
+                "Run quorum.kubeadm.repair, or look at `journalctl -u kubelet` and `crictl ps -a` on it; kubeadm init must not run again over a cluster's data"
             )
     needed = state != "control_plane"
     must_reset = needed and (has_node_traces(traces) or state == "half_joined" or (traces.ca_certificate and not traces.ca_key))

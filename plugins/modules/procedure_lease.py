@@ -47,6 +47,10 @@ options:
     description: Why the procedure is not done, with O(state=marked).
     type: str
     default: ""
+  options:
+    description: The options of the command that started the run, without secrets, so that the command that continues it can be named.
+    type: str
+    version_added: 0.17.0
   pending:
     description:
       - The Nodes that the run will drain, with O(state=held). They get the taint C(quorum.kubeadm/drain-pending:PreferNoSchedule), and others lose it.
@@ -114,6 +118,7 @@ def main() -> None:
             "takes_over": {"type": "str", "default": ""},
             "step": {"type": "str", "default": ""},
             "failed": {"type": "str", "default": ""},
+            "options": {"type": "str"},
             "pending": {"type": "list", "elements": "str", "default": []},
         },
         required_if=[("state", "marked", ["failed"])],

@@ -17,7 +17,7 @@ import tarfile
 import urllib.request
 
 import pytest
-from harness import by_hand, checks, client, in_use, machines
+from harness import by_hand, checks, client, in_use, machines, repair, wording
 from harness.commands import STATE
 from harness.inventory import PREVIOUS, PREVIOUS_VERSION, VERSION, load
 from harness.machines import NETWORK, Machine
@@ -112,6 +112,12 @@ def test_site_builds_a_cluster(cluster):
     W1.write("/root/fetched", KUBECONFIG.read_text())
     assert W1.run("kubectl", "--kubeconfig=/root/fetched", "get", "nodes", "--output=name").split() == ["node/cp1", "node/w1"]
     assert_works(SMALL)
+
+
+@needs(BUILT, SMALL)
+def test_verify_passes(cluster):
+    with no_bytecode_written():
+        assert checks.assert_healthy(cluster, SMALL).lines("^Cause: ") == []
 
 
 @needs(BUILT, SMALL)
@@ -284,10 +290,15 @@ def test_drill_moves_the_virtual_ip(cluster):
 
 
 @needs(UPGRADED, ALL)
-def test_verify_passes(cluster):
-    with no_bytecode_written():
-        verdict = checks.assert_healthy(cluster, ALL)
-    verdict.says("✓ Pods reach pods on other nodes", "✓ Pods and Services have both IP families", "✓ No admission webhook is down")
+def test_repair_rebuilds_a_torn_member(cluster):
+    members, containers = repair.member_ids(), repair.application_containers(ALL)
+    repair.tear_database(CP3)
+    cluster.refuses("site").says("^- cp3: the etcd member's data is damaged.*quorum.kubeadm.repair")
+    run = repair.repaired(cluster, "^Repaired .*cp3: the etcd member's data is damaged", f"^✓ {wording.NO_DRIFT}", "^[✓!] DNS and Services work in a pod")
+    run.says("✓ Pods reach pods on other nodes", "✓ Pods and Services have both IP families", "✓ No admission webhook is down")
+    repair.assert_rebuilt(members, CP3)
+    assert containers <= repair.application_containers(ALL)
+    assert_works(ALL)
 
 
 @needs(UPGRADED, ALL)

@@ -7,12 +7,6 @@
   run_once: true
   register: __round
 
-- name: Fail if a cause is left
-  ansible.builtin.fail:
-    msg: "{{ __round.causes | length }} cause{{ 's' if __round.causes | length > 1 else '' }}; see the messages above"
-  when: __round.next == 'fail'
-  run_once: true
-
 - name: Apply a remedy, or verify the cluster
   ansible.builtin.include_tasks:
     file: "{{ (__round.next == 'apply') | ternary('apply.yml', 'finish.yml') }}"

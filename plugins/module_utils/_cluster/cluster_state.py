@@ -25,6 +25,7 @@ HOOK_PENDING = f"{OURS}hook-pending"
 # Of the Lease by which procedures keep out of each other's way.
 LEASE = "quorum.kubeadm"
 PROCEDURE, STEPS, FAILED = (f"{OURS}{name}" for name in ("procedure", "steps", "failed"))
+OPTIONS = f"{OURS}options"
 # How those steps continue, after their time, which say that a host is done.
 COMPLETED = "completed "
 
@@ -71,7 +72,13 @@ class Budget(TypedDict):
     required: int
 
 
-class ProcedureLease(TypedDict):
+class _OfNewerLeases(TypedDict, total=False):
+    """The options of the command that started the run."""
+
+    options: str
+
+
+class ProcedureLease(_OfNewerLeases):
     """The Lease of the procedures: `run` is empty when its run has ended without having finished, and `failed` then says why."""
 
     procedure: str
@@ -184,13 +191,16 @@ def parse_lease(lease: Mapping[str, Any] | None) -> ProcedureLease | None:
     if lease is None:
         return None
     annotations = lease["metadata"].get("annotations", {})
-    return ProcedureLease(
+    parsed = ProcedureLease(
         procedure=annotations.get(PROCEDURE, ""),
         run=lease.get("spec", {}).get("holderIdentity") or "",
         since=lease.get("spec", {}).get("acquireTime") or "",
         steps=annotations.get(STEPS, "").splitlines(),
         failed=annotations.get(FAILED, ""),
     )
+    if OPTIONS in annotations:
+        parsed["options"] = annotations[OPTIONS]
+    return parsed
 
 
 def strict_budgets(budgets: Iterable[Mapping[str, Any]]) -> list[Budget]:

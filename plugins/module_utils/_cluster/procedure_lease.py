@@ -10,7 +10,7 @@ import re
 from datetime import datetime
 from typing import Any
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import COMPLETED, FAILED, LEASE, PROCEDURE, STEPS
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import COMPLETED, FAILED, LEASE, OPTIONS, PROCEDURE, STEPS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError, KubernetesObject
 
 NAMESPACE = "--namespace=kube-system"
@@ -18,7 +18,7 @@ NAMESPACE = "--namespace=kube-system"
 KEPT_STEPS = 20
 
 
-def lease(run: str, procedure: str, step: str, failed: str, before: KubernetesObject | None, now: datetime) -> KubernetesObject:
+def lease(run: str, procedure: str, step: str, failed: str, before: KubernetesObject | None, now: datetime, options: str | None = None) -> KubernetesObject:
     """Return the Lease as it has to be; one that was there keeps its version, so that nobody else's change is lost, and its steps."""
     metadata = before["metadata"] if before else {}
     steps = metadata.get("annotations", {}).get(STEPS, "").splitlines()
@@ -27,6 +27,8 @@ def lease(run: str, procedure: str, step: str, failed: str, before: KubernetesOb
         steps = [old for old in steps[:-KEPT_STEPS] if old.partition(" ")[2].startswith(COMPLETED)] + steps[-KEPT_STEPS:]
     moment = now.strftime("%Y-%m-%dT%H:%M:%S.%fZ")
     same = before is not None and before["spec"].get("holderIdentity") == run
+    options = metadata.get("annotations", {}).get(OPTIONS) if same and options is None else options
+    optional = {**({FAILED: failed} if failed else {}), **({} if options is None else {OPTIONS: options})}
     return {
         "apiVersion": "coordination.k8s.io/v1",
         "kind": "Lease",
@@ -34,7 +36,7 @@ def lease(run: str, procedure: str, step: str, failed: str, before: KubernetesOb
             "name": LEASE,
             "namespace": "kube-system",
             **({"resourceVersion": metadata["resourceVersion"]} if before else {}),
-            "annotations": {PROCEDURE: procedure, STEPS: "\n".join(steps), **({FAILED: failed} if failed else {})},
+            "annotations": {PROCEDURE: procedure, STEPS: "\n".join(steps), **optional},
         },
         "spec": {
             "holderIdentity": "" if failed else run,
@@ -78,7 +80,7 @@ def _work(kubectl: Kubectl, given: dict[str, Any], check_mode: bool, now: dateti
         raise KubectlError(why)
     failed = given["failed"] if given["state"] == "marked" else ""
     if not check_mode:
-        wanted = lease(given["run"], given["procedure"], given["step"], failed, before, now)
+        wanted = lease(given["run"], given["procedure"], given["step"], failed, before, now, given.get("options"))
         # Neither overwrites what another run has written since it was read.
         kubectl("replace" if before else "create", "-f", "-", stdin=json.dumps(wanted))
     return before is None or before["spec"].get("holderIdentity") != given["run"] or bool(given["step"] or failed)

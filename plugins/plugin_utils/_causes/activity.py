@@ -112,6 +112,15 @@ def _unfinished_joins(facts: Facts) -> Iterator[Cause]:
         )
 
 
+def _new_machines(facts: Facts) -> Iterator[Cause]:
+    clean = [host for host, found in facts.found.items() if found["state"] == "clean" and not found.get("etcd", {}).get("dedicated")]
+    hosts = [host for host in clean if facts.hosts[host].node or facts.hosts[host].etcd]
+    if hosts and facts.cluster and (facts.cluster.get("lease") or {}).get("procedure") != REMOVAL:
+        remedy = "run `ansible-playbook quorum.kubeadm.site`, which joins new and replaced machines, or take it out of the inventory"
+        explains = [*(line for host in hosts for line in _lines(facts.hosts[host])), *PROXY_LINES]
+        yield Cause("new", hosts, "the machine has not joined the cluster", ["it has none of kubeadm's files"], remedy, rank=Rank.ADVICE, explains=explains)
+
+
 def _unfinished(facts: Facts) -> Iterator[Cause]:
     lease, left = (facts.cluster or {}).get("lease"), _in_maintenance(facts)
     drained: dict[str, list[str]] = {}
@@ -145,4 +154,4 @@ def _unfinished(facts: Facts) -> Iterator[Cause]:
 
 def diagnose(facts: Facts) -> Iterator[Cause]:
     """All of these are advice: somebody may have stopped a daemon or a procedure on purpose."""
-    yield from list(_running(facts)) or (*_silent(facts), *_stopped(facts), *_unfinished_joins(facts), *_unfinished(facts))
+    yield from list(_running(facts)) or (*_silent(facts), *_stopped(facts), *_unfinished_joins(facts), *_new_machines(facts), *_unfinished(facts))

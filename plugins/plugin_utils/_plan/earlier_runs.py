@@ -5,15 +5,27 @@
 
 from __future__ import annotations
 
+import shlex
 from collections.abc import Iterator
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import MAINTENANCE
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import as_option, listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.visits.procedure_checks import _only_forgets
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import PREFIX
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import TAKEOVER
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Request
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.registry import PROCEDURES
+
+
+def options_of(request: Request, limit: str) -> str:
+    """What the command that continues this run needs. It is stored in the Lease, so it has no value that may be secret, such as a command."""
+    procedure, version = request.procedure, f"{PREFIX}kubernetes_version"
+    shown = {word: value for word, value in request.words.items() if procedure.is_switch(word) or word in (*procedure.numbers, procedure.removes_by)}
+    shown[version] = request.variables[request.hosts[0]].get(version)
+    names = sorted(name for name in request.said if name != TAKEOVER and (name in procedure.words or name.startswith(PREFIX)))
+    return " ".join([*([f"--limit {shlex.quote(limit)}"] if limit else []), *(as_option(name, shown.get(name, "...")) for name in names)])
 
 
 def check_lease(situation: Situation) -> Iterator[Problem]:

@@ -51,6 +51,26 @@ def repaired(cluster, *patterns, **variables):
     return run
 
 
+def tear_database(machine):
+    """Cut etcd's database short while the member is down, as a power loss can."""
+    machine.shell("""
+        systemctl stop kubelet
+        crictl stop --timeout=0 $(crictl ps --quiet --name='^etcd$')
+        truncate --size=64K /var/lib/etcd/member/snap/db
+        systemctl start kubelet
+    """)
+
+
+def member_ids():
+    return {one["name"]: one["ID"] for one in client.etcd("cluster/member/list", {})["members"] if not one.get("isLearner")}
+
+
+def assert_rebuilt(before, machine):
+    now = member_ids()
+    assert set(now) == set(before)
+    assert [name for name in now if now[name] != before[name]] == [machine.name]
+
+
 def application_containers(nodes=NODES):
     """The running containers outside kube-system, according to the runtimes: a pod's status may be out of date."""
     running = [one for node in nodes for one in json.loads(node.run("crictl", "ps", "--output=json"))["containers"]]

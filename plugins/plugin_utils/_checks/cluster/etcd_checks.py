@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ETCD_DATA, ETCD_MANIFEST, PKI
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed, remove_command, verb
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_REPAIR, listed, remove_command, verb
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.damage_checks import has_damaged_ca
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.node_files import external_etcd_files
@@ -91,7 +91,7 @@ def check_members(situation: Situation) -> Iterator[Problem]:
         yield Problem(listed(excluded), "must start etcd before the first control plane, but this run excludes it", "run once without --limit")
     for host in dedicated.joining(situation) if not situation.request.restoration else ():
         if host.etcd["dedicated"] and not host.in_service and not host.etcd_is_empty:
-            write = f"put /{ETCD_MANIFEST} back; if its data are not needed, run `{remove_command([host.host])}` first"
+            write = f"put /{ETCD_MANIFEST} back, or {RUN_REPAIR}; if its data are not needed, run `{remove_command([host.host])}` first"
             yield Problem(host.host, "has the data of an etcd member, and no manifest", write)
     if situation.course.initialise or not hosts or living is None or not dedicated.stored_external(situation):
         return
@@ -105,7 +105,7 @@ def check_members(situation: Situation) -> Iterator[Problem]:
         write = f"if its data are not needed, run `{remove_command(outside)}`, and then `ansible-playbook quorum.kubeadm.site`, which adds it again"
         yield Problem(listed(outside), "has a member that etcd no longer lists", write)
     for name in dead_members(situation) if joining else ():
-        write = f"if its machine is gone, run `{remove_command([name])}`; else repair it"
+        write = f"if its machine is gone, run `{remove_command([name])}`; else {RUN_REPAIR}"
         yield Problem(f"etcd member {name}", f"does not answer, and meanwhile etcd cannot add {listed(joining)}", write)
 
 
@@ -151,7 +151,7 @@ def check_quorum(situation: Situation, visited: Sequence[Host]) -> Iterator[Prob
     down = [member for member in members_of(situation.request) if not member["healthy"] or member["learner"]]
     if stopping and down and situation.course.serving and not (len(down) == 1 and any(is_place_of(down[0], host) for host in stopping)):
         names = [member["name"] or peer_addresses(member)[0] for member in down]
-        write = f"repair it; if its machine is gone, run `{remove_command(names)}`; or exclude the etcd hosts with --limit 'all:!etcd'"
+        write = f"{RUN_REPAIR}; if its machine is gone, run `{remove_command(names)}`; or exclude the etcd hosts with --limit 'all:!etcd'"
         yield Problem(f"etcd member {listed(names)}", "is not a healthy voter, so no other member may stop", write)
 
 

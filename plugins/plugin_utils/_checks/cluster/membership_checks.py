@@ -9,7 +9,7 @@ from collections.abc import Iterator
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.maintenance_gate import majority
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certificates import KUBELET_CLIENT
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed, remove_command, shortened
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_REPAIR, listed, remove_command, shortened
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.damage_checks import has_damaged_ca
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines.host_checks import _unreached
@@ -155,7 +155,8 @@ def check_serving(situation: Situation) -> Iterator[Problem]:
         yield Problem(
             "etcd",
             f"has lost its quorum ({lost}), and without it no member can be removed or added",
-            "start one of these machines again; if their disks are lost, restore the cluster from a snapshot with `ansible-playbook quorum.kubeadm.restore`",
+            "start one of these machines again; if their disks are lost, restore the cluster from a snapshot with `ansible-playbook quorum.kubeadm.restore`, "
+            f"or {RUN_REPAIR}, which can continue from the data of a member that is left",
         )
     elif silent and not situation.course.serving:
         why = "; ".join(f"{host.host}: {host.found['api_problem']}" for host in silent if host.found and host.found["api_problem"])
@@ -166,12 +167,12 @@ def check_serving(situation: Situation) -> Iterator[Problem]:
         yield Problem(
             listed(host.host for host in silent),
             "belongs to a cluster, but none of its API servers is ready" + (f" ({why})" if why else ""),
-            "run `ansible-playbook quorum.kubeadm.renew_certificates`" if expired else "repair one: see `journalctl -u kubelet` and /var/log/pods there",
+            "run `ansible-playbook quorum.kubeadm.renew_certificates`" if expired else RUN_REPAIR,
         )
     living = situation.request.cluster
     if living is not None and not living["reachable"]:
         said = f"its API server is ready, but the cluster's state could not be read: {living['reason']}"
-        yield Problem(situation.course.primary, said, "run again, or see the API server's log there")
+        yield Problem(situation.course.primary, said, f"run again, or {RUN_REPAIR}")
 
 
 def check_members(situation: Situation) -> Iterator[Problem]:
@@ -180,5 +181,5 @@ def check_members(situation: Situation) -> Iterator[Problem]:
         yield Problem(
             f"etcd member {name}",
             f"does not answer, and meanwhile etcd cannot add {listed(situation.joining_as(control_plane=True))}",
-            f"if its machine is gone, run `{remove_command([name])}`; else repair it",
+            f"if its machine is gone, run `{remove_command([name])}`; else {RUN_REPAIR}",
         )

@@ -10,7 +10,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from typing import TypedDict
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.maintenance_gate import majority
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed, remove_command
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_REPAIR, listed, remove_command
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
@@ -65,7 +65,7 @@ def check_quorum(situation: Situation, visited: Sequence[Host]) -> Iterator[Prob
         why = f"{procedure.name} needs all control planes when it works on one of them"
     else:
         return
-    write = f"repair it; if the machine is gone, run `{remove_command(down)}`"
+    write = f"{RUN_REPAIR}; if the machine is gone, run `{remove_command(down)}`"
     workers = "; to work on workers alone, use --limit 'workers'" if procedure.independent else ""
     yield Problem(listed(down), f"{'is' if len(down) == 1 else 'are'} not Ready, and {why}", write + workers)
 

@@ -9,7 +9,7 @@ import re
 from collections.abc import Iterator
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_kinds import duration_advice
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed, remove_command
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_REPAIR, listed, remove_command
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.visits.left_behind import limit_without
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import NO, YES
@@ -60,7 +60,7 @@ def check_nodes_serve(situation: Situation) -> Iterator[Problem]:
         yield Problem(
             listed(others),
             "is not Ready" if len(others) == 1 else "are not Ready",
-            f"see `journalctl -u kubelet` there; if the machine is gone, run `{remove_command([*leaving, *others])}`{without}",
+            f"{RUN_REPAIR}; if the machine is gone, run `{remove_command([*leaving, *others])}`{without}",
         )
     for name, certificates in expired.items() if not situation.request.procedure.renews_certificates else ():
         yield Problem(name, f"is not Ready, since {listed(certificates)} has expired", "run `ansible-playbook quorum.kubeadm.renew_certificates`")

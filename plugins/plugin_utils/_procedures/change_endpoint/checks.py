@@ -10,7 +10,7 @@ from collections.abc import Iterator, Sequence
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.proxy_daemons import HAPROXY, KEEPALIVED
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_config import API
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import MEMBER_STATES
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed, verb
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_REPAIR, listed, verb
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory import endpoint_checks
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines.machine_checks import check_own_names
@@ -59,7 +59,7 @@ def _control_planes(change: Change) -> Iterator[Problem]:
         if names and why:
             yield Problem(host.host, f"its certificate lacks {listed(names)}, and {why}", "have a certificate with these names issued, and install it first")
         if host.found and not host.found["api_ready"]:
-            yield Problem(host.host, f"its API server is not ready ({host.found['api_problem']})", "repair it first: see /var/log/pods there")
+            yield Problem(host.host, f"its API server is not ready ({host.found['api_problem']})", RUN_REPAIR)
 
 
 def _targets(change: Change) -> Iterator[Problem]:

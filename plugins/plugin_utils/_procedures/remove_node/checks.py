@@ -8,7 +8,7 @@ from __future__ import annotations
 import difflib
 from collections.abc import Iterator, Sequence
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed, remove_command, shortened
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_REPAIR, listed, remove_command, shortened
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.etcd import dedicated
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host, may_serve
@@ -77,7 +77,7 @@ def check_quorum(situation: Situation) -> Iterator[Problem]:
                 listed(rest.without),
                 f"without {'it' if len(rest.without) == 1 else 'them'}, etcd would have {rest.voters - len(rest.sick)} healthy of {rest.voters} voters and lose"
                 f" its quorum, since {listed(rest.sick)} {'does' if len(rest.sick) == 1 else 'do'} not answer",
-                f"repair {listed(rest.sick)}, or take it out first: `{remove_command(rest.sick)}`",
+                f"{RUN_REPAIR} for {listed(rest.sick)}, or take it out first: `{remove_command(rest.sick)}`",
             )
             return
 

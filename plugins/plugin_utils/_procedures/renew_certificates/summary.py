@@ -33,7 +33,7 @@ def summary(situation: Situation) -> list[str]:
     if recovered:
         return [f"Plan: renew the expired certificates of {', '.join(recovered)} first."]
     if not situation.course.serving:
-        return ["Nothing is renewed: no API server is ready, and no control plane has an expired certificate. Repair the control planes first."]
+        return ["Nothing is renewed: no API server is ready, and no control plane has an expired certificate. Run `ansible-playbook quorum.kubeadm.repair`."]
     if todo(situation):
         return []
     now = situation.request.now

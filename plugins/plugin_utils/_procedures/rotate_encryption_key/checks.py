@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import FILE
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_REPAIR
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render import encryption
@@ -22,7 +23,7 @@ def check_rotation(situation: Situation) -> Iterator[Problem]:
         if not host.in_run:
             yield Problem(host.host, "is left out by --limit, and could not read what the others write", "run without --limit")
         elif host.found and not host.found["api_ready"]:
-            yield Problem(host.host, f"its API server is not ready ({host.found['api_problem'] or 'no reason given'})", "see `crictl ps` there")
+            yield Problem(host.host, f"its API server is not ready ({host.found['api_problem'] or 'no reason given'})", RUN_REPAIR)
         elif host.found and (host.found["encryption"]["flag"] != FILE or host.found["encryption"]["layout"] is None):
             yield Problem(host.host, f"its API server does not read {FILE} yet", "run `ansible-playbook quorum.kubeadm.reconfigure` first")
     living, known = situation.request.cluster, [host.name for host in members]

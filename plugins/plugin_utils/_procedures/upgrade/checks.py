@@ -10,7 +10,7 @@ from collections.abc import Iterator
 import yaml
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import UNFINISHED_STATES
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed, remove_command
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_REPAIR, listed, remove_command
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import release
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines import machine_checks
@@ -69,15 +69,15 @@ def check_upgrade_health(situation: Situation) -> Iterator[Problem]:
     for host in situation.control_planes:
         if host.state == "control_plane" and host.found and not host.found["api_ready"] and host.name not in excused:
             problem = host.found["api_problem"] or "no reason given"
-            yield Problem(host.host, f"its API server is not ready ({problem})", "repair it: see `journalctl -u kubelet` and /var/log/pods there")
+            yield Problem(host.host, f"its API server is not ready ({problem})", RUN_REPAIR)
     silent = living["external_etcd"]["problem"] if situation.etcd.dedicated and "external_etcd" in living else living["etcd_problem"]
     if silent:
         hosts = "etcd hosts" if situation.etcd.dedicated else "control planes"
-        yield Problem("etcd", f"does not answer: {silent}", f"repair it: see /var/log/pods on the {hosts}")
+        yield Problem("etcd", f"does not answer: {silent}", f"{RUN_REPAIR}, or see /var/log/pods on the {hosts}")
     sick = [member["name"] or member["id"] for member in known_members(situation) if not member["healthy"] and member["name"] not in excused]
     learners = [member["name"] or member["id"] for member in known_members(situation) if member["learner"]]
     if sick:
-        yield Problem(f"etcd member {listed(sick)}", "is not healthy", "repair it, or replace its machine: without it, no other may stop")
+        yield Problem(f"etcd member {listed(sick)}", "is not healthy", f"{RUN_REPAIR}, or replace its machine: without it, no other may stop")
     if learners:
         yield Problem(f"etcd member {listed(learners)}", "is a learner, which has no vote", "wait until it is promoted, or remove it")
 

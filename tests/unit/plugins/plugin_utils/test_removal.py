@@ -245,7 +245,8 @@ REFUSED: list[tuple[str, Any, dict[str, Any], str]] = [
         # It answers, and its etcd does not.
         {"cluster": cluster(etcd_members=members("cp1", "cp2", dead=("cp3",)))},
         (
-            "cp2: without it, etcd would have 1 healthy of 2 voters and lose its quorum, since cp3 does not answer; repair cp3, or take it out first: "
+            "cp2: without it, etcd would have 1 healthy of 2 voters and lose its quorum, since cp3 does not answer; run `ansible-playbook quorum.kubeadm.repair` "
+        "for cp3, or take it out first: "
             "`ansible-playbook quorum.kubeadm.remove_node -e remove=cp3`"
         ),
     ),
@@ -286,7 +287,8 @@ REFUSED: list[tuple[str, Any, dict[str, Any], str]] = [
         "another node that is not Ready",
         "w2",
         {"cluster": cluster(nodes=nodes("w3"))},
-        "w3: is not Ready; see `journalctl -u kubelet` there; if the machine is gone, run `ansible-playbook quorum.kubeadm.remove_node -e remove=w2,w3`",
+        "w3: is not Ready; run `ansible-playbook quorum.kubeadm.repair`; "
+        "if the machine is gone, run `ansible-playbook quorum.kubeadm.remove_node -e remove=w2,w3`",
     ),
     ("neither yes nor no", "w2", {"words": {"remove": "w2", "remove_packages": "all"}}, "-e remove_packages: is 'all'; write yes or no"),
 ]
@@ -332,7 +334,8 @@ def test_without_quorum_it_is_a_restore(name: str | None, procedure: str) -> Non
         problems[-1]
         == "etcd: has lost its quorum (cp2 and cp3 are gone, of 3 members), and without it no member can be removed or added; start one of these machines"
         " again; "
-        "if their disks are lost, restore the cluster from a snapshot with `ansible-playbook quorum.kubeadm.restore`"
+        "if their disks are lost, restore the cluster from a snapshot with `ansible-playbook quorum.kubeadm.restore`, "
+        "or run `ansible-playbook quorum.kubeadm.repair`, which can continue from the data of a member that is left"
     )
 
 
@@ -356,7 +359,7 @@ def test_a_dead_member_that_nobody_replaces_lets_no_control_plane_join(name: str
     assert (
         only
         == f"etcd member {known}: does not answer, and meanwhile etcd cannot add cp4; if its machine is gone, run "
-        f"`ansible-playbook quorum.kubeadm.remove_node -e remove={known}`; else repair it"
+        f"`ansible-playbook quorum.kubeadm.remove_node -e remove={known}`; else run `ansible-playbook quorum.kubeadm.repair`"
     )
     # Others are not kept away; it is a warning for them.
     there["etcd_members"].append(member("cp3"))

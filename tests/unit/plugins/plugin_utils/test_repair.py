@@ -1,0 +1,242 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The rounds of a repair, its lock, the causes that other runs leave, and what other procedures do about a cause."""
+
+from __future__ import annotations
+
+import json
+from dataclasses import replace
+from datetime import datetime, timezone
+from unittest.mock import MagicMock
+
+import pytest
+
+from ansible_collections.quorum.kubeadm.plugins.action import cluster_repair
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster import procedure_lease
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import MAINTENANCE, parse_lease
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import KubectlError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._repair import activity as reader
+from ansible_collections.quorum.kubeadm.plugins.module_utils._repair import lock
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes import activity, diagnoses
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.cause import ETCD_LINES, Cause, Rank, Step
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import Facts, Machine
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure_run import this_run
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.earlier_runs import options_of
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.repair import rounds
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.causes import arranged
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import Check
+
+from ..action.conftest import run_action
+from .test_cluster_plan import LEASE, at, plan, request
+
+NOW = datetime(2026, 1, 1, tzinfo=timezone.utc)
+TORN = Cause("torn", ["cp3"], "it is torn", ["short"], "rebuild it", "a restart", explains=ETCD_LINES, refuses=True, step=Step("etcd.yml", ["cp3"]))
+
+
+def world(lease=None, entered="", **reads):
+    """A healthy cluster; keyword arguments are what the reader returned on a host."""
+    made = json.loads(json.dumps(at("1.37.2")))
+    made["cluster"]["lease"] = lease
+    for node in made["cluster"]["nodes"]:
+        node.update(unschedulable=node["name"] in (entered, "w3"), annotations={MAINTENANCE: "run"} if node["name"] == entered else {})
+    for host, read in reads.items():
+        made["found"][host]["damage"] = {"activity": {"lock": "", **read}}
+    return made
+
+
+def facts(verdict="dead", excluded="", words=None, **differs):
+    made = world(**differs)
+    hosts = {host: Machine(host, host, "", "cp" in host, etcd="cp" in host, proxy="cp" in host, in_run=host != excluded) for host in made["found"]}
+    return Facts(hosts, made["found"], cluster=made["cluster"], inputs={"name": "lab"}, words=words or {}, judge=lambda _run: verdict)
+
+
+def problems(**arguments):
+    try:
+        plan(**{**world(), **arguments})
+    except Refused as refused:
+        return str(refused).splitlines()[1:]
+    return []
+
+
+@pytest.fixture(name="torn")
+def torn_member(monkeypatch):
+    monkeypatch.setattr(diagnoses, "DIAGNOSES", (activity.diagnose, lambda _facts: [TORN]))
+
+
+@pytest.mark.usefixtures("torn")
+@pytest.mark.parametrize(
+    ("words", "check_mode", "then"), [({}, False, "fail"), ({"repair": "kubernetes"}, True, "fail"), ({"repair": "kubernetes"}, False, "apply")]
+)
+def test_only_a_confirmed_run_locks_and_applies(words, check_mode, then):
+    made = world()
+    variables = {
+        "planned": {"plan": plan(**made, procedure="repair", words=words)},
+        "living": made,
+        "hostvars": {host: {"found": {"node": found}} for host, found in made["found"].items()},
+        "ansible_play_hosts_all": ["cp3", "w1"],
+    }
+    result = run_action(cluster_repair, {}, variables, check_mode)
+    assert (result["next"], result["lock"]["hosts"]) == (then, {"cp3": ["cp1", "cp2", "cp3"]} if then == "apply" else {})
+
+
+def test_the_preview():
+    assert rounds.preview(facts(words={"repair_gone": ["cp1", "cp2"]}), [TORN]).lines == [
+        "Cause: cp3: it is torn",
+        "  Evidence: short",
+        "  Remedy: rebuild it",
+        "  Cost: a restart",
+        "Nothing was changed. To apply the remedies, run `ansible-playbook quorum.kubeadm.repair -e repair=lab -e repair_gone=cp1,cp2`.",
+    ]
+
+
+def test_a_remedy_is_applied_once():
+    history = rounds.History(0)
+    assert [rounds.decide(facts(), [TORN], history, now).next for now in (0, 500, 520, 531)] == ["apply", "wait", "wait", "fail"]
+
+
+def test_the_time_to_start_counts_from_the_last_remedy():
+    history = rounds.History(0)
+    rounds.decide(facts(), [TORN], history, 0)
+    assert rounds.decide(facts(), [], history, 500) == ("verify", ["Repaired in 500 s: cp3: it is torn"], None, True)
+    assert rounds.decide(facts(), [], history, 681) == ("verify", [], None, False)
+
+
+def test_the_number_of_remedies_is_bounded():
+    history, known = rounds.History(0), facts()
+    assert [rounds.decide(known, [replace(TORN, kind=str(now))], history, now).next for now in range(29)] == ["apply"] * 28 + ["fail"]
+
+
+@pytest.mark.parametrize(("started", "repeats"), [(20, True), (5000, False)])
+def test_checks_are_repeated_only_after_a_start(started, repeats):
+    assert rounds.decide(facts(w1={"started": started}), [], rounds.History(0), 0) == ("verify", ["Found nothing to repair."], None, repeats)
+
+
+def test_a_symptom_without_a_cause_is_waited_for_and_shown():
+    known, history = facts(), rounds.History(0)
+    known.found["cp3"].update(api_ready=False, api_problem="timed out")
+    assert not list(rounds.unexplained(known, [TORN]))
+    causes = list(rounds.unexplained(known, []))
+    assert causes[0].evidence == ["cp3: its API server is not ready (timed out)"]
+    assert [rounds.decide(known, causes, history, now).next for now in (0, 179, 180)] == ["wait", "wait", "fail"]
+
+
+@pytest.mark.parametrize(
+    ("differs", "then"),
+    [
+        ({"lease": LEASE, "verdict": "alive", "words": {"procedure_takeover": True}}, "fail"),
+        ({"lease": LEASE, "verdict": "unknown"}, "fail"),
+        ({"lease": LEASE, "verdict": "unknown", "words": {"procedure_takeover": True}}, "apply"),
+        ({"lease": LEASE, "entered": "cp3"}, "apply"),
+        ({"lease": {**LEASE, "procedure": "remove_node"}, "entered": "cp3"}, "fail"),
+        ({"cp1": {"lock": "other"}, "verdict": "alive"}, "fail"),
+        ({"cp1": {"lock": "other", "runs": ["other"]}}, "wait"),
+        ({"cp3": {"stopped": {"kubelet.service": "inactive"}}}, "fail"),
+        ({"cp3": {"stopped": {"kubelet.service": "inactive"}, "lock": "killed"}}, "apply"),
+        ({"cp3": {"stopped": {"haproxy.service": "failed"}}}, "apply"),
+        ({"excluded": "cp3"}, "end"),
+    ],
+)
+def test_what_holds_a_remedy_back(differs, then):
+    known = facts(**differs)
+    assert rounds.decide(known, [*activity.diagnose(known), TORN], rounds.History(0), 0).next == then
+
+
+def test_a_killed_procedure_is_one_cause_with_its_command():
+    words = {"reboot_all": True, "reboot_command": "ipmitool -P secret", "reboot_timeout": 9}
+    options = options_of(request(procedure="reboot", words=words, said=["reboot_all", "reboot_command", "ansible_password"]), "all:!w2")
+    first = procedure_lease.lease("run", "reboot", "", "", None, NOW, options)
+    first["metadata"]["resourceVersion"] = "1"
+    lease = parse_lease(procedure_lease.lease("run", "reboot", "enters cp2", "", first, NOW))
+    (cause,) = activity.diagnose(facts(lease=lease, entered="cp2", cp1={"drained": ["cp2"]}, cp2={"stopped": {"keepalived.service": "inactive"}}))
+    assert cause.remedy == "run `ansible-playbook quorum.kubeadm.reboot --limit 'all:!w2' -e reboot_all=yes -e reboot_command=...`, which continues it"
+    assert cause.evidence[1:] == ["cp2 is cordoned and marked as in maintenance", "HAProxy on cp1 sends no connections to cp2"]
+
+
+def test_the_owners_cordon_is_no_cause():
+    assert not list(activity.diagnose(facts()))
+
+
+def test_a_unit_that_is_about_to_start_is_not_stopped():
+    unit = "Id={}\nLoadState={}\nActiveState={}\nJob={}\nActiveEnterTimestampMonotonic=5000000\n"
+    rows = [("a", "loaded", "inactive", "7"), ("b", "loaded", "activating", ""), ("c", "not-found", "inactive", ""), ("d", "masked", "inactive", "")]
+    assert reader.parse_units("\n".join(unit.format(*row) for row in rows), 65) == {"stopped": {"d": "masked"}, "started": 0}
+
+
+def test_the_lock_is_taken_only_from_a_dead_run(tmp_path):
+    (tmp_path / "run").mkdir()
+    lock.set_file(tmp_path, True, "the first", [])
+    lock.set_file(tmp_path, False, "second", [])
+    with pytest.raises(Refused, match="started by the first"):
+        lock.set_file(tmp_path, True, "second", [])
+    lock.set_file(tmp_path, True, "second", ["the first"])
+    assert reader.read(tmp_path, False) == {"lock": "second"}
+    lock.set_file(tmp_path, False, "second", [])
+    assert not list((tmp_path / "run").iterdir())
+
+
+@pytest.mark.parametrize(
+    ("procedure", "hold", "writes"), [("", True, 1), ("repair", True, 1), ("repair", False, 1), ("upgrade", True, 0), ("upgrade", False, 0)]
+)
+def test_the_lease_of_another_procedure_stays_and_none_is_needed(procedure, hold, writes):
+    kubectl, there = MagicMock(), procedure_lease.lease("killed", procedure, "", "", None, NOW)
+    there["metadata"]["resourceVersion"] = "1"
+    kubectl.objects.return_value = [there] if procedure else []
+    assert (lock.set_lease(kubectl, hold, "own", ["killed"]), kubectl.call_count) == (True, writes)
+    kubectl.side_effect = KubectlError("etcdserver: mvcc: database space exceeded")
+    assert lock.set_lease(kubectl, hold, "own", ["killed"]) == (not writes)
+
+
+@pytest.mark.usefixtures("torn")
+@pytest.mark.parametrize(
+    ("arguments", "refused"),
+    [
+        ({"procedure": "site"}, True),
+        ({"procedure": "reboot"}, True),
+        ({"procedure": "site", "run": ("w1",)}, False),
+        ({"procedure": "reboot", "lease_verdict": "dead", **world(LEASE, "cp3")}, False),
+        ({"procedure": "reboot", "lease_verdict": "dead", **world(LEASE, "cp2")}, True),
+        ({"procedure": "remove_node", "words": {"remove": "w1"}}, False),
+        ({"procedure": "reset", "words": {"reset": "kubernetes"}}, False),
+        ({"procedure": "snapshot"}, False),
+        ({"procedure": "verify"}, False),
+    ],
+)
+def test_which_procedures_name_repair(arguments, refused):
+    assert problems(**arguments) == ["- cp3: it is torn; run `ansible-playbook quorum.kubeadm.repair`"] * refused
+
+
+def test_a_living_repair_locks_others_out_without_the_lease():
+    assert "repair is running" in problems(**world(cp2={"lock": this_run(process=1).name}))[0]
+    assert problems(**world(cp2={"lock": this_run(process=1)._replace(started="earlier").name})) == []
+
+
+@pytest.mark.parametrize(
+    ("arguments", "subject"),
+    [
+        ({"words": {"repair": "yes"}}, "-e repair"),
+        ({"words": {"repair_survivor": "w1"}}, "-e repair_survivor"),
+        ({"words": {"repair_wait": "soon"}}, "-e repair_wait"),
+        ({"inputs": {"cluster_name": "other"}}, "cluster_name"),
+        ({**world(cp1={"cluster_names": ["other"]}), "cluster": None}, "cluster_name"),
+    ],
+)
+def test_what_repair_refuses(arguments, subject):
+    assert [line.partition(":")[0] for line in problems(procedure="repair", **arguments)] == [f"- {subject}"]
+
+
+def test_a_damaged_ca_is_not_another_cluster():
+    made = world()
+    made["found"]["cp1"]["ca_hash"] = "sha256:other"
+    assert "belong to different clusters" in problems(procedure="repair", **made)[0]
+    made["found"]["cp1"]["damage"] = {"files": {"unused": ["ca"]}}
+    assert problems(procedure="repair", **made) == []
+
+
+def test_verify_shows_each_check_once_below_its_first_cause():
+    checks = [Check("Metrics are exposed", False, ""), Check("etcd has room", True, ""), Check("etcd has a voter", False, "")]
+    parts = list(arranged([TORN, replace(TORN, rank=Rank.ADVICE, step=None)], checks, "repair"))
+    assert parts[0].endswith("  Command: repair\n  Symptoms:") and parts[2].endswith("Cost: a restart")
+    assert [parts[1], *parts[3:]] == [checks[2], "Other checks:", *checks[:2]]
+    assert list(arranged([], checks, "")) == checks
