@@ -32,6 +32,8 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts impor
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.files import diagnose
 
 from ...needs import BUNDLE, need
+from ..plugin_utils.test_cluster_plan import Refused as PlanRefused
+from ..plugin_utils.test_cluster_plan import living, plan
 
 CLUSTER = {"controlPlaneEndpoint": "api.lab.test:6443", "encryptionAlgorithm": "ECDSA-P256", "apiServer": {"certSANs": ["inventory.test"]}}
 ADDRESSES = {"cp1": "192.0.2.1", "cp2": "192.0.2.2", "cp3": "192.0.2.3", "w1": "192.0.2.4"}
@@ -349,3 +351,18 @@ def test_the_kubelet_is_restarted_for_a_stopped_component_and_a_second_cause_is_
     commands = []
     (note,) = restarts.start_stopped(lambda argv: commands.append(argv) or Result(0, "", ""), tmp_path)
     assert (commands, note.startswith("kube-scheduler is not up")) == ([["systemctl", "restart", "kubelet.service"]], True)
+
+
+@pytest.mark.parametrize("hosts", [("cp1",), ("cp1", "cp2", "cp3", "w1")])
+def test_the_plan_survives_the_loss_of_etc_kubernetes(make, hosts):
+    found = living()
+    for name in hosts:
+        root = make(name)
+        shutil.rmtree(root / "etc")
+        read = {**node_state.read_membership(root), "node_name": name, "damage": {"files": reader.read(root, False)}}
+        found[name] = {**found[name], **read, "images": {}, "certificates": []}
+    found = {name: {**node, "api_ready": False} for name, node in found.items()}
+    assert not any(plan(found=found, procedure=procedure)["initialise"] for procedure in ("repair", "verify"))
+    with pytest.raises(PlanRefused, match=r"quorum\.kubeadm\.repair") as refused:
+        plan(found=found)
+    assert "reset" not in str(refused.value)
