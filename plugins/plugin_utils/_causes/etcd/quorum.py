@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from urllib.parse import urlsplit
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.etcd.database import Listed
@@ -82,7 +83,7 @@ def diagnose(facts: Facts, seen: Sequence[Seen]) -> Iterator[Cause]:
     states = [state for _host, state, _why in fates.values()]
     evidence = sorted(f"{host}: {why}" for host, _state, why in fates.values())
     if set(states) <= {"intact", "destroyed", "gone"} and states.count("intact") <= len(states) // 2:
-        yield _lost(facts, survivor, asked, evidence, [url for url, fate in fates.items() if fate[1] == "gone"])
+        yield _lost(facts, seen, survivor, asked, evidence, [url for url, fate in fates.items() if fate[1] == "gone"])
     elif survivor.answering is not None and (asked or set(states) != {"intact"} or any(one.damage for one in seen)):
         remedy = "start the other members, or restore the network between them: nothing is rebuilt while the quorum may come back"
         if "silent" in states:
@@ -91,12 +92,14 @@ def diagnose(facts: Facts, seen: Sequence[Seen]) -> Iterator[Cause]:
         yield cause("no_quorum", [], "etcd has no quorum", evidence, remedy, transient=states.count("intact") > len(states) // 2)
 
 
-def _lost(facts: Facts, survivor: Seen, asked: str, evidence: Sequence[str], gone: Sequence[str]) -> Cause:
+def _lost(facts: Facts, seen: Sequence[Seen], survivor: Seen, asked: str, evidence: Sequence[str], gone: Sequence[str]) -> Cause:
     host = survivor.host
     remedy = f"continue from {host}, which has the newest intact data, and rebuild the other members from it"
     if asked != host:
         remedy += f". This needs a consent of its own: add -e repair_survivor={host}" + (f" instead of {asked}" if asked else "")
-    options = {"remedy": "continue", "cluster": survivor.cluster, "gone": gone}
+    continued = step(facts, host, {"remedy": "continue", "cluster": survivor.cluster, "gone": gone}, stale=True)
+    # The damaged members have no task, but a full or read-only disk there must hold the step back.
+    continued = replace(continued, hosts=list(dict.fromkeys([*continued.hosts, *(one.host for one in seen if one.damage)])))
     return cause(
         "quorum_lost",
         [],
@@ -105,7 +108,7 @@ def _lost(facts: Facts, survivor: Seen, asked: str, evidence: Sequence[str], gon
         remedy,
         cost=f"any write after revision {survivor.revision}, the last that {host} has, is lost, even if it was acknowledged; the control plane restarts",
         refuses=True,
-        step=step(facts, host, options, stale=True) if asked == host else None,
+        step=continued if asked == host else None,
     )
 
 

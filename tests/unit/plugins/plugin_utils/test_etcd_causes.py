@@ -104,3 +104,7 @@ def test_the_api_servers_of_a_dedicated_etcd_restart_only_after_wrong_data():
     assert causes("torn", dedicated=True)[0].step.hosts == ["cp3"]
     step = causes("corrupt", dedicated=True)[0].step
     assert (step.hosts, step.arguments["then"]) == (["cp1", "api"], "restart")
+
+
+def test_what_holds_back_a_damaged_member_holds_back_the_survivor():
+    assert causes("lost", CONSENT)[0].step.hosts == ["cp3", "cp2"]
