@@ -55,6 +55,7 @@ plugin_routing:
     lost_node: *on_host
     maintenance_gate: *on_host
     manifest_edits_info: *on_host
+    node_address: *on_host
     node_drain: *on_host
     node_info: *on_host
     node_marks: *on_host

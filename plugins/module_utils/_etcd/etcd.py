@@ -240,6 +240,11 @@ def add_learner(ask: Ask, endpoints: Sequence[str], peer_url: str) -> None:
     _first_answer(ask, endpoints, "/v3/cluster/member/add", {"peerURLs": [peer_url], "isLearner": True})
 
 
+def update(ask: Ask, endpoints: Sequence[str], member: Member, peer_urls: Sequence[str]) -> None:
+    """Give a member other peer URLs."""
+    _first_answer(ask, endpoints, "/v3/cluster/member/update", {"ID": str(int(member["id"], 16)), "peerURLs": list(peer_urls)})
+
+
 def promote(ask: Ask, endpoints: Sequence[str], member: Member) -> None:
     """Give a learner its vote; etcd refuses until it has caught up."""
     _first_answer(ask, endpoints, "/v3/cluster/member/promote", {"ID": str(int(member["id"], 16))})

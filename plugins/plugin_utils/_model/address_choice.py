@@ -1,7 +1,7 @@
 # Copyright: Quorum contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Choose which of a new node's addresses it uses in the cluster. The choice is final: etcd's member list and the certificates contain it."""
+"""Choose which of a new node's addresses it uses in the cluster. The choice lasts: etcd's member list and the certificates contain it."""
 
 from __future__ import annotations
 
@@ -16,6 +16,7 @@ INPUT = "cluster_node_address"
 DEFAULT_ROUTE = "the address of the default route"
 RECORD = "the cluster's own record"
 JOINED = "the address with which it joined"
+MOVED = "its address in the network of its former one"
 NODES = "the address in the nodes' network"
 IP = "the variable ip"
 ANSIBLE_HOST = "ansible_host"
@@ -109,6 +110,16 @@ def choose(machine: Machine, vip: Address | None, members: Sequence[Address] = (
         return choice(default, DEFAULT_ROUTE)
     source = _decide(machine, default, hints)
     return choice(hints.get(source, default), source) if source else choice(default, DEFAULT_ROUTE, ambiguous=True)
+
+
+def choose_successor(machine: Machine, gone: Address) -> Choice:
+    """Choose the address of a member that has lost its own. Only the source MOVED is certain: in another network, an interface may just be down."""
+    beside = [address for address, network in machine.networks.items() if gone in network]
+    named = {one.address for one in machine.named}
+    likeliest = [address for address in beside if address in named] or beside
+    if len(likeliest) == 1 and gone not in named:
+        return Choice(likeliest[0], MOVED)
+    return Choice(machine.default, DEFAULT_ROUTE)
 
 
 def choose_for_proxy(machine: Machine, nodes: Sequence[Address]) -> Choice:

@@ -22,7 +22,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts i
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import MEMBER_STATES, State
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import Address, Network, as_address
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import HostInputs
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model import address_choice
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model import address_choice, former_addresses
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.address_choice import Candidate, Choice, Machine
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Node, Request
 
@@ -212,6 +212,9 @@ def _recorded(name: str, cluster: Cluster | None) -> list[Candidate]:
 def _kept_address(host: str, request: Request, machine: Machine) -> Choice | None:
     """The address that a host has in the cluster already, whatever the inventory points to; None for a new one."""
     found = request.found.get(host)
+    if found and runs_pods(found) and former_addresses.former(found):
+        for main in _candidates(*((one, address_choice.JOINED) for one in former_addresses.in_files(found))):
+            return Choice(*main) if main.address in machine.networks else address_choice.choose_successor(machine, main.address)
     recorded = _recorded(_node_name(host, found, request.cluster), request.cluster)
     if host in request.etcd_hosts:
         listed = [address for member in members_of(request) if member["name"] == host for address in peer_addresses(member)]

@@ -18,6 +18,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.calico_manifest import ENCAPSULATIONS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.document_checks import FIREWALL_PEERS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.etcd import dedicated
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.former_addresses import former
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.kubeadm_documents import node_addresses
@@ -62,7 +63,7 @@ def _addresses(hosts: Sequence[Host], situation: Situation) -> list[str]:
     """The addresses from which hosts speak to each other; of those that this run does not reach, the cluster knows them."""
     living = situation.request.cluster
     known = {node["name"]: node["addresses"] for node in living["nodes"]} if living else {}
-    every = [address for host in hosts for address in [*node_addresses(host, situation), *known.get(host.name, [])]]
+    every = [address for host in hosts for address in [*node_addresses(host, situation), *known.get(host.name, [])] if address not in former(host.found)]
     return list(dict.fromkeys(address for address in every if as_address(address)))
 
 

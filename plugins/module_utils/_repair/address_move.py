@@ -1,0 +1,198 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Move a host to another address. The address is replaced in the text of each file, so that all other settings stay."""
+
+from __future__ import annotations
+
+import contextlib
+import ipaddress
+import json
+import os
+import re
+import signal
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from pathlib import Path
+from typing import Any
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_if_readable
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts, wait_until
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import parse_node
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change import clients
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.references import config_map
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.host_pods import LOGS, PODS
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.pod_networks import POD_NETWORKS
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import issuing
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet, kubelet_serving, static_pods
+from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.address import CERTIFICATES, KUBELET_FLAGS, RECORD, names_in
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state import backups, kept_files
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.kubeconfig_copies import find_copies
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import KUBELET_FILES, PATCHES, located
+
+# The new address for each former one.
+Moves = Mapping[str, str]
+
+# Seconds for each wait.
+PATIENCE = 120.0
+# Seconds that a component gets to end. An API server without its etcd would take a minute.
+GRACE = 8.0
+PAUSE = 0.5
+# Neither a part of a DNS name, nor the name of a Node or an etcd member, which may be an address and stays.
+_ADDRESS = re.compile(r"(?<![\w.-])(?<!--name=)(?<!override=)(?<!system:node:)(?:\d+(?:\.\d+){3}|[0-9a-fA-F]*(?::[0-9a-fA-F]*){2,}(?!:))(?![\w=-]|\.\w)")
+
+
+def replaced(text: str, moves: Moves) -> str:
+    """Return a text with the new addresses in place of the former ones, in any spelling."""
+
+    def new(found: re.Match[str]) -> str:
+        try:
+            return moves.get(str(ipaddress.ip_address(found[0])), found[0])
+        except ValueError:
+            return found[0]
+
+    return _ADDRESS.sub(new, text)
+
+
+def changed_files(moves: Moves, components: Sequence[str], root: Path) -> dict[Path, bytes]:
+    """Return the new content of the files that have a former address."""
+    patterns = [*map(static_pods.manifest_of, components), *clients.KUBECONFIGS, *KUBELET_FILES.values(), *KUBELET_FLAGS]
+    patterns += [f"{PATCHES}/*", "etc/systemd/system/kubelet.service.d/*.conf"]
+    paths: list[Path] = []
+    # Before admin.conf, since they are recognised by being like it. It may be damaged.
+    with contextlib.suppress(ValueError):
+        paths += find_copies(root, every=True)
+    paths += [path.resolve() for pattern in patterns for path in sorted(root.glob(pattern)) if path.is_file()]
+    texts = {path: path.read_bytes().decode("latin-1") for path in paths}
+    return {path: new.encode("latin-1") for path, text in texts.items() if (new := replaced(text, moves)) != text}
+
+
+def certificate_names(moves: Moves, components: Sequence[str], root: Path) -> dict[str, list[str]]:
+    """Return all names for each certificate that lacks a new address. They come from the certificate, so that names added by hand stay."""
+    there = {name: names_in(located(root, path)) for name, path in CERTIFICATES.items() if name == "apiserver" or static_pods.ETCD in components}
+    wanted = {name: [moves.get(one, one) for one in names] for name, names in there.items()}
+    return {name: names for name, names in wanted.items() if set(names) - set(there[name])}
+
+
+def _issued(names: Mapping[str, list[str]], cluster: Mapping[str, Any], init: Mapping[str, Any], runner: Runner, root: Path) -> dict[Path, str]:
+    fields = {**cluster, "apiServer": {"certSANs": names.get("apiserver", [])}}
+    if set(names) - {"apiserver"}:
+        own = {"serverCertSANs": names.get("etcd-server", []), "peerCertSANs": names.get("etcd-peer", [])}
+        fields["etcd"] = {"local": {**cluster.get("etcd", {}).get("local", {}), **own}}
+    return issuing.issue(list(names), fields, init, runner, root) if names else {}
+
+
+def _record(moves: Moves, restarted: bool, root: Path) -> None:
+    kept_files.write(root / RECORD, json.dumps({"former": list(moves), "restarted": restarted}).encode(), 0o600, (os.geteuid(), os.getegid()))
+
+
+def _end(pids: Callable[[], Iterable[int]]) -> None:
+    for number in (signal.SIGTERM, signal.SIGKILL):
+        for pid in pids():
+            with contextlib.suppress(ProcessLookupError):
+                os.kill(pid, number)
+        wait_until(lambda: not pids(), Deadline(GRACE), static_pods.PAUSE)
+
+
+def _outdated(components: Sequence[str], root: Path) -> list[int]:
+    """Return the processes that are older than their manifests or kubeconfigs. Certificates are reloaded."""
+    files = [*((static_pods.manifest_of(component), component) for component in components), *clients.LOCAL.items()]
+    written = [(component, (root / path).stat().st_mtime) for path, component in files if (root / path).exists()]
+    return sorted({one.pid for component, when in written for one in static_pods.processes(component, root) if one.started < when})
+
+
+def move_files(moves: Moves, components: Sequence[str], cluster: Mapping[str, Any], init: Mapping[str, Any], runner: Runner, root: Path) -> None:
+    """Change the files, and restart what reads them."""
+    certificates = _issued(certificate_names(moves, components, root), cluster, init, runner, root)
+    files = changed_files(moves, components, root)
+    _record(moves, False, root)
+    # It would wait for the former address before it replaces a static pod. Containers keep running.
+    runner(["systemctl", "stop", "kubelet.service"])
+    try:
+        issuing.install(certificates)
+        with backups.recording(files):
+            for path, content in files.items():
+                backups.keep_copy(path)
+                status = path.stat()
+                kept_files.write(path, content, status.st_mode & 0o777, (status.st_uid, status.st_gid))
+        _end(lambda: _outdated(components, root))
+    finally:
+        runner(["systemctl", "daemon-reload"])
+        kubelet.restart(runner)
+    _record(moves, True, root)
+
+
+def _wait(problem: Callable[[], str]) -> None:
+    for _attempt in attempts(Deadline(PATIENCE), PAUSE):
+        if not (why := problem()):
+            return
+    raise Refused(f"after {PATIENCE:g} seconds, {why}. Run quorum.kubeadm.repair again to continue the move")
+
+
+def update_member(moves: Moves, ask: etcd.Ask, endpoints: Sequence[str]) -> None:
+    """Give the member its new peer URL. It counts for the quorum before that, since it connects to the members that have not moved."""
+
+    def problem() -> str:
+        try:
+            for member in etcd.list_members(ask, endpoints):
+                urls = [replaced(url, moves) for url in member["peer_urls"]]
+                if urls != member["peer_urls"]:
+                    etcd.update(ask, endpoints, member, urls)
+        except etcd.EtcdError as error:
+            return f"etcd has not taken the member's new address, for which a majority of its members must run: {error}"
+        return ""
+
+    _wait(problem)
+
+
+def update_cluster(moves: Moves, nodes: Mapping[str, Sequence[str]], kubectl: Kubectl) -> None:
+    """Replace addresses in the stored ClusterConfiguration, and wait until these Nodes no longer have their former ones."""
+    there = (config_map(kubectl, "kube-system", "kubeadm-config") or {}).get("data", {}).get("ClusterConfiguration", "")
+    if (wanted := replaced(there, moves)) != there:
+        backups.keep_text("configmaps/ClusterConfiguration.yaml", there)
+        words = ("--namespace=kube-system", "patch", "configmap", "kubeadm-config", "--type=merge", "--field-manager=kubeadm", "--patch-file=/dev/stdin")
+        kubectl(*words, stdin=json.dumps({"data": {"ClusterConfiguration": wanted}}))
+
+    def problem() -> str:
+        found = map(parse_node, kubectl.within().objects("get", "nodes", *nodes, "--ignore-not-found")) if nodes else ()
+        behind = ", ".join(node["name"] for node in found if set(node["addresses"]) & set(nodes[node["name"]]))
+        return behind and f"the kubelet of {behind} has not reported its new address: see `journalctl -u kubelet` there"
+
+    _wait(problem)
+
+
+def network_processes(root: Path) -> dict[int, str]:
+    """Return the processes of kube-proxy, of the pod network, and of other pods with kube-proxy's kubeconfig, each with its pod."""
+    agents = "|".join(network.daemon_set for network in POD_NETWORKS.values())
+    pods = {}
+    for directory in (root / LOGS).glob("*_*_*"):
+        _namespace, name, uid = directory.name.split("_", 2)
+        if re.fullmatch(rf"({agents})-\w{{5}}", name) or (root / PODS / uid / "volumes/kubernetes.io~configmap/kube-proxy").exists():
+            pods[uid] = name
+    running = [path for path in (root / "proc").glob("[0-9]*") if text_if_readable(path / "comm").strip() not in ("pause", "conmon")]
+    # The cgroup driver systemd writes a UID with underscores.
+    groups = {int(path.name): text_if_readable(path / "cgroup").replace("_", "-") for path in running}
+    return {pid: name for pid, group in groups.items() for uid, name in pods.items() if f"pod{uid}" in group}
+
+
+def restart_network(moves: Moves, root: Path) -> None:
+    """Restart the containers that read the node's address at their start. A deleted pod might need a webhook that only this restart makes reachable."""
+    _wait(lambda: "".join(f"kube-proxy's kubeconfig still names {url}" for url in clients.kube_proxy_servers(root) if replaced(url, moves) != url))
+    before = network_processes(root)
+    _end(lambda: before.keys() & network_processes(root).keys())
+
+    def problem() -> str:
+        missing = ", ".join(sorted(set(before.values()) - set(network_processes(root).values())))
+        return missing and f"the kubelet has not restarted {missing}: see `kubectl describe pod`"
+
+    _wait(problem)
+
+
+def wait_for_serving_certificate(moves: Moves, root: Path) -> None:
+    """Wait for the certificate that a kubelet requests when the addresses of its Node change."""
+    why = "the kubelet has no serving certificate for its new address: `kubectl get csr` shows its request"
+    if kubelet_serving.requests_certificate(root):
+        _wait(lambda: why if moves.keys() & names_in(root / kubelet_serving.SIGNED_BY_CLUSTER) else "")

@@ -1,0 +1,39 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The addresses that a host had in the cluster, and has no longer."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.address import ADVERTISED
+
+
+def _read(found: Mapping[str, Any] | None) -> Mapping[str, Any]:
+    return (found or {}).get("damage", {}).get("address") or {}
+
+
+def in_files(found: Mapping[str, Any] | None) -> list[str]:
+    """The host's addresses according to its files, the main one first."""
+    flags = dict(_read(found).get("flags", {}))
+    # An API server that answers at an address of no interface is behind NAT, or advertises a virtual IP.
+    if found and found.get("api_ready"):
+        flags[ADVERTISED] = [address for address in flags.get(ADVERTISED, ()) if address in _own(found)]
+    return list(dict.fromkeys(address for addresses in flags.values() for address in addresses))
+
+
+def _own(found: Mapping[str, Any]) -> set[str]:
+    return {one["address"] for interface in found.get("interfaces", ()) for one in interface["addresses"]}
+
+
+def gone(found: Mapping[str, Any] | None) -> list[str]:
+    """The addresses in its files that are on none of its interfaces."""
+    own = _own(found) if found and _read(found) else set()
+    return [address for address in in_files(found) if address not in own] if own else []
+
+
+def former(found: Mapping[str, Any] | None) -> list[str]:
+    """Those that are gone, and those that an unfinished move has taken out of its files."""
+    return list(dict.fromkeys([*gone(found), *_read(found).get("former", ())]))
