@@ -13,13 +13,14 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._repair import activity, machine
+from ansible_collections.quorum.kubeadm.plugins.module_utils._repair import activity, address, machine
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.etcd import reader as etcd
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.objects import reader as objects
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.files import reader as files
 
 READERS: dict[str, Callable[[Path, bool], Any]] = {
     "activity": activity.read,
+    "address": address.read,
     "etcd": etcd.read,
     "machine": machine.read,
     "objects": objects.read,

@@ -13,6 +13,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.connections i
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed, remove_command
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.cause import CONTROL_PLANE_LINES, ETCD_LINES, NODE_LINES, Cause, Rank
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import Facts, Machine
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.former_addresses import former
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import runs_pods
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import TAKEOVER, YES
 
@@ -75,7 +76,7 @@ def _stopped(facts: Facts) -> Iterator[Cause]:
     for host, read in facts.damage("activity").items():
         machine, damage = facts.hosts[host], facts.found[host]["damage"]
         # An interrupted remedy may have stopped the kubelet, and starts it when it is repeated.
-        is_in_repair = read["lock"] or (damage.get("etcd") or {}).get("unfinished")
+        is_in_repair = former(facts.found[host]) or read["lock"] or (damage.get("etcd") or {}).get("unfinished")
         for unit, state in read.get("stopped", {}).items():
             name = unit.removesuffix(".service")
             of_proxy = name in ("haproxy", "keepalived")

@@ -50,6 +50,8 @@ def _new_address(facts: Facts, machine: Machine, old: str) -> str:
     interface: list[Any] = next((one["addresses"] for one in found["interfaces"] if machine.address in [own["address"] for own in one["addresses"]]), [])
     prefixes = {one["address"]: one["prefix"] for one in interface if (":" in one["address"]) == (":" in old)}
     if machine.address not in prefixes:
+        if (":" in old) == (":" in in_files(found)[0]):
+            return ""
         # The second family of a dual-stack node.
         others = [one for one in prefixes if one in in_files(found)] or [one for one in prefixes if one not in virtual]
         return others[0] if len(others) == 1 else ""

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes import activity, files, machine, objects
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes import activity, address, files, machine, objects
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.cause import Cause
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.etcd import diagnosis as etcd
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import Facts
@@ -16,6 +16,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts impor
 DIAGNOSES: tuple[Callable[[Facts], Iterable[Cause]], ...] = (
     machine.diagnose,
     activity.diagnose,
+    address.diagnose,
     files.diagnose,
     etcd.diagnose,
     objects.diagnose,

@@ -29,6 +29,7 @@ class Machine(NamedTuple):
     proxy: bool = False
     in_run: bool = True
     skipped_phases: Sequence[str] = ()
+    address_source: str = ""
 
 
 @dataclass(frozen=True)
@@ -76,6 +77,7 @@ def _machines(situation: Situation) -> dict[str, Machine]:
             proxy=situation.is_proxy(host),
             in_run=host.in_run,
             skipped_phases=list(host.inputs.kubeadm_node_config.get("skipPhases", ())),
+            address_source=host.address_source,
         )
         for name, host in situation.hosts.items()
     }

@@ -23,7 +23,7 @@ RECONFIGURED_NODE = "when a node joins; on one that has joined, by `reconfigure`
 UPGRADED = "when the cluster is created; on an existing one, by `upgrade`"
 MOVED = "when the cluster is created; on an existing one, by `change_endpoint`"
 ROTATED = "when the cluster is created; on an existing one, by `reconfigure` and then `rotate_encryption_key`"
-JOINED = "when a node joins, and cannot be changed while it is in the cluster"
+JOINED = "when a node joins; on one that has lost its former address, by `repair`"
 RUN = "whenever kubeadm runs"
 
 

@@ -16,6 +16,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases impor
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import as_address, release
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import split_endpoint
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.former_addresses import former
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render import api_server_files
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas import api_server_fields
@@ -61,6 +62,8 @@ def _changed_endpoint(situation: Situation, endpoint: str | None) -> Iterator[Pr
         write = f"write none, and leave out the other cluster_endpoint_ inputs; or {change}, which gives the cluster this endpoint"
         yield Problem("cluster_endpoint_type", f"is {situation.inputs.endpoint_type}, but the cluster has no controlPlaneEndpoint", write)
         return
+    if any(there[0] in former(host.found) and situation.endpoint_host == str(host.address) for host in situation.control_planes):
+        return  # The endpoint is the address of a control plane, and moves with it.
     write = f"cluster_endpoint_name: {there[0]} and cluster_endpoint_port: {there[1]}"
     if not situation.endpoint_type.named:
         yield Problem("cluster_endpoint_type", f"is none, but the cluster has the endpoint {endpoint}", f"write external if someone else serves it, {write}")
@@ -93,7 +96,7 @@ def check_changes(situation: Situation) -> Iterator[Problem]:
     yield from _changed_documents(situation, living["documents"])
     members = {member["name"]: member["addresses"] for member in living["nodes"]}
     for host in situation.nodes:
-        known = [address for address in members.get(host.name, []) if as_address(address)]
+        known = [address for address in members.get(host.name, []) if as_address(address) and not former(host.found)]
         advertised = host.found.get("node_ip") if host.found and host.lacks_node_ip else None
         # Of an address that is on none of its networks, that is said already.
         if host.state in MEMBER_STATES and host.address and host.interface and known and str(host.address) not in [*known, advertised]:

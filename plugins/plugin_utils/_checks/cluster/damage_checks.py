@@ -15,6 +15,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.cause impor
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.diagnoses import diagnose
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import of_situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.text import headline
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.former_addresses import former
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 
@@ -23,6 +24,11 @@ def has_damaged_ca(host: Host, name: str = "ca") -> bool:
     """Such a certificate does not tell which cluster the host belongs to."""
     files = (host.found.get("damage", {}).get("files") if host.found else None) or {}
     return name in files.get("unused", ()) or any(fault["name"] == f"{name}.crt" for fault in files.get("faults", ()))
+
+
+def diagnosed_addresses(host: Host, situation: Situation) -> list[str]:
+    """A host's former addresses, if this procedure reports their loss as a cause and so must not refuse it."""
+    return former(host.found) if "diagnosing" in situation.request.procedure.aspects else []
 
 
 def _causes(situation: Situation) -> list[Cause]:

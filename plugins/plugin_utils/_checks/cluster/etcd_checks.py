@@ -13,6 +13,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems impo
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.damage_checks import has_damaged_ca
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.node_files import external_etcd_files
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.etcd import dedicated
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.former_addresses import former
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host, is_place_of, members_of, peer_addresses
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.leaving import dead_members
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
@@ -118,7 +119,8 @@ def check_unchanged(situation: Situation) -> Iterator[Problem]:
         yield Problem(TOPOLOGY, f"is {situation.inputs.etcd_topology}, but the cluster's etcd is stacked", "write stacked; the topology cannot be changed")
         return
     wanted = cluster_configuration(situation)["etcd"]["external"].get("endpoints")
-    if wanted and set(wanted).isdisjoint(stored["endpoints"]) and not situation.request.restoration:
+    has_moved = any(former(host.found) for host in dedicated.hosts(situation))
+    if wanted and set(wanted).isdisjoint(stored["endpoints"]) and not (situation.request.restoration or has_moved):
         write = "keep one of the cluster's members until `ansible-playbook quorum.kubeadm.reconfigure` has added the others"
         yield Problem("etcd", f"would be {listed(wanted)}, but the cluster uses {listed(stored['endpoints'])}", write)
 

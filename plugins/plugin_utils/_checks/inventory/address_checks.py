@@ -15,6 +15,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._host.pod_networks 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import Network
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.damage_checks import diagnosed_addresses
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import grouped
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 
@@ -43,6 +44,8 @@ def check_addresses(situation: Situation) -> Iterator[Problem]:
         elif len(hosts) > 1:
             yield Problem(listed(hosts), f"have the same address {address}", "give each a different cluster_node_address")
     for host in situation.hosts.values():
+        if (lost := diagnosed_addresses(host, situation)) and (host.address is None or str(host.address) in lost):
+            continue
         own = [str(address) for _name, address, _network in host.networks() if not address.is_loopback]
         subject = f"cluster_node_address of {host.host}"
         if host.address is None:
@@ -72,6 +75,7 @@ def check_families(situation: Situation) -> Iterator[Problem]:
         return
     # Of an address that is on none of a host's networks, that is said already.
     others = [host for host in situation.nodes if host.address and host.address.version != pods[0] and (host.interface or not host.found)]
+    others = [host for host in others if not diagnosed_addresses(host, situation)]
     if others:
         has = f"has the address {others[0].address}" if len(others) == 1 else f"have addresses such as {others[0].address}"
         version = others[0].address.version if others[0].address else 0
@@ -81,7 +85,7 @@ def check_families(situation: Situation) -> Iterator[Problem]:
         write = f"set cluster_node_address to an IPv{pods[0]} address, or {other}" if has_one else other
         yield Problem(listed(host.host for host in others), f"{has}, but the first pod network is IPv{pods[0]}", write)
     for host in situation.nodes:
-        if host in others:
+        if host in others or diagnosed_addresses(host, situation):
             continue
         if host.found and host.interface and len(pods) > 1 and host.second_address(pods[1], situation.virtual_ips.get(pods[1])) is None:
             yield Problem(

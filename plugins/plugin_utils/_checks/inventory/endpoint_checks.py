@@ -12,6 +12,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import as_address
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.damage_checks import diagnosed_addresses
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import ENDPOINT_TYPES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import ClusterInputs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import PREFIX
@@ -181,7 +182,7 @@ def check_virtual_ip(situation: Situation) -> Iterator[Problem]:
         yield Problem(subject, f"{vip} is on an interface of {listed(strays)}, which is not a proxy", "stop keepalived there, or write an unused address")
     # Of an address of pods or Services, check_networks says that.
     among = any(vip in network for _name, network in situation.subnets)
-    outside = [proxy for proxy in proxies if proxy.found and not situation.carrier(proxy) and not among]
+    outside = [proxy for proxy in proxies if proxy.found and not situation.carrier(proxy) and not among and not diagnosed_addresses(proxy, situation)]
     for interface, hosts in grouped((proxy for proxy in outside if proxy.inputs.vrrp_interface), lambda proxy: proxy.inputs.vrrp_interface).items():
         yield Problem(
             f"cluster_vrrp_interface of {listed(hosts)}", f"{interface} is in no network that contains {vip}", "write an interface that is, or delete it"
