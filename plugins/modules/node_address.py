@@ -123,7 +123,7 @@ def main() -> None:
     """Entry point."""
     module = SilentModule(
         argument_spec={
-            "stage": {"type": "str", "required": True, "choices": ["files", "member", "cluster", "network", "finish"]},
+            "stage": {"type": "str", "required": True, "choices": ["cluster", "files", "finish", "member", "network"]},
             "moves": {"type": "dict", "required": True},
             "etcd_endpoints": {"type": "list", "elements": "str", "default": []},
             **{name: {"type": "dict", "default": {}} for name in ("nodes", "cluster_configuration", "init_configuration")},
