@@ -29,6 +29,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_re
     run_in,
 )
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import KubeadmError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.objects.reader import denial
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import read_api_server
 
 ROOT = Path("/")
@@ -78,12 +79,17 @@ def edits_for(params: Mapping[str, Any]) -> dict[str, Any]:
     """Compare the add-ons in the cluster with what this control plane's kubeadm would write."""
     if names(ROOT) is None:
         return {"problem": "the API server does not answer"}
+    if denied := denial(ROOT):
+        return {"problem": denied}
     with TemporaryDirectory() as patches:
         for patch in params["patches"]:
             Path(patches, Path(patch["path"]).name).write_text(patch["content"], encoding="utf-8")
         try:
             kubectl = local_kubectl(Deadline(API_SECONDS))
             live = addon_edits.read(kubectl)
+            # kubeadm would ask the internet for a version.
+            if addon_edits.KUBEADM_CONFIG not in live:
+                return {"problem": "the ConfigMap kubeadm-config is missing"}
             return addon_edits.report(live, addon_edits.find(live, Path(patches), run, kubectl, ROOT, earlier=True))
         except (KubeadmError, KubectlError, NoControlPlane) as error:
             return {"problem": str(error)}

@@ -113,7 +113,7 @@ def check_members(situation: Situation) -> Iterator[Problem]:
 def check_unchanged(situation: Situation) -> Iterator[Problem]:
     """An API server that is given another etcd is ready, and has lost everything."""
     living, stored = situation.request.cluster, dedicated.stored_external(situation)
-    if living is None or not living["reachable"] or situation.etcd.beside_api_servers:
+    if living is None or not living["reachable"] or not living["version"] or situation.etcd.beside_api_servers:
         return
     if stored is None:
         yield Problem(TOPOLOGY, f"is {situation.inputs.etcd_topology}, but the cluster's etcd is stacked", "write stacked; the topology cannot be changed")

@@ -16,6 +16,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command impor
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import Answer
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
+from ansible_collections.quorum.kubeadm.plugins.module_utils._comparison import kubeadm_files
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import Described
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.objects import catalogue as known
@@ -121,3 +122,11 @@ def test_another_endpoint_is_refused(root: Path) -> None:
         remedy.require_same_endpoint(Described({"controlPlaneEndpoint": same}, {}, {}, {}, [], True), root)
     with pytest.raises(Refused, match="admin.conf has api.lab.test:6443"):
         remedy.require_same_endpoint(Described({"controlPlaneEndpoint": "new.lab.test:6443"}, {}, {}, {}, [], True), root)
+
+
+@pytest.mark.parametrize(("denied", "problem"), [("forbidden", "forbidden"), ("", "the ConfigMap kubeadm-config is missing")])
+def test_edits_are_not_sought_without_rights_or_kubeadm_config(monkeypatch: pytest.MonkeyPatch, denied: str, problem: str) -> None:
+    kubectl = Kubectl("admin.conf", Deadline(1), MagicMock(return_value=Result(0, "", "")))
+    for name, value in {"names": [], "denial": denied, "local_kubectl": kubectl}.items():
+        monkeypatch.setattr(kubeadm_files, name, MagicMock(return_value=value))
+    assert kubeadm_files.edits_for({"patches": []}) == {"problem": problem}

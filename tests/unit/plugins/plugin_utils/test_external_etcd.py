@@ -329,3 +329,11 @@ def test_a_drill_leaves_out_the_faults_of_an_etcd_that_is_not_stacked():
     assert left_out == {"etcd_leader_killed", "etcd_leader_frozen", "etcd_without_quorum"}
     with pytest.raises(Refused, match="need a stacked etcd"):
         rounds_of(["etcd_leader_killed"], 1, stacked_etcd=False)
+
+
+@pytest.mark.parametrize("procedure", ["repair", "verify"])
+def test_a_cluster_without_kubeadms_config_maps_is_not_taken_for_a_stacked_one(procedure):
+    there = dedicated()
+    there["cluster"] |= dict.fromkeys(("name", "version", "endpoint", "dns_domain"))
+    there["cluster"] |= {"documents": dict.fromkeys(there["cluster"]["documents"]), "addons": {}, "pod_subnets": [], "service_subnets": []}
+    assert plan(**there, procedure=procedure)["kubeadm"] == plan(**dedicated(), procedure=procedure)["kubeadm"]
