@@ -12,6 +12,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.connections i
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.cause import ETCD_LINES, NODE_LINES, Cause, Rank
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import Facts
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.former_addresses import former
 
 # Seconds. An API server refuses the service account tokens of another one whose clock is a minute ahead (DefaultLeeway of go-jose).
 APART = 30
@@ -117,8 +118,10 @@ def _clocks(facts: Facts) -> Iterator[Cause]:
 
 def _ports(facts: Facts) -> Iterator[Cause]:
     sources: dict[tuple[str, str, str], list[str]] = {}
+    # The collection's own firewall learns a new address only from the remedy that this cause would hold back.
+    moved = {host for host, found in facts.found.items() if former(found) and facts.inputs["firewall"] != "none"}
     for source, blocked in facts.blocked.items():
-        for one in blocked:
+        for one in (one for one in blocked if not moved & {source, one["host"]}):
             sources.setdefault((one["host"], one["target"], one["reason"]), []).append(source)
     if sources:
         hosts = sorted({host for host, _target, _reason in sources})

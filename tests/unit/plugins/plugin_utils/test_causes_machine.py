@@ -63,3 +63,9 @@ def test_clocks(clocks: Any, wrong: Any) -> None:
 def test_ports(port: int, reason: str, held: list[str], transient: bool) -> None:
     (cause,) = diagnose(Facts(HOSTS, {}, blocked={"cp1": [{"host": "cp2", "target": f"port {port} (a purpose)", "reason": reason}], "cp3": []}))
     assert (cause.evidence, cause.holds_back, cause.transient) == ([f"cp2 port {port} (a purpose): {reason}, from cp1"], held, transient)
+
+
+@pytest.mark.parametrize(("firewall", "causes"), [("nftables", 0), ("none", 1)])
+def test_our_own_firewall_does_not_hold_back_the_move_that_updates_it(firewall: str, causes: int) -> None:
+    found, blocked = {"cp1": {"damage": {"address": {"former": ["192.0.2.1"]}}}}, {"cp1": [{"host": "cp2", "target": "port 2380", "reason": "no answer"}]}
+    assert len(list(diagnose(Facts(HOSTS, found, blocked=blocked, inputs={"firewall": firewall})))) == causes
