@@ -212,9 +212,9 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_re
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import unreachable
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.drain_facts import DrainFacts, may_switch_over, read_drain_facts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.local_volumes import read_local_volumes
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import denial
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError
-from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.objects.reader import denial
 
 # Seconds for a page of pods, at least.
 PODS_TIMEOUT = 120

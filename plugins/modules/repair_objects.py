@@ -55,6 +55,7 @@ from typing import Any, Mapping
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import denial
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import KubectlError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import ARGUMENTS, described
@@ -62,7 +63,6 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_ru
 from ansible_collections.quorum.kubeadm.plugins.module_utils._recovery import exemptions
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.objects import remedy
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.objects.catalogue import ADMINISTRATORS, KUBEADM_CONFIG, OBJECTS, PROXY_CONFIG
-from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.objects.reader import denial
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.config_files import SilentModule
 
 

@@ -13,7 +13,7 @@ from typing import Any, TypedDict
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner, run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._edits import addon_edits
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import served_names
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import denial, served_names
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import KubectlError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import (
@@ -29,7 +29,6 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_re
     run_in,
 )
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import KubeadmError
-from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.objects.reader import denial
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import read_api_server
 
 ROOT = Path("/")

@@ -26,6 +26,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state i
     PKI,
     ApiServer,
     located,
+    read_api_server,
 )
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import PORTS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.key_pairs import decoded
@@ -64,6 +65,18 @@ def why_not_ready(root: Path, server: ApiServer, timeout: float = 2.0) -> str | 
         return None
     failing = [line[3:] for line in body.splitlines() if line.startswith("[-]")]
     return f"{where} answers {status}: {', '.join(failing) or body.strip()[:200]}"
+
+
+def denial(root: Path, timeout: float = 3.0) -> str:
+    """Return the words with which this node's API server forbids admin.conf, although it is ready; nothing after any other outcome."""
+    try:
+        server, context = read_api_server(root), administrators_context(root)
+        if server is None or request(server.address, server.port, "/readyz", context, timeout).status != 200:
+            return ""
+        status, body = request(server.address, server.port, "/api/v1/namespaces/kube-system/configmaps/kubeadm-config", context, timeout)
+        return str(json.loads(body).get("message", body)) if status == 403 else ""
+    except (*FAILURES, ValueError):
+        return ""
 
 
 def metrics(root: Path, server: ApiServer, timeout: float = 20.0) -> str:

@@ -108,7 +108,7 @@ def _clocks(facts: Facts) -> Iterator[Cause]:
             hosts=[],
             title="the controller's clock is wrong, or those of all hosts",
             evidence=[f"the hosts agree with each other, and the controller is {_offset(-least)} them"],
-            remedy=f"find the wrong clock with `date -u`, and {SET_CLOCK}",
+            remedy=f"find the wrong clock, and {SET_CLOCK}",
             rank=Rank.MACHINE,
             explains=(*explains, *(() if facts.cluster else ETCD_LINES)),
             # Certificates that were renewed at a wrong date would not be valid at the right one.

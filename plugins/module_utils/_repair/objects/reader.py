@@ -63,16 +63,6 @@ def _api(root: Path, seconds: float) -> Iterator[Get]:
         yield get
 
 
-def denial(root: Path) -> str:
-    """The words with which a ready API server refuses admin.conf; empty after any other outcome."""
-    try:
-        with contextlib.suppress(*FAILURES, ValueError), _api(root, QUICK) as get:
-            get(known.path(known.KUBEADM_CONFIG))
-    except Denied as error:
-        return str(error)
-    return ""
-
-
 def _items(get: Get, path: str) -> list[dict[str, Any]]:
     return get(path).get("items") or []
 

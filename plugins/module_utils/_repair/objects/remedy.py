@@ -20,13 +20,13 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files im
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import wait_until
 from ansible_collections.quorum.kubeadm.plugins.module_utils._edits import addon_edits
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube import addons, cluster_wait
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import denial
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import read_control_plane
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError, KubernetesObject, Reference
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_config
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import Described, documents, render_shared
 from ansible_collections.quorum.kubeadm.plugins.module_utils._recovery import exemptions
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.objects import catalogue as known
-from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.objects.reader import denial
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import CA_CERTIFICATE, CA_KEY, SUPER_ADMIN_KUBECONFIG, located
 
 IN_SYSTEM = f"--namespace={known.SYSTEM}"

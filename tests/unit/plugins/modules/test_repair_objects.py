@@ -17,6 +17,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections i
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._comparison import kubeadm_files
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube import api_server
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import Described
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.objects import catalogue as known
@@ -83,9 +84,10 @@ def test_an_older_client_certificate_needs_no_binding(root: Path, monkeypatch: p
 
 @pytest.mark.parametrize(("ready", "status", "denied"), [(200, 403, "no"), (500, 403, ""), (500, 404, ""), (200, 401, ""), (200, 429, ""), (200, 500, "")])
 def test_errors_are_no_evidence(root: Path, monkeypatch: pytest.MonkeyPatch, ready: int, status: int, denied: str) -> None:
-    monkeypatch.setattr(reader, "administrators_context", lambda _root: None)
-    monkeypatch.setattr(reader, "send", lambda _connection, _method, path: Answer(ready if path == "/readyz" else status, '{"message": "no"}'))
-    assert reader.denial(root) == denied
+    for module, function in ((reader, "send"), (api_server, "request")):
+        monkeypatch.setattr(module, "administrators_context", lambda _root: None)
+        monkeypatch.setattr(module, function, lambda *given: Answer(ready if "/readyz" in given else status, '{"message": "no"}'))
+    assert api_server.denial(root) == denied
     assert reader.read(root, True) == ({"denied": denied, "has_key": True} if denied else {})
 
 
