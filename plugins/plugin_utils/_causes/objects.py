@@ -13,6 +13,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base import yaml_r
 from ansible_collections.quorum.kubeadm.plugins.module_utils._edits.kubeadm_objects import split_image
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.machine import parse_version
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.objects import catalogue as known
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.activity import REPAIR
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.cause import ETCD_LINES, NODE_LINES, Cause, Rank, Step
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import Facts
 
@@ -113,7 +114,7 @@ def diagnose(facts: Facts) -> Iterator[Cause]:
     agreed = [name for name in missing if name == known.KUBELET_CLIENT or missing.count(name) == len(read)]
     if agreed and (names := _wanted(facts, agreed)):
         yield _deleted(facts, read, names)
-    elif facts.cluster and (facts.cluster["lease"] or {}).get("procedure") in (None, "repair") and all(one["exempt"] for one in read.values()):
+    elif facts.cluster and (facts.cluster["lease"] or {}).get("procedure") in (None, REPAIR) and all(one["exempt"] for one in read.values()):
         yield Cause(
             kind="left_exemptions",
             hosts=[],

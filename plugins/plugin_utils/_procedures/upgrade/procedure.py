@@ -5,8 +5,8 @@
 
 from __future__ import annotations
 
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.machine import APART
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.kubelet_checks import check_removed_flags
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines.machine_checks import APART
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import (
     DESPITE_BUDGETS,
     DISCARD_SETTINGS,
