@@ -1,6 +1,9 @@
 ---
 - name: Update the host
   when: plan.words.reboot_update | default(false) | bool
+  vars:
+    reboot_facts: "{{ found.node }}"
+    reboot_updates_downloaded: true
   block:
     - name: Install the updates
       ansible.builtin.include_role:
@@ -8,8 +11,6 @@
         tasks_from: updates
         rolespec_validate: false
       vars:
-        reboot_facts: "{{ found.node }}"
-        reboot_updates_downloaded: true
         __reboot_downloads: false
 
     # The updates may have taken minutes.
