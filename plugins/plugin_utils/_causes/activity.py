@@ -73,10 +73,11 @@ def _in_maintenance(facts: Facts) -> dict[str, bool]:
 
 
 def _stopped(facts: Facts) -> Iterator[Cause]:
+    dead = dead_runs(facts)
     for host, read in facts.damage("activity").items():
         machine, damage = facts.hosts[host], facts.found[host]["damage"]
         # An interrupted remedy may have stopped the kubelet, and starts it when it is repeated.
-        is_in_repair = former(facts.found[host]) or read["lock"] or (damage.get("etcd") or {}).get("unfinished")
+        is_in_repair = former(facts.found[host]) or read["lock"] in dead or (damage.get("etcd") or {}).get("unfinished")
         for unit, state in read.get("stopped", {}).items():
             name = unit.removesuffix(".service")
             of_proxy = name in ("haproxy", "keepalived")
@@ -91,7 +92,7 @@ def _stopped(facts: Facts) -> Iterator[Cause]:
                     f"run `{command}` there; if it stops again, `journalctl -u {name}` says why",
                     rank=Rank.MACHINE,
                     explains=PROXY_LINES if of_proxy else _lines(machine),
-                    holds_back=[] if of_proxy or is_in_repair else [host],
+                    holds_back=[] if of_proxy or (is_in_repair and name == "kubelet" and state != "masked") else [host],
                 )
 
 

@@ -135,6 +135,9 @@ def test_a_symptom_without_a_cause_is_waited_for_and_shown():
         ({"cp3": {"stopped": {"kubelet.service": "inactive"}}}, "fail"),
         ({"cp3": {"stopped": {"kubelet.service": "inactive"}, "lock": "killed"}}, "apply"),
         ({"cp3": {"stopped": {"haproxy.service": "failed"}}}, "apply"),
+        ({"cp3": {"stopped": {"kubelet.service": "inactive"}, "lock": "this run"}, "verdict": "own"}, "fail"),
+        ({"cp3": {"stopped": {"kubelet.service": "masked"}, "lock": "killed"}}, "fail"),
+        ({"cp3": {"stopped": {"containerd.service": "inactive"}, "lock": "killed"}}, "fail"),
         ({"excluded": "cp3"}, "end"),
     ],
 )
@@ -205,6 +208,13 @@ def test_the_lease_of_another_procedure_stays_and_none_is_needed(procedure, hold
 )
 def test_which_procedures_name_repair(arguments, refused):
     assert problems(**arguments) == ["- cp3: it is torn; run `ansible-playbook quorum.kubeadm.repair`"] * refused
+
+
+def test_a_repair_from_another_controller_locks_others_out():
+    locked = world(cp2={"lock": "elsewhere"})
+    assert problems(**locked, procedure="reset", words={"reset": "kubernetes"})[0].endswith("delete /run/quorum.kubeadm.repair on cp2")
+    assert problems(**locked, procedure="reboot")[0].endswith("add -e procedure_takeover=yes")
+    assert problems(**locked, procedure="reboot", words={"procedure_takeover": True}) == []
 
 
 def test_a_living_repair_locks_others_out_without_the_lease():
