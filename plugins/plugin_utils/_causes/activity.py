@@ -139,8 +139,9 @@ def _unfinished(facts: Facts) -> Iterator[Cause]:
         command += f" -e {TAKEOVER}=yes" if lease["run"] and facts.judge(lease["run"]) == "unknown" else ""
         ended = f"it failed: {lease['failed']}" if lease["failed"] else f"its run, started at {lease['since']}, is dead and still has the Lease"
         remedy = f"run `{command}`{' with the same options as before' * (options is None)}, which continues it"
-        # What a removal has taken off a node must not come back.
-        held = list(left) if name == REMOVAL else []
+        # What a removal has taken off a node must not come back. An etcd host has no Node, and that of another may be deleted already.
+        entered = {step.partition(" enters ")[2] for step in lease["steps"]}
+        held = [*left, *(host for host, machine in facts.hosts.items() if machine.name in entered)] if name == REMOVAL else []
         yield Cause("unfinished", list(left), f"{name} did not finish", [ended, *evidence], remedy, rank=Rank.ADVICE, explains=explains, holds_back=held)
     elif left:
         name = "etcd_defragment" if any(machine.etcd for machine in facts.hosts.values()) else "renew_certificates"

@@ -138,6 +138,8 @@ def test_a_symptom_without_a_cause_is_waited_for_and_shown():
         ({"cp3": {"stopped": {"kubelet.service": "inactive"}, "lock": "this run"}, "verdict": "own"}, "fail"),
         ({"cp3": {"stopped": {"kubelet.service": "masked"}, "lock": "killed"}}, "fail"),
         ({"cp3": {"stopped": {"containerd.service": "inactive"}, "lock": "killed"}}, "fail"),
+        ({"lease": {**LEASE, "procedure": "remove_node", "steps": ["2026-11-28T16:53:28Z enters cp3"]}}, "fail"),
+        ({"lease": {**LEASE, "procedure": "remove_node", "steps": ["2026-11-28T16:53:28Z enters w1"]}}, "apply"),
         ({"excluded": "cp3"}, "end"),
     ],
 )
