@@ -64,8 +64,6 @@ def _deleted(facts: Facts, read: Mapping[str, Any], names: Sequence[str]) -> Cau
     gone = [phase for phase, workload in known.WORKLOADS.items() if workload in names]
     settings = " or ".join(f"`{known.SECTIONS[phase]}: {{disabled: true}}`" for phase in gone)
     remedy = "create them again from the inventory" + (f"; if the cluster does without, write {settings} into cluster_kubeadm_config instead" if gone else "")
-    # An adopted cluster may do without an add-on, and not say so.
-    optional = [name for phase in gone for name in known.PHASES[phase]] if facts.inputs["kubeadm_defaults"] else []
     joins = any(one.node and one.in_run and facts.found.get(one.host, {}).get("state") in ("clean", "half_joined") for one in facts.hosts.values())
     return Cause(
         kind="deleted_objects",
@@ -76,9 +74,22 @@ def _deleted(facts: Facts, read: Mapping[str, Any], names: Sequence[str]) -> Cau
         cost="; ".join(["edits of the deleted objects do not come back", *dict.fromkeys(COSTS[name] for name in names if name in COSTS)]),
         rank=Rank.OBJECTS,
         explains=(*NODE_LINES, "Pod addresses", "The cluster is what", "Edits in the cluster", "The Helm releases", "Metrics are", "Admission rules"),
-        refuses=any(name in known.ESSENTIAL or (joins and name in known.FOR_JOINS) for name in names if name not in optional),
+        refuses=any(name in known.ESSENTIAL or (joins and name in known.FOR_JOINS) for name in names),
         handled_by=() if known.KUBEADM_CONFIG in names else ("renew_certificates",),
         step=None if conflicts else step,
+    )
+
+
+def _undecided(phase: str) -> Cause:
+    section = known.SECTIONS[phase]
+    return Cause(
+        kind=f"absent_{section}",
+        hosts=[],
+        title=f"{phase.partition('/')[2]} is absent, which may be intended",
+        evidence=[f"{known.WORKLOADS[phase]} does not exist, and no known replacement"],
+        remedy=f"write into cluster_kubeadm_config `{section}: {{disabled: false}}` to have it created, or `{section}: {{disabled: true}}` to do without",
+        rank=Rank.ADVICE,
+        explains=NODE_LINES,
     )
 
 
@@ -112,7 +123,13 @@ def diagnose(facts: Facts) -> Iterator[Cause]:
     missing = [name for one in read.values() for name in one["missing"]]
     # API servers must agree, but each has a client certificate of its own.
     agreed = [name for name in missing if name == known.KUBELET_CLIENT or missing.count(name) == len(read)]
-    if agreed and (names := _wanted(facts, agreed)):
+    names = _wanted(facts, agreed) if agreed else []
+    for phase, workload in known.WORKLOADS.items():
+        # An adopted cluster may do without an add-on, and not say so.
+        if workload in names and facts.inputs["kubeadm_defaults"] and "disabled" not in facts.inputs["kubeadm_config"].get(known.SECTIONS[phase], {}):
+            names = [name for name in names if name not in known.PHASES[phase]]
+            yield _undecided(phase)
+    if names:
         yield _deleted(facts, read, names)
     elif facts.cluster and (facts.cluster["lease"] or {}).get("procedure") in (None, REPAIR) and all(one["exempt"] for one in read.values()):
         yield Cause(

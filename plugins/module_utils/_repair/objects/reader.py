@@ -85,6 +85,12 @@ def _has_other_dns(get: Get) -> bool:
     return selector.get("k8s-app") != "kube-dns" or any(_items(get, path) for path in paths)
 
 
+def _has_other_service(get: Get, labels: dict[str, str]) -> bool:
+    """NodeLocal DNSCache adds kube-dns-upstream beside kube-dns, not in its place."""
+    specs = (one["spec"] for one in _items(get, known.collection(known.DNS_SERVICE)) if one["metadata"]["name"] != "kube-dns-upstream")
+    return any(spec.get("selector") and spec["selector"].items() <= labels.items() and port["port"] == 53 for spec in specs for port in spec.get("ports", []))
+
+
 def _unused(get: Get, phase: str, absent: Sequence[str], dns_addresses: Sequence[str]) -> list[str]:
     """Those of an add-on's absent objects that its owner does without."""
     services = (one for address in dns_addresses for one in _items(get, f"/api/v1/services?fieldSelector=spec.clusterIP={address}"))
@@ -95,6 +101,7 @@ def _unused(get: Get, phase: str, absent: Sequence[str], dns_addresses: Sequence
     if "app.kubernetes.io/managed-by" in workload["metadata"].get("labels", {}):
         return list(absent)
     pod, name = workload["spec"]["template"]["spec"], workload["metadata"]["name"]
+    other_service = other_service or (known.DNS_SERVICE in absent and _has_other_service(get, workload["spec"]["template"]["metadata"]["labels"]))
     used = {"Service": not other_service, "ConfigMap": any(one.get("configMap", {}).get("name") == name for one in pod.get("volumes", []))}
     return [one for one in absent if not used.get(known.split(one)[0], pod.get("serviceAccountName") == name)]
 

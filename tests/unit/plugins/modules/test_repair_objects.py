@@ -132,3 +132,9 @@ def test_edits_are_not_sought_without_rights_or_kubeadm_config(monkeypatch: pyte
     for name, value in {"names": [], "denial": denied, "local_kubectl": kubectl}.items():
         monkeypatch.setattr(kubeadm_files, name, MagicMock(return_value=value))
     assert kubeadm_files.edits_for({"patches": []}) == {"problem": problem}
+
+
+@pytest.mark.parametrize(("name", "wanted"), [("coredns", []), ("kube-dns-upstream", [known.DNS_SERVICE])])
+def test_a_service_of_another_name_before_coredns(root: Path, name: str, wanted: list[str]) -> None:
+    services = {"items": [{**CAPTURED[known.DNS_SERVICE], "metadata": {"name": name}}]}
+    assert missing(root, [known.DNS_SERVICE], {known.collection(known.DNS_SERVICE): services}) == wanted

@@ -59,7 +59,7 @@ def test_a_restore_or_an_api_server_that_has_the_object(other: Any) -> None:
 
 
 def test_only_runs_that_need_the_object_are_refused() -> None:
-    given = facts(known.CLUSTER_INFO, PROXY, kubeadm_defaults=True)
+    given = facts(known.CLUSTER_INFO)
     assert not next(diagnose(given)).refuses
     given.found["w1"] = {"state": "clean"}
     assert next(diagnose(given)).refuses
@@ -86,3 +86,10 @@ def test_exemptions_of_a_killed_run(lease: Any, kinds: list[str]) -> None:
     for found in given.found.values():
         found["damage"]["objects"]["exempt"] = True
     assert [cause.kind for cause in diagnose(given)] == kinds
+
+
+def test_an_adopted_cluster_gets_an_add_on_only_if_the_inventory_asks() -> None:
+    advice, deleted = diagnose(facts(PROXY, known.PROXY_CONFIG, known.COREFILE, kubeadm_defaults=True))
+    assert not (advice.step or advice.refuses) and deleted.step and deleted.step.arguments["objects"] == [known.COREFILE]
+    (asked,) = diagnose(facts(PROXY, kubeadm_defaults=True, kubeadm_config={"proxy": {"disabled": False}}))
+    assert asked.step and asked.step.arguments["objects"] == [PROXY]
