@@ -33,6 +33,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.registr
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.support_archive import archive
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.support_archive.configuration import Cleaner
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.support_archive.redaction import Redactor
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.support_archive.words import HOURS, LOG_MB, OUTPUT
 
 COLLECTION = Path(__file__).resolve().parents[2]
 
@@ -102,8 +103,8 @@ class ActionModule(ControllerAction):
                 "path": str(archive.destination(words)),
                 "scratch": tempfile.mkdtemp(dir=constants.DEFAULT_LOCAL_TMP),
                 "secrets": sorted(secrets - names),
-                "hours": archive.number(words, archive.HOURS),
-                "log_sizes": archive.log_sizes(list(found), servers, archive.number(words, archive.LOG_MB)),
+                "hours": archive.number(words, HOURS),
+                "log_sizes": archive.log_sizes(list(found), servers, archive.number(words, LOG_MB)),
             }
         )
 
@@ -134,7 +135,7 @@ class ActionModule(ControllerAction):
         try:
             archive.write(path, "\n".join([title, *gaps]), parts())
         except OSError as error:
-            raise AnsibleActionFail(f"{path} cannot be written: {error.strerror}; name another directory with -e {archive.OUTPUT}") from None
+            raise AnsibleActionFail(f"{path} cannot be written: {error.strerror}; name another directory with -e {OUTPUT}") from None
         finally:
             shutil.rmtree(prepared["scratch"])
         done = f"Wrote the support archive {path} ({path.stat().st_size / 1024:,.0f} KiB, {len(found) - len(unread)} of {len(found)} hosts)."

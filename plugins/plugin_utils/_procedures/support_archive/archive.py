@@ -26,11 +26,8 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems impo
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.kubeconfig import unwritable
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.support_archive.configuration import Cleaner
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.support_archive.redaction import Redactor
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.support_archive.words import NUMBERS, OUTPUT
 
-OUTPUT = "support_archive_output"
-HOURS = "support_archive_hours"
-LOG_MB = "support_archive_log_mb"
-NUMBERS = {HOURS: 24, LOG_MB: 64}
 SUFFIX = ".tar.gz"
 
 

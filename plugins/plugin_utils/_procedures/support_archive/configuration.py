@@ -23,12 +23,16 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.support
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.support_archive.harmless import is_harmless_flag, names_secret
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.support_archive.redaction import ASSIGNMENT, DISTINCT, FLAG, REDACTED, has_secret
 
-_URL = re.compile(r"""://(?:(?P<login>[^\s/"]+)@)?[^\s/?"]*(?P<path>[^\s?"]*)(?:\?(?P<query>[^\s"]*))?""")
+_URL = re.compile(r"""://(?:(?P<login>[^\s/"]+)@)?[^\s/?"]*(?P<path>[^\s?"]*)(?:\?[^\s"]*)?""")
+_PARAMETER = re.compile(r"""(?<=[?&])([\w.-]+)=([^\s&"']+)""")
 # Keys below which all values are dropped.
 _VARIABLES = re.compile(r"(?:extra|.*_)?env(?:s|ironment)?|.*headers?|secret_values|data|stringData", re.IGNORECASE)
 _COMMAND = re.compile(r"command|.*args", re.IGNORECASE)
 # Of HAProxy and keepalived.
-_DIRECTIVE = re.compile(r"(?m)((?:password|auth_pass|stats\s+auth|(?:setenv|-header|\bhdr)[ \t]+(?![Hh]ost\s)\S+)[ \t]+)(.+)")
+_DIRECTIVE = re.compile(
+    r"((?:password|auth_pass|stats\s+auth|(?:setenv|-header|\bhdr)[ \t]+(?![Hh]ost\s)\S+|(?:hdr|cook|urlp|url_param|set-var)\w*\(\S+)[ \t]+"
+    r"|\\r\\n(?![Hh]ost:)[\w-]+:)(.+)"
+)
 _SCRIPT = re.compile(r"(?m)^([ \t]*(?:script|notify\w*)[ \t]+)(.+)")
 
 
@@ -86,16 +90,18 @@ class Cleaner:
 
     def _search(self, text: str) -> None:
         """Remember what the text itself marks as secret."""
-        self._urls(text)
+        self._logins(text)
+        self._queries(text)
         for found in (*ASSIGNMENT.finditer(text), *filter(has_secret, FLAG.finditer(text))):
             self.drop(found["value"].strip("\\\"'"), found["name"])
 
-    def _urls(self, text: str, queries: bool = True) -> None:
+    def _logins(self, text: str) -> None:
         for url in _URL.finditer(text):
             user, colon, password = (url["login"] or "").partition(":")
             self._add(*((password, unquote(password)) if colon else (user,)))
-            for name, _sign, value in (pair.partition("=") for pair in (url["query"] or "").split("&") if queries):
-                self.drop(unquote(value), name)
+
+    def _queries(self, text: str) -> str:
+        return _PARAMETER.sub(lambda found: found[0] if found[1] in harmless.PARAMETERS else f"{found[1]}={self.drop(unquote(found[2]), found[1])}", text)
 
     def _flag(self, name: str, value: Any) -> Any:
         return self.data(value) if is_harmless_flag(name) else self.drop(value, name)
@@ -130,18 +136,21 @@ class Cleaner:
             if isinstance(value, list):
                 return [self._variable(item) if isinstance(item, str) else self.data(item) for item in value]
             return self.drop(value, key)
+        if isinstance(value, Mapping) and harmless.names_secrets(key):
+            return {name: self.data(item) if name in harmless.REFERENCES else self.drop(item, str(name)) for name, item in value.items()}
         if isinstance(value, Mapping):
             return {name: self._field(value, str(name), item, key) for name, item in value.items()}
         if isinstance(value, list):
             return self._command(value, key == "command") if _COMMAND.fullmatch(key) else [self.data(item, key) for item in value]
-        if names_secret(key):
+        if names_secret(key) or (isinstance(value, str) and harmless.names_secrets(key)):
             return self.drop(value, key)
         if not isinstance(value, str):
             return value
         if _COMMAND.fullmatch(key):
             return " ".join(self._command(_words(value), key == "command"))
+        self._logins(value)
         # The queries in error messages are those of API clients.
-        self._urls(value, queries=" " not in value)
+        value = value if " " in value else self._queries(value)
         # A patch or a document in a text.
         if re.search(r"\n|^[\[{]", value) and re.search(r'(?i)(?:value|args|command|header|annotations)"?:', value):
             with suppress(yaml.YAMLError, ValueError):
@@ -174,7 +183,7 @@ class Cleaner:
         return self._variable(line.strip()) if sign and not re.fullmatch("[A-Z]+[a-z][A-Za-z]*", name) else line
 
     def _directive(self, found: re.Match[str]) -> str:
-        words = _words(found[2]) or [""]
+        words = _words(found[2].replace(r"\r\n", " ")) or [""]
         if re.match("password|auth_pass|stats", found[1]):
             self._add(words[0], words[0].partition(":")[2])
         else:
@@ -201,8 +210,8 @@ class Cleaner:
             return part._replace(content=self.data(part.content) if part.kind == "data" else self.drop(part.content, part.name))
         text = re.sub(r"(?m)^[ \t]*[#;!].*", "", part.content).replace("\\\n", " ")
         if part.kind == "settings":
-            self._urls(text)
-            text = re.sub(r"[ \t]#.*", "", _DIRECTIVE.sub(self._directive, text))
+            self._logins(text)
+            text = re.sub(r"[ \t]#.*", "", self._queries(_DIRECTIVE.sub(self._directive, text)))
             return part._replace(content=_SCRIPT.sub(lambda found: found[1] + self.data(" ".join(_words(found[2])), "command"), text))
         if part.kind == "unit":
             return part._replace(content="".join(f"{self._unit_line(line)}\n" for line in text.splitlines()))

@@ -32,6 +32,10 @@ COMMON_VALUE = re.compile(
     rf"{PATH.pattern}|{_ADDRESS}(?:,{_ADDRESS})*|v?\d+\.\d+\.\d+|\$[({{]?[A-Z_]+[)}}]?|(?:apiVersion|kind): \S+|[a-z.]*(?:k8s|kubernetes)\.io\b[\w./:-]*"
     r"|kubernetes|containerd|keepalived|(?:kube|calico|cilium)-[a-z-]+|cluster\.local|localhost|disabled"
 )
+# Below a key such as `secret` or `credentials`, these only refer to a secret or describe it.
+REFERENCES = ("name", "secretName", "namespace", "items", "defaultMode", "kind", "mark", "user", "username")
+# Of health checks.
+PARAMETERS = ("exclude", "serializable", "verbose", "timeout")
 ANNOTATION = re.compile(
     r"(?:(?:kubeadm\.|kubeadm\.alpha\.|node\.alpha\.|volumes\.)?kubernetes\.io|projectcalico\.org|cni\.projectcalico\.org|quorum\.kubeadm)/"
 )
@@ -40,6 +44,11 @@ ANNOTATION = re.compile(
 def names_secret(name: str) -> bool:
     """Whether the name of a key, a flag or a variable says that its value is secret."""
     return bool(SECRET_NAME.search(name) or _ALSO_SECRET.search(name))
+
+
+def names_secrets(name: str) -> bool:
+    """The same for a list or a mapping. Those of service account tokens and bootstrap tokens have their settings."""
+    return bool(SECRET_NAME.search(name.removesuffix("s"))) and not name.startswith(("serviceAccount", "bootstrap"))
 
 
 @functools.cache

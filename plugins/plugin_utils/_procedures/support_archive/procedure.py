@@ -9,7 +9,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.diagnoses i
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import of_situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.text import described
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import Procedure
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.support_archive.archive import NUMBERS, OUTPUT
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.support_archive.words import NUMBERS, OUTPUT
 
 SUPPORT_ARCHIVE = Procedure(
     name="support_archive",

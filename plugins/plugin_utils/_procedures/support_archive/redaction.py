@@ -36,6 +36,7 @@ _PATTERNS = [
         (rf"-----BEGIN {_KEY}(?:(?s:.){{0,16000}}?-----END {_KEY}|.*)", REDACTED),
         (rf"(?m)^(?:.*\n)?.*-----END {_KEY}", REDACTED),
         (r"AGE-SECRET-KEY-\w+|eyJ[\w-]{8,}\.[\w.-]+", REDACTED),
+        (r"""([Bb]earer )(?![Tt]okens?\b|auth)[^\s"']+""", rf"\1{REDACTED}"),
         (r"""(?i)((?:authorization|cookie)\\*["']?[ \t]*[:=][ \t\[\\"']*)(?:="[^"\n]*"|[^"\n])+""", rf"\1{REDACTED}"),
         (r"""://(?:[^\s/"]+|[^\s/":]+:(?!\d+/)[^\s"@]{1,200})@(?!sha256:)""", f"://{REDACTED}@"),
         (r"""(?i)([?&](?:[\w-]*signature|sig|key|code)=)[^\s&"']+""", rf"\1{REDACTED}"),

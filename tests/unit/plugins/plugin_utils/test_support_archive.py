@@ -20,6 +20,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._support.parts impo
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.support_archive import archive
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.support_archive.configuration import Cleaner
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.support_archive.redaction import Redactor
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.support_archive.words import HOURS, LOG_MB, OUTPUT
 
 FIXTURES = Path(__file__).parents[2] / "fixtures"
 SECRET = "hunter2hunter3x"
@@ -68,6 +69,14 @@ def put(root, files):
         ("yaml", "cluster_measure_urls: ['https://shop.test/?t=§']", "shop.test"),
         ("yaml", "cluster_gates: [{name: ceph, command: check §}]", "check"),
         ("yaml", "keys: [{name: first, secret: §}]", "first"),
+        ("yaml", "credentials: {admin: §}", "admin"),
+        ("yaml", "passwords: [{bob: {old: §}}]", "bob"),
+        ("yaml", "{secrets: [§], secret: {secretName: mine}}", "secretName: mine"),
+        ("yaml", "httpGet: {path: '/h?exclude=etcd&k=§'}", "/h?exclude=etcd&k="),
+        ("settings", "  http-check send uri /h?k=§ ver HTTP/1.1", "ver HTTP/1.1"),
+        ("settings", r"  option httpchk GET /h HTTP/1.1\r\nX-Key:\ §\r\nA:\ b", "GET /h"),
+        ("settings", "  http-request deny unless { req.hdr(x-key) -m str § }", "req.hdr(x-key)"),
+        ("settings", "  acl known urlp(k) §", "acl known"),
         ("toml", f'[host.a.header]\nAuthorization = "Basic {b64("me:" + SECRET)}"', "Authorization"),
         ("toml", '[a]\nenv = ["ANY=§"]', "ANY="),
         ("variables", 'KUBELET_EXTRA_ARGS="--node-ip=192.0.2.1 \\\n --mine §"', "--node-ip=192.0.2.1"),
@@ -121,6 +130,7 @@ def test_base64_is_found_at_each_offset(user):
         'msg="{\\"password\\":\\"two §\\"}"',
         '{"apiKey": "two §"}',
         "token: §",
+        "sent Bearer §",
         "Authorization: Basic §",
         '"Authorization":["Bearer §"]',
         "https://§@git.test/",
@@ -233,11 +243,11 @@ def test_hosts_and_logs_share_the_limit():
 
 
 def test_the_archive_is_private_and_replaces_nothing(tmp_path):
-    words = {archive.OUTPUT: str(tmp_path / "new/case.tar.gz"), archive.HOURS: "48"}
+    words = {OUTPUT: str(tmp_path / "new/case.tar.gz"), HOURS: "48"}
     assert not list(archive.problems(words))
     archive.write(archive.destination(words), "Title", [Part("hosts/../a", "text", "b\n"), Part("c", "text", "", "why")])
     (path,) = (tmp_path / "new").iterdir()
     with tarfile.open(path) as file:
         assert file.getnames() == ["case/hosts/a", "case/index.txt"] and b"-  c  (why)" in file.extractfile("case/index.txt").read()
     assert path.stat().st_mode & 0o777 == 0o600
-    assert [one.wrong for one in archive.problems({**words, archive.HOURS: "0", archive.LOG_MB: "1G"})] == [f"{path} exists", "is '0'", "is '1G'"]
+    assert [one.wrong for one in archive.problems({**words, HOURS: "0", LOG_MB: "1G"})] == [f"{path} exists", "is '0'", "is '1G'"]
