@@ -11,7 +11,7 @@ import json
 import os
 import re
 import signal
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
@@ -27,8 +27,9 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._host.host_pods imp
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.pod_networks import POD_NETWORKS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import issuing
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet, kubelet_serving, static_pods
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet_serving, static_pods
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.address import CERTIFICATES, KUBELET_FLAGS, RECORD, names_in
+from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.etcd.pods import stopped
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state import backups, kept_files
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.kubeconfig_copies import find_copies
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import KUBELET_FILES, PATCHES, located
@@ -38,7 +39,7 @@ Moves = Mapping[str, str]
 
 # Seconds for each wait.
 PATIENCE = 120.0
-# Seconds that a component gets to end. An API server without its etcd would take a minute.
+# Seconds that a container gets to end.
 GRACE = 8.0
 PAUSE = 0.5
 # Neither a part of a DNS name, nor the name of a Node or an etcd member, which may be an address and stays.
@@ -89,39 +90,21 @@ def _record(moves: Moves, restarted: bool, root: Path) -> None:
     kept_files.write(root / RECORD, json.dumps({"former": list(moves), "restarted": restarted}).encode(), 0o600, (os.geteuid(), os.getegid()))
 
 
-def _end(pids: Callable[[], Iterable[int]]) -> None:
-    for number in (signal.SIGTERM, signal.SIGKILL):
-        for pid in pids():
-            with contextlib.suppress(ProcessLookupError):
-                os.kill(pid, number)
-        wait_until(lambda: not pids(), Deadline(GRACE), static_pods.PAUSE)
-
-
-def _outdated(components: Sequence[str], root: Path) -> list[int]:
-    """Return the processes that are older than their manifests or kubeconfigs. Certificates are reloaded."""
-    files = [*((static_pods.manifest_of(component), component) for component in components), *clients.LOCAL.items()]
-    written = [(component, (root / path).stat().st_mtime) for path, component in files if (root / path).exists()]
-    return sorted({one.pid for component, when in written for one in static_pods.processes(component, root) if one.started < when})
-
-
 def move_files(moves: Moves, components: Sequence[str], cluster: Mapping[str, Any], init: Mapping[str, Any], runner: Runner, root: Path) -> None:
     """Change the files, and restart what reads them."""
     certificates = _issued(certificate_names(moves, components, root), cluster, init, runner, root)
     files = changed_files(moves, components, root)
     _record(moves, False, root)
-    # It would wait for the former address before it replaces a static pod. Containers keep running.
-    runner(["systemctl", "stop", "kubelet.service"])
-    try:
+    readers = {**{static_pods.manifest_of(component): component for component in components}, **clients.LOCAL}
+    # A running kubelet would wait for the former address before it replaces a static pod.
+    with stopped(sorted({component for path, component in readers.items() if (root / path).resolve() in files}), runner, root):
         issuing.install(certificates)
         with backups.recording(files):
             for path, content in files.items():
                 backups.keep_copy(path)
                 status = path.stat()
                 kept_files.write(path, content, status.st_mode & 0o777, (status.st_uid, status.st_gid))
-        _end(lambda: _outdated(components, root))
-    finally:
         runner(["systemctl", "daemon-reload"])
-        kubelet.restart(runner)
     _record(moves, True, root)
 
 
@@ -182,7 +165,11 @@ def restart_network(moves: Moves, root: Path) -> None:
     """Restart the containers that read the node's address at their start. A deleted pod might need a webhook that only this restart makes reachable."""
     _wait(lambda: "".join(f"kube-proxy's kubeconfig still names {url}" for url in clients.kube_proxy_servers(root) if replaced(url, moves) != url))
     before = network_processes(root)
-    _end(lambda: before.keys() & network_processes(root).keys())
+    for number in (signal.SIGTERM, signal.SIGKILL):
+        for pid in before.keys() & network_processes(root):
+            with contextlib.suppress(ProcessLookupError):
+                os.kill(pid, number)
+        wait_until(lambda: before.keys().isdisjoint(network_processes(root)), Deadline(GRACE), PAUSE)
 
     def problem() -> str:
         missing = ", ".join(sorted(set(before.values()) - set(network_processes(root).values())))

@@ -41,7 +41,7 @@ def _has_moved(facts: Facts, host: str) -> bool:
     nodes = facts.cluster["nodes"] if facts.cluster and gone(found) else []
     unreported = any(node["name"] == facts.hosts[host].name and set(node["addresses"]).isdisjoint(gone(found)) for node in nodes)
     never_had = unreported and all(flag == NODE_IP for flag, addresses in read["flags"].items() if set(addresses) & set(gone(found)))
-    return runs_pods(found) and bool(read["former"] or (gone(found) and not never_had))
+    return runs_pods(found) and bool(in_files(found)) and bool(read["former"] or (gone(found) and not never_had))
 
 
 def _new_address(facts: Facts, machine: Machine, old: str) -> str:

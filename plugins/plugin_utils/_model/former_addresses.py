@@ -18,8 +18,8 @@ def _read(found: Mapping[str, Any] | None) -> Mapping[str, Any]:
 def in_files(found: Mapping[str, Any] | None) -> list[str]:
     """The host's addresses according to its files, the main one first."""
     flags = dict(_read(found).get("flags", {}))
-    # An API server that answers at an address of no interface is behind NAT, or advertises a virtual IP.
-    if found and found.get("api_ready"):
+    # By itself, an advertised address on no interface is no evidence: it may be a virtual IP, or the host may be behind NAT.
+    if found:
         flags[ADVERTISED] = [address for address in flags.get(ADVERTISED, ()) if address in _own(found)]
     return list(dict.fromkeys(address for addresses in flags.values() for address in addresses))
 

@@ -67,6 +67,8 @@ def test_the_kubelets_address_is_read(root, path, text, expected):
 def test_an_interrupted_move_ends_with_only_the_address_changed(root, monkeypatch, written):
     before, commands, copies = {path: path.read_text() for path in root.rglob("*") if path.is_file()}, [], iter(range(written))
 
+    monkeypatch.setattr("time.sleep", lambda _seconds: None)
+
     def move():
         address_move.move_files({OLD: NEW}, COMPONENTS, {}, {}, lambda words: commands.append(words[1]) or Result(0, "", ""), root)
 
@@ -75,7 +77,7 @@ def test_an_interrupted_move_ends_with_only_the_address_changed(root, monkeypatc
         move()
     assert address.read_record(root) == {"former": [OLD], "restarted": False}
     move()
-    assert commands == ["stop", "daemon-reload", "restart"] * 2
+    assert commands == ["stop", "restart", "stop", "daemon-reload", "restart"]
     assert {path: path.read_text() for path in before} == {path: text.replace(OLD, NEW) for path, text in before.items()}
     assert address.read(root, False) == {"flags": {flag: [NEW] for flag in address.FLAGS}, "without_ca_key": {}, "former": [OLD], "restarted": True}
 

@@ -93,8 +93,10 @@ def test_an_external_ca_issues_first():
     assert causes(found)[0].step
 
 
-def test_an_address_behind_nat_is_no_cause():
+def test_a_virtual_ip_or_nat_is_no_cause_while_api_servers_are_down():
     found = living()
+    found["cp1"]["api_ready"] = found["cp2"]["api_ready"] = False
+    files(found["cp2"], {NODE_IP: [ADDRESSES["cp2"]], ADVERTISED: ["198.18.64.100"]})
     files(found["cp1"], {ADVERTISED: ["203.0.113.1"]})
     files(found["w1"], {NODE_IP: ["203.0.113.2"]})
     assert not causes(found)
