@@ -114,9 +114,10 @@ def small_disk(machine):
     """etcd's data, or a worker's configuration, are on a file system of their own. It is in memory, so the machine must not reboot."""
 
     def move(script):
-        machine.run("systemctl", "stop", "kubelet")
-        wait_for("etcd to stop", lambda: not signal(machine, "etcd", "KILL"), seconds=30, pause=0.2)
-        machine.shell(f"{script}; systemctl start kubelet", "/var/lib/etcd" if machine in CONTROL_PLANES else "/etc/kubernetes", SMALL)
+        # A restarted kubelet would wait for two minutes for its API server, which waits for etcd.
+        with hung(machine, "kubelet"):
+            wait_for("etcd to stop", lambda: not signal(machine, "etcd", "KILL"), seconds=30, pause=0.2)
+            machine.shell(script, "/var/lib/etcd" if machine in CONTROL_PLANES else "/etc/kubernetes", SMALL)
         wait_for("etcd to start", lambda: machine not in CONTROL_PLANES or machine.running("etcd"), seconds=180)
 
     move('mkdir -p "$2"; mount -t tmpfs -o size=512m small "$2"; cp -a "$1" "$2/data"; mount --bind "$2/data" "$1"')
