@@ -19,15 +19,17 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd
 # Seconds for another member to come back; less than the two minutes for which kubeadm waits for it.
 PATIENCE = 60.0
 PAUSE = 1.0
+SILENT = "The etcd member on this host does not answer in time."
 
 
 def why_needed(root: Path) -> str | None:
-    """Say why etcd needs the member on this host. None also if that does not answer, or if etcd is too small to tolerate any stop."""
+    """Say why etcd needs the member on this host. None also if that does not run, or if etcd is too small to tolerate any stop."""
     try:
         endpoints, ask = etcd.local_endpoints(root), etcd.asker(root)
         voters = [member for member in etcd.list_members(ask, endpoints) if not member["learner"]]
-    except (etcd.EtcdError, OSError):
-        return None
+    except (etcd.EtcdError, OSError) as error:
+        # A slow member still votes.
+        return SILENT if "timed out" in str(error) else None
     if len(voters) <= 2:
         return None
     others = etcd.with_health(ask, (member for member in voters if set(member["client_urls"]).isdisjoint(endpoints)))
@@ -38,12 +40,15 @@ def why_needed(root: Path) -> str | None:
 
 
 def wait_until_spare(root: Path) -> None:
-    """Return as soon as the member on this host may stop, or raise Refused."""
+    """Return as soon as the member on this host may stop, or raise Refused. One that never answers may stop: a restart may be what it needs."""
+    needed = None
     for _attempt in attempts(Deadline(PATIENCE), PAUSE):
         reason = why_needed(root)
         if reason is None:
             return
-    raise Refused(reason)
+        needed = needed if reason == SILENT else reason
+    if needed:
+        raise Refused(needed)
 
 
 def _end_own_kubeadm() -> None:

@@ -8,6 +8,7 @@ from __future__ import annotations
 from pathlib import Path
 from typing import Iterable, NamedTuple, Sequence
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import last_check
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet, kubelet_serving, static_pods
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state import kept_files
@@ -73,8 +74,10 @@ class Trial:
         try:
             started = self._make(change)
         except (KubeadmError, NotUp) as error:
-            needed = last_check.why_needed(self.root) if static_pods.ETCD in change.components else None
-            if needed:
+            try:
+                if static_pods.ETCD in change.components:
+                    last_check.wait_until_spare(self.root)
+            except Refused as needed:
                 raise Failed(f"{error}\nThe old settings are not back: {needed}", restored=False) from None
             trouble = self._put_back()
             came_of_it = f"The old settings are back in its files, but it does not come up with them either: {trouble}" if trouble else BACK

@@ -21,12 +21,12 @@ NEEDED = f"no quorum without the member on this host.*Not healthy: {MEMBERS[1]['
 CHANGE = reconfiguration.Change([{"path": f"/{ETCD_MANIFEST}", "there": "", "wanted": "new"}], [])
 
 
-def fail_members(monkeypatch, down, count=3):
+def fail_members(monkeypatch, down, count=3, error="Connection refused"):
     """The first member is the local one."""
 
     def ask(url, _body):
         if any(url.startswith(MEMBERS[number]["clientURLs"][0]) for number in down):
-            raise etcd.EtcdError("timed out")
+            raise etcd.EtcdError(error)
         return {"members": MEMBERS[:count], "health": "true"}
 
     monkeypatch.setattr(etcd, "asker", lambda root: ask)
@@ -67,7 +67,19 @@ def test_a_needed_member_is_not_restarted(root, restart):
     assert (root / ETCD_MANIFEST).read_text() == before
 
 
-def test_nor_is_it_rolled_back(root):
+def test_a_late_answer_of_the_member_is_no_permission(root, monkeypatch):
+    monkeypatch.setattr(last_check, "attempts", lambda *arguments: (fail_members(monkeypatch, down, error="timed out") for down in ([0, 1], [1], [0, 1])))
+    with pytest.raises(Refused, match=NEEDED):
+        last_check.wait_until_spare(root)
+
+
+def test_a_member_that_never_answers_may_be_restarted(root, monkeypatch):
+    fail_members(monkeypatch, [0], error="timed out")
+    assert last_check.why_needed(root) == last_check.SILENT
+    last_check.wait_until_spare(root)
+
+
+def test_a_needed_member_is_not_rolled_back(root):
     with pytest.raises(reconfiguration.Failed, match=f"not back: .*{NEEDED}") as failed:
         reconfiguration.Trial(None, 0, root).run(CHANGE)
     assert not failed.value.restored
