@@ -101,14 +101,16 @@ def _no_space(facts: Facts, cluster: Sequence[Seen]) -> Cause:
 
 
 def _is_contested(facts: Facts, seen: Sequence[Seen], cluster: Sequence[Seen]) -> bool:
-    """Whether intact data of another cluster may be the data that counts: it is newer, or it may have a quorum while this one is on a minority of hosts."""
-    others = [one for one in seen if one not in cluster and not (one.damage or one.never_had_peers)]
-    rivals = [one for one in others if one.quorum or one.cluster not in ("", cluster[0].cluster)]
+    """Whether intact data outside the cluster may be the data that counts. Its members need no quorum for that: they may only be starting."""
+    view = cluster[0]
+    listed = {(view.cluster, one["id"]) for one in view.members}
+    rivals = [one for one in seen if one not in cluster and not (one.damage or one.never_had_peers) and (one.quorum or (one.cluster, one.id) not in listed)]
+    if any(one.revision > view.revision for one in rivals):
+        return True
     silent = [host for host, machine in facts.hosts.items() if machine.etcd and host in facts.silent and host not in declared_gone(facts)]
     if len(cluster) > (len(seen) + len(silent)) // 2:
-        # Such as a survivor, when the machines that were declared gone have come back.
-        return any(one.quorum and one.revision > cluster[0].revision for one in rivals)
-    return any(silent or one.quorum or one.revision > cluster[0].revision for one in rivals)
+        return False
+    return any(silent or one.quorum or sum(other.cluster == one.cluster for other in rivals) > len(one.voters) // 2 for one in rivals)
 
 
 def _with_quorum(facts: Facts, seen: Sequence[Seen], cluster: Sequence[Seen]) -> Iterator[Cause]:

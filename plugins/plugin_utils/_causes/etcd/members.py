@@ -37,8 +37,8 @@ class Seen:
     alarms: Mapping[str, Sequence[str]] = field(default_factory=dict)
     revision: int = 0
     size: int = 0
-    empty: bool = False
-    """Whether an API server uses it, but it has nothing that kubeadm creates."""
+    empty: bool | None = None
+    """Whether it has nothing that kubeadm creates; None unless it is an only member that an API server has used."""
     # Only a thorough reader returns the following.
     answering: Sequence[str] | None = None
     """The peer URLs at whose address a machine answers."""
@@ -56,7 +56,7 @@ class Seen:
     @property
     def never_had_peers(self) -> bool:
         """As kubeadm's first member after it has lost its data. The IDs do not tell: etcd derives them from its flags, so they are the old ones."""
-        return len(self.members) == 1 and not self.removed and self.revision < BUMP
+        return len(self.members) == 1 and not self.removed and self.revision < BUMP and self.empty is not False
 
     def entry(self, other: Seen) -> Listed | None:
         """How this member lists the other one's host."""

@@ -108,3 +108,27 @@ def test_the_api_servers_of_a_dedicated_etcd_restart_only_after_wrong_data():
 
 def test_what_holds_back_a_damaged_member_holds_back_the_survivor():
     assert causes("lost", CONSENT)[0].step.hosts == ["cp3", "cp2"]
+
+
+FIRST, *LATER = CAPTURED["healthy"]["cp1"]["members"]
+FORCED = {"members": [FIRST], "removed": [one["id"] for one in LATER]}
+RESTORED = {"members": [FIRST], "empty": False, "revision": 100}
+
+
+@pytest.mark.parametrize(
+    "changes",
+    [
+        {"cp3": {**CAPTURED["continued"]["cp3"], **ALONE}},
+        {"cp1": {**FORCED, "revision": 100}, "cp2": ALONE, "cp3": DEAD},
+        {"cp1": {**FORCED, "revision": 9000}, "cp2": ALONE, "cp3": ALONE},
+        {"cp1": {**FORCED, "revision": 9000}, "cp2": ALONE, "cp3": SILENT},
+        {"cp1": {**RESTORED, "cluster": "other", "revision": 10**9}, "cp2": ALONE, "cp3": ALONE},
+        {"cp1": RESTORED, "cp2": ALONE, "cp3": DEAD},
+    ],
+)
+def test_intact_data_that_is_newer_or_may_be_a_majority_is_never_replaced(changes):
+    assert outcome(causes("healthy", **changes)) == ["etcd_two_clusters"]
+
+
+def test_a_member_that_was_restored_by_hand_is_the_cluster():
+    assert outcome(causes("healthy", cp1=RESTORED, cp2=DEAD, cp3=DEAD)) == ["rebuild cp2", "rebuild cp3"]
