@@ -194,10 +194,11 @@ def reset(
     own = certificates_dir(root)
     emptied = root / KUBERNETES / "quorum.kubeadm.nowhere" if own == PKI else root / own
     result = kubeadm(runner, ["reset"], [reset_configuration(cri_socket, str(emptied), ["remove-etcd-member"])])
-    if keep_data and (root / ETCD_DATA / "member").exists():
-        keep_data.mkdir(mode=0o700, parents=True, exist_ok=True)
-        # Not the directory itself, which may be a disk of its own; then this copies.
-        shutil.move(str(root / ETCD_DATA / "member"), str(keep_data / "member"))
+    if keep_data:
+        # With what a repair has moved aside. Not the directory itself, which may be a disk of its own; then this copies.
+        for entry in sorted((root / ETCD_DATA).glob("*")):
+            keep_data.mkdir(mode=0o700, parents=True, exist_ok=True)
+            shutil.move(str(entry), str(keep_data / entry.name))
     empty(root / ETCD_DATA)
     of_etcd = [root / ETCD_CA, root / ETCD_CA_KEY] if keep_etcd_authority else []
     if of_etcd:

@@ -20,6 +20,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command impor
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import reset
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.etcd import database, member, reader, remedies, space
 
 FIXTURES = Path(__file__).parents[2] / "fixtures"
@@ -202,3 +203,11 @@ def test_room_is_made_with_the_leader_last_and_proved_by_a_write(tmp_path, monke
     world.size = 1800 << 20
     assert space.make_room(world.own, tmp_path, 1).startswith("live data takes 1800 of etcd's 2048 MiB")
     assert (world.alarms, world.done[-2:]) == ([], ["put 1", "deleterange 1"])
+
+
+def test_a_restore_keeps_what_a_repair_has_moved_aside(tmp_path):
+    own = host(tmp_path)
+    (own.data / "member").rename(own.data / "before-repair-1")
+    own.staged.mkdir()
+    reset(lambda *_arguments, **_options: Result(0, "", ""), "unix:///none", False, tmp_path, keep_data=tmp_path / "kept")
+    assert sorted(os.listdir(tmp_path / "kept")) == ["before-repair-1", own.staged.name]
