@@ -87,6 +87,9 @@ def processes(component: str, root: Path = Path("/")) -> list[Process]:
             command = (entry / "cmdline").read_bytes().decode("utf-8", "replace").rstrip("\0").split("\0")
             if os.path.basename(command[0]) != component or "kubepods" not in (entry / "cgroup").read_text(encoding="utf-8"):
                 continue
+            # An application may run the same program, in the network of its pod.
+            if (root / "proc/self/ns/net").exists() and not (entry / "ns/net").samefile(root / "proc/self/ns/net"):
+                continue
             found.append(Process(int(entry.name), started(int(entry.name), root), command))
         except (OSError, ValueError, IndexError):  # it has ended meanwhile
             continue

@@ -70,8 +70,15 @@ def _faults(facts: Facts, read: Mapping[str, Files], host: str) -> list[Fault]:
     # Against a wrong CA, every certificate looks foreign.
     wrong = [stem for stem in AUTHORITIES if any(fault["name"] == f"{stem}.crt" for fault in faults)]
     faults = [fault for fault in faults if fault["problem"] != FOREIGN or authority_of(fault["name"]) not in wrong]
-    # A CA's key that no host has and no component needs is kept elsewhere.
-    return [one for one in ours(faults, _etcd_role(facts, host)) if one["needed"] or one["problem"] != MISSING or _holders(facts, read, one["name"])]
+    faults = ours(faults, _etcd_role(facts, host))
+
+    def is_wanted(key: str) -> bool:
+        """The owner may keep a CA's key that no component reads on one host, or on none."""
+        signs = any(fault["source"] == "issued" and f"{authority_of(fault['name'])}.key" == key for fault in faults)
+        lacking = sum(any(fault["name"] == key for fault in files["faults"]) for files in read.values())
+        return len(_holders(facts, read, key)) > (0 if signs else lacking)
+
+    return [fault for fault in faults if fault["needed"] or fault["problem"] != MISSING or is_wanted(fault["name"])]
 
 
 def _without_copy(facts: Facts, fault: Fault) -> str:

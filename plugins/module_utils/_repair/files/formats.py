@@ -41,6 +41,8 @@ def is_manifest(text: str) -> bool:
     try:
         containers, volumes = pod["spec"]["containers"], {volume["name"] for volume in pod["spec"]["volumes"]}
         mounted = {mount["name"] for container in containers for mount in container.get("volumeMounts") or []}
+        if len(volumes) < len(pod["spec"]["volumes"]):
+            return False
         return bool(pod["kind"] == "Pod" and pod["metadata"]["name"] and containers[0]["image"] and volumes and mounted <= volumes)
     except _MALFORMED:
         # The parser does not resolve merge keys.

@@ -26,12 +26,14 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_ru
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import COMPONENTS, ETCD
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki import key_pairs
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import alternative_names
+from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.etcd.member import _on_host
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.files import formats, reader, settings
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.files.reader import KUBELET, KUBELET_CONF, Fault
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state import backups, node_state
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.kubeconfig_copies import update_copies
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import CERTIFICATE_DATA, KEY_DATA, KUBELET_CERTIFICATE, KUBERNETES, PKI, located
 
+DATABASE = "member/snap/db"
 # Where kubeadm takes further names of a certificate from.
 SANS = {"apiserver": ("apiServer", "certSANs"), "etcd-server": ("etcd", "local", "serverCertSANs"), "etcd-peer": ("etcd", "local", "peerCertSANs")}
 
@@ -229,8 +231,10 @@ class Remedy:
         common = set.intersection(*peers.values()) if peers else set()
         if common:
             take(settings.edited(text, common), f"the changes on {' and '.join(peers)}")
-        elif is_pod and (backup := self._backup(path, rendered)):
-            take(text_of(backup), f"/{backup.relative_to(self.root)}")
+        elif is_pod and not peers and (backup := self._backup(path, rendered)):
+            take(settings.with_additions(text, text_of(backup)), f"what /{backup.relative_to(self.root)} adds")
+            if text != text_of(backup):
+                self.notes.append(f"/{backup.relative_to(self.root)} differs from the inventory, whose values were used: compare it with {path}")
         if differing := [name for name, edits in peers.items() if edits - common]:
             self.notes.append(f"{path} has changes on {' and '.join(differing)} that the peers do not share; they were not copied")
         if is_pod and (mirror := self._mirror(Path(path).stem)):
@@ -246,11 +250,25 @@ class Remedy:
             # The damage may have cut off the second value of a repeated flag.
             changed = {settings.name_of(word) for word in left if word not in settings.flags(text)}
             take(settings.with_flags(text, [word for word in left if settings.name_of(word) in changed]), "the flags left in the damaged file")
+            if Path(path).stem == ETCD:
+                self._refuse_older_data(text, text_of(backup) if (backup := self._backup(path, rendered)) else "")
         self.notes.append(f"{path} was made from {', '.join(sources)}; other changes by hand are not known")
         if Path(path).stem == ETCD:
             # A member with data ignores the first flag. One without must not start an empty cluster.
             return settings.with_flags(text, ["--initial-cluster-state=existing"], ["--force-new-cluster"])
         return text
+
+    def _refuse_older_data(self, manifest: str, copy: str) -> None:
+        """After a restore by hand, the usual directory still has the data from before, which an only member would serve."""
+        chosen, copied = (_on_host(node_state.flag(text, "data-dir") or "", yaml_reader.entries(text), self.root) for text in (manifest, copy))
+        if chosen is None or not (chosen / DATABASE).exists():
+            return
+        for other in (*chosen.parent.glob("*"), *chosen.glob("*"), *([copied] if copied else [])):
+            if (other / DATABASE).exists() and (other / DATABASE).stat().st_mtime > (chosen / DATABASE).stat().st_mtime:
+                raise Refused(
+                    f"etcd would start with /{chosen.relative_to(self.root)}, but /{other.relative_to(self.root)} has newer data. If the member used that, "
+                    "move the older directory away and put this one in its place. If it is a copy, move it to /root. Then run again"
+                )
 
     def _edits(self, peer: Offer, path: str, rendered: str) -> set[settings.Edit]:
         texts = [settings.readdressed(text, peer["address"], self.host.address) if peer["address"] else text for text in peer["edited"][path]]

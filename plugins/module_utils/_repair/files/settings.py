@@ -86,6 +86,20 @@ def with_flags(manifest: str, wanted: Sequence[str], without: Sequence[str] = ()
     return manifest
 
 
+def with_additions(manifest: str, copy: str) -> str:
+    """Return a manifest with what only a copy has. A copy is often made before an edit, so it neither removes nor changes anything."""
+    text = edited(manifest, {edit for edit in edits(manifest, manifest, copy) if edit.start == edit.end})
+    own = flags(manifest)
+    further = [word for word in flags(copy) if name_of(word) not in map(name_of, own)]
+    lost = unmounted(text, further)
+    return with_flags(text, [*own, *(word for word in further if word not in lost)], [name_of(word) for word in lost])
+
+
+def _essence(item: Mapping[str, Any]) -> tuple[Any, ...]:
+    """Return a volume, a mount or a variable without the fields that have defaults."""
+    return item["name"], (item.get("hostPath") or {}).get("path"), item.get("mountPath"), item.get("subPath"), item.get("value")
+
+
 def with_mirror(manifest: str, pod: Mapping[str, Any]) -> str:
     """Return a manifest with the flags, variables and volumes of its mirror pod. In other fields, the API server's defaults hide what the owner wrote."""
     spec, container = formats.document(manifest)["spec"], pod["spec"]["containers"][0]
@@ -94,8 +108,13 @@ def with_mirror(manifest: str, pod: Mapping[str, Any]) -> str:
         ("volumeMounts", "    ", spec["containers"][0], container),
         ("env", "    ", spec["containers"][0], container),
     ):
-        known = {item["name"] for item in own.get(name) or []}
-        lines = "".join(f"{indent}- {json.dumps(item)}\n" for item in theirs.get(name) or [] if item["name"] not in known)
+        known = [_essence(item) for item in own.get(name) or []]
+        new = [item for item in theirs.get(name) or [] if _essence(item) not in known]
+        items = [entry.node for entry in yaml_reader.entries(manifest) if entry.path[-2:] == (name, yaml_reader.ITEM)]
+        kept = [_essence(item) for item in theirs.get(name) or []]
+        old = [node for node, essence in zip(items, known) if essence not in kept and any(item["name"] == essence[0] for item in new)]
+        manifest = yaml_reader.replace(manifest, [(yaml_reader.line_start(manifest, node.start), manifest.index("\n", node.end) + 1, "") for node in old])
+        lines = "".join(f"{indent}- {json.dumps(item)}\n" for item in new)
         head = f"\n{indent}{name}:\n"
         if lines:
             manifest = manifest.replace(head, head + lines, 1) if name in own else manifest.replace("\n    image: ", f"{head}{lines}    image: ", 1)

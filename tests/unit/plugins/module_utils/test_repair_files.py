@@ -8,6 +8,7 @@ from __future__ import annotations
 import base64
 import functools
 import json
+import os
 import re
 import shutil
 from datetime import datetime, timedelta
@@ -293,7 +294,7 @@ def test_a_manifest_gets_what_all_peers_have(make):
 
 def test_a_manifest_from_a_backup_and_its_mirror_pod(make, monkeypatch):
     root = make("cp1")
-    edit(root / SCHEDULER, "cpu: 100m", "cpu: 200m")
+    edit(root / SCHEDULER, "cpu: 100m", "cpu: 100m\n        memory: 1Gi")
     pod = yaml.safe_load((root / SCHEDULER).read_text())
     (root / SCHEDULER).rename(root / "etc/kubernetes/kube-scheduler.yaml")
     pod["metadata"]["annotations"] = {"kubernetes.io/config.mirror": "1"}
@@ -301,10 +302,51 @@ def test_a_manifest_from_a_backup_and_its_mirror_pod(make, monkeypatch):
     container["command"][-1] = "--vmodule=a: {{ b }} #c"
     container["env"] = [{"name": "A", "value": "1"}]
     container["volumeMounts"].insert(0, {"name": "own", "mountPath": "/own"})
+    pod["spec"]["volumes"][0]["hostPath"]["path"] = "/moved"
     pod["spec"]["volumes"].insert(0, {"name": "own", "hostPath": {"path": "/own"}})
     monkeypatch.setattr(remedy, "request", lambda *_arguments: Answer(200, json.dumps(pod)))
     repair(root)
     assert yaml.safe_load((root / SCHEDULER).read_text())["spec"] == pod["spec"]
+
+
+@pytest.mark.parametrize("peers", [[], ["cp2"]])
+def test_an_old_copy_only_adds_and_only_without_peers(make, peers):
+    root = make("cp1")
+    before, copy = settings.flags((root / SCHEDULER).read_text()), root / "etc/kubernetes/kube-scheduler.yaml.bak"
+    (root / SCHEDULER).rename(copy)
+    edit(copy, "--leader-elect=true", "--v=3")
+    repair(root, *map(make, peers))
+    assert settings.flags((root / SCHEDULER).read_text()) == before + ([] if peers else ["--v=3"])
+
+
+def test_etcd_is_not_started_with_older_data(make):
+    root = make("cp1")
+    (root / ETCD_MANIFEST).unlink()
+    for directory in ("etcd", "etcd-restored"):
+        write(root / f"var/lib/{directory}/member/snap/db", "")
+    os.utime(root / "var/lib/etcd/member/snap/db", (1, 1))
+    with pytest.raises(Refused, match="/var/lib/etcd-restored has newer data"):
+        repair(root)
+    os.utime(root / "var/lib/etcd-restored/member/snap/db", (0, 0))
+    assert repair(root).written == [f"/{ETCD_MANIFEST}"]
+
+
+def test_a_key_that_one_host_keeps_goes_only_where_it_signs(make):
+    roots = [make(name) for name in ("cp1", "cp2", "cp3")]
+    (roots[1] / PKI / "etcd/ca.key").unlink()
+    assert [cause.hosts for cause in causes(*roots)] == [["cp2"]]
+    (roots[2] / PKI / "etcd/ca.key").unlink()
+    (roots[2] / PKI / "etcd/peer.crt").unlink()
+    assert [(cause.hosts, cause.remedy) for cause in causes(*roots)] == [(["cp3"], "copy etcd/ca.key from cp1; issue etcd-peer again")]
+
+
+def test_an_applications_etcd_is_no_component(tmp_path):
+    for pid in ("self", "1", "2"):
+        for name, text in {"cmdline": "etcd", "cgroup": "kubepods", "stat": "1 (etcd)" + " 0" * 20, "ns/net": ""}.items():
+            write(tmp_path / "proc" / pid / name, text)
+    (tmp_path / "proc/1/ns/net").unlink()
+    (tmp_path / "proc/1/ns/net").symlink_to(tmp_path / "proc/self/ns/net")
+    assert [process.pid for process in static_pods.processes("etcd", tmp_path)] == [1]
 
 
 def test_a_flag_whose_volume_is_lost_is_not_dropped(make):
