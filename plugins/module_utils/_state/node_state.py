@@ -177,7 +177,9 @@ def certificates_dir(root: Path) -> str:
 
 def _is_registered(root: Path) -> bool:
     kubelet = root / "var/lib/kubelet"
-    return any(kubelet.glob("pki/kubelet-client-*.pem")) or any(kubelet.glob("pods/*/volumes/kubernetes.io~projected"))
+    # Other distributions of Kubernetes leave pods there too.
+    of_kubeadm = any((root / path).exists() for path in (CA_CERTIFICATE, KUBELET_KUBECONFIG, API_SERVER_MANIFEST))
+    return any(kubelet.glob("pki/kubelet-client-*.pem")) or (of_kubeadm and any(kubelet.glob("pods/*/volumes/kubernetes.io~projected")))
 
 
 def located(root: Path, path: str) -> Path:

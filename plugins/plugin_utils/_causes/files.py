@@ -22,7 +22,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.files.reade
     ours,
 )
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ETCD_MANIFEST, MANIFESTS, PKI
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed, remove_command
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.cause import ETCD_LINES, NODE_LINES, Cause, Rank, Step
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import Facts, Machine
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.machine import diagnose as machine_causes
@@ -100,6 +100,9 @@ def _runs_alike(path: str, one: Machine, other: Machine) -> bool:
 
 def _work(facts: Facts, read: Mapping[str, Files], host: str) -> Work:
     work, machine = Work(_faults(facts, read, host)), facts.hosts[host]
+    if machine.control_plane and facts.found[host].get("state") == "worker":
+        again = f"run `{remove_command([host])}` and then `ansible-playbook quorum.kubeadm.site`"
+        return Work(work.faults, obstacles=[f"nothing of a control plane is left: {again}, or `ansible-playbook quorum.kubeadm.restore` if no other serves"])
     for fault in work.faults:
         name = fault["name"]
         if fault["source"] == "copied":

@@ -55,7 +55,7 @@ def check_clusters(situation: Situation) -> Iterator[Problem]:
                 "is a control plane of the cluster, but a worker in the inventory",
                 f"move it to the control planes, or remove it from the cluster first, with `{remove_command([host.host])}`",
             )
-        elif host.state == "worker" and host.control_plane:
+        elif host.state == "worker" and host.control_plane and not (host.ca_hash is None and has_damaged_ca(host)):
             yield Problem(
                 host.host,
                 "is a worker of the cluster, but a control plane in the inventory",

@@ -349,6 +349,23 @@ def test_an_applications_etcd_is_no_component(tmp_path):
     assert [process.pid for process in static_pods.processes("etcd", tmp_path)] == [1]
 
 
+def test_leftover_pods_alone_make_no_member(tmp_path):
+    (tmp_path / "var/lib/kubelet/pods/1/volumes/kubernetes.io~projected").mkdir(parents=True)
+    assert node_state.read_membership(tmp_path)["state"] == "clean"
+    write(tmp_path / PKI / "ca.crt", "")
+    assert node_state.read_membership(tmp_path)["state"] == "worker"
+
+
+def test_a_control_plane_without_any_trace_has_to_join_again(make):
+    root, found = make("cp1"), living()
+    for directory in ("etc", "var/lib/etcd"):
+        shutil.rmtree(root / directory)
+    found["cp1"] = {**found["cp1"], **node_state.read_membership(root), "api_ready": False, "damage": {"files": reader.read(root, False)}}
+    (cause,) = diagnose(Facts({"cp1": Machine("cp1", "cp1", "", True)}, found))
+    assert (cause.step, "quorum.kubeadm.remove_node" in cause.remedy) == (None, True)
+    assert not plan(found=found, procedure="repair")["initialise"]
+
+
 def test_a_flag_whose_volume_is_lost_is_not_dropped(make):
     root = make("cp1")
     write(root / SCHEDULER, "spec:\n  containers:\n  - command:\n    - kube-scheduler\n    - --config=/own/file\n")
