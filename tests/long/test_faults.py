@@ -92,7 +92,7 @@ def has_begun(drawn, run, samples):
     if drawn.procedure == "join":
         return drawn.node.exists("/etc/kubernetes/pki/quorum.kubeadm.unfinished")
     if drawn.procedure == "repair":
-        return run.lines("^Cause: ")
+        return run.lines("^Repairing: ")
     if drawn.procedure == "restore":
         return not all(own[-1].voters for own in samples.values())
     return run.lines("✓ Start the procedure")
