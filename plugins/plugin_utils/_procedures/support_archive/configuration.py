@@ -26,7 +26,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.support
 _URL = re.compile(r"""://(?:(?P<login>[^\s/"]+)@)?[^\s/?"]*(?P<path>[^\s?"]*)(?:\?[^\s"]*)?""")
 _PARAMETER = re.compile(r"""(?<=[?&])([\w.-]+)=([^\s&"']+)""")
 # Keys below which all values are dropped.
-_VARIABLES = re.compile(r"(?:extra|.*_)?env(?:s|ironment)?|.*headers?|secret_values|data|stringData", re.IGNORECASE)
+_VARIABLES = re.compile(r"(?:extra|.*_)?env(?:s|ironment)?|.*headers?|secret_values|stringData", re.IGNORECASE)
 _COMMAND = re.compile(r"command|.*args", re.IGNORECASE)
 # Of HAProxy and keepalived.
 _DIRECTIVE = re.compile(
@@ -132,7 +132,7 @@ class Cleaner:
 
     def data(self, value: Any, key: str = "") -> Any:
         """Objects, kubeadm's documents, patches, inputs and facts."""
-        if _VARIABLES.fullmatch(key):
+        if _VARIABLES.fullmatch(key) or (key == "data" and isinstance(value, Mapping)):
             if isinstance(value, list):
                 return [self._variable(item) if isinstance(item, str) else self.data(item) for item in value]
             return self.drop(value, key)

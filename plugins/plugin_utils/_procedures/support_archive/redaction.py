@@ -41,7 +41,7 @@ _PATTERNS = [
         (r"""://(?:[^\s/"]+|[^\s/":]+:(?!\d+/)[^\s"@]{1,200})@(?!sha256:)""", f"://{REDACTED}@"),
         (r"""(?i)([?&](?:[\w-]*signature|sig|key|code)=)[^\s&"']+""", rf"\1{REDACTED}"),
         # A container's ID has the form of a certificate key. It keeps as many digits as crictl shows.
-        (r"((?:ontainer|andbox|\bid|\bID)\w{0,12}(?: for)?[^\w\n]{1,6}[0-9a-f]{13})[0-9a-f]{51}\b", r"\1"),
+        (r"((?:ontainer|andbox|shim|\bid|\bID)\w{0,12}(?: for| to stop)?[^\w\n]{1,6}[0-9a-f]{13})[0-9a-f]{51}\b", r"\1"),
     )
 ]
 

@@ -69,6 +69,7 @@ def put(root, files):
         ("yaml", "cluster_measure_urls: ['https://shop.test/?t=§']", "shop.test"),
         ("yaml", "cluster_gates: [{name: ceph, command: check §}]", "check"),
         ("yaml", "keys: [{name: first, secret: §}]", "first"),
+        ("yaml", "{data: {a: §}, etcd: {data: /mnt/etcd}}", "data: /mnt/etcd"),
         ("yaml", "credentials: {admin: §}", "admin"),
         ("yaml", "passwords: [{bob: {old: §}}]", "bob"),
         ("yaml", "{secrets: [§], secret: {secretName: mine}}", "secretName: mine"),
@@ -188,6 +189,7 @@ def test_a_known_secret_does_not_hide_the_form_of_another(known, line):
 
 
 def test_a_container_keeps_its_short_id_and_a_certificate_key_nothing():
+    assert Redactor([]).text(f"connecting to shim {'ab' * 32}") == "connecting to shim ababababababa"
     assert Redactor([]).text(f'containerID="{"ab" * 32}" key {"cd" * 32}') == 'containerID="ababababababa" key <redacted>'
 
 
