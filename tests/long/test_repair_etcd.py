@@ -94,7 +94,7 @@ def test_a_full_database_and_a_torn_member_at_once(cluster):
         kill_when_changed(repair.start(cluster), CP1, compaction).says("^Cause: etcd has reached its quota", f"^Cause: cp3: {DAMAGED}", "is cut short")
         assert alarms() == {"NOSPACE"}
         # The member is removed, the learner is added, and the kubelet is stopped.
-        kill_when_changed(repair.start(cluster), CP3, "pidof kubelet")
+        kill_when_changed(repair.start(cluster), CP3, "systemctl is-active kubelet")
         assert (alarms(), set(voters(CP1))) == (set(), {"cp1", "cp2"})
         repair.repaired(cluster, f"^Repaired.* cp3: ({DAMAGED}|the rebuild .* was interrupted)")
     assert rebuilt(before, CP1) == {"cp3"}
