@@ -72,6 +72,15 @@ def _in_maintenance(facts: Facts) -> dict[str, bool]:
     return {hosts.get(node["name"], node["name"]): bool(node.get("unschedulable")) for node in nodes if MAINTENANCE in node.get("annotations", ())}
 
 
+def _leaving(facts: Facts) -> list[str]:
+    """The hosts that an unfinished removal has begun with. An etcd host has no Node, and that of another may be deleted already."""
+    lease = (facts.cluster or {}).get("lease")
+    if not lease or lease["procedure"] != REMOVAL:
+        return []
+    entered = {step.partition(" enters ")[2] for step in lease["steps"]}
+    return [*_in_maintenance(facts), *(host for host, machine in facts.hosts.items() if machine.name in entered)]
+
+
 def _stopped(facts: Facts) -> Iterator[Cause]:
     dead = dead_runs(facts)
     for host, read in facts.damage("activity").items():
@@ -97,17 +106,18 @@ def _stopped(facts: Facts) -> Iterator[Cause]:
 
 
 def _unfinished_joins(facts: Facts) -> Iterator[Cause]:
-    """`site` and `restore` hold no Lease."""
+    """`site`, `reset` and `restore` hold no Lease. A node that is being reset has the same mark as one that joins."""
     restoring = [host for host, found in facts.found.items() if found.get("restoring")]
-    joining = [host for host, found in facts.found.items() if found["state"] in UNFINISHED_STATES]
+    joining = [host for host, found in facts.found.items() if found["state"] in UNFINISHED_STATES and host not in _leaving(facts)]
     if restoring or joining:
         name = "restore" if restoring else "site"
+        otherwise = "" if restoring else " if the host is to join; if it was to leave, repeat quorum.kubeadm.reset or quorum.kubeadm.remove_node"
         yield Cause(
             f"unfinished_{name}",
             restoring or joining,
-            f"{name} did not finish",
+            "restore did not finish" if restoring else "a join or a reset did not finish",
             ["kubeadm has not completed its work there"],
-            f"unless it is still running, run `ansible-playbook quorum.kubeadm.{name}` again with the same options",
+            f"unless it is still running, run `ansible-playbook quorum.kubeadm.{name}` again with the same options{otherwise}",
             rank=Rank.ADVICE,
             explains=ETCD_LINES if restoring else [line for host in joining for line in _lines(facts.hosts[host])],
             holds_back=list(facts.hosts) if restoring else joining,
@@ -139,9 +149,8 @@ def _unfinished(facts: Facts) -> Iterator[Cause]:
         command += f" -e {TAKEOVER}=yes" if lease["run"] and facts.judge(lease["run"]) == "unknown" else ""
         ended = f"it failed: {lease['failed']}" if lease["failed"] else f"its run, started at {lease['since']}, is dead and still has the Lease"
         remedy = f"run `{command}`{' with the same options as before' * (options is None)}, which continues it"
-        # What a removal has taken off a node must not come back. An etcd host has no Node, and that of another may be deleted already.
-        entered = {step.partition(" enters ")[2] for step in lease["steps"]}
-        held = [*left, *(host for host, machine in facts.hosts.items() if machine.name in entered)] if name == REMOVAL else []
+        # What a removal has taken off a node must not come back.
+        held = _leaving(facts)
         yield Cause("unfinished", list(left), f"{name} did not finish", [ended, *evidence], remedy, rank=Rank.ADVICE, explains=explains, holds_back=held)
     elif left:
         name = "etcd_defragment" if any(machine.etcd for machine in facts.hosts.values()) else "renew_certificates"

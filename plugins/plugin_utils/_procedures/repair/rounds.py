@@ -99,7 +99,8 @@ def preview(facts: Facts, causes: Sequence[Cause]) -> Decision:
         return Decision("end", ["Found nothing to repair. `ansible-playbook quorum.kubeadm.verify` also tests the endpoint, the pod network and DNS."])
     consents = "".join(f" {as_option(word, value)}" for word, value in facts.words.items() if word != CONFIRM)
     can_apply = any(cause.step and not obstacle(cause, causes, facts) for cause in causes)
-    advice = f"To apply the remedies, run `{facts.command}{consents}`." if can_apply else "Follow the remedies above, and run this again."
+    limit = "" if all(machine.in_run for machine in facts.hosts.values()) else " with the same --limit"
+    advice = f"To apply the remedies, run `{facts.command}{consents}`{limit}." if can_apply else "Follow the remedies above, and run this again."
     return Decision("fail", [*(line for cause in causes for line in _text(cause, causes, facts)), f"Nothing was changed. {advice}"])
 
 

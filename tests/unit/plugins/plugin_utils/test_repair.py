@@ -91,6 +91,17 @@ def test_the_preview():
     ]
 
 
+def test_the_preview_keeps_the_limit():
+    assert rounds.preview(facts(excluded="cp2"), [TORN]).lines[-1].endswith("-e repair=lab` with the same --limit.")
+
+
+def test_a_node_that_was_to_leave_is_not_sent_to_site():
+    known = facts(lease={**LEASE, "procedure": "remove_node"}, entered="w1")
+    known.found["w1"]["state"] = "half_joined"
+    assert [cause.title for cause in activity.diagnose(known)] == ["remove_node did not finish"]
+    assert [cause.title for cause in activity.diagnose(replace(known, cluster=None))] == ["a join or a reset did not finish"]
+
+
 def test_a_remedy_is_applied_once():
     history = rounds.History(0)
     assert [rounds.decide(facts(), [TORN], history, now).next for now in (0, 500, 520, 531)] == ["apply", "wait", "wait", "fail"]
