@@ -1,6 +1,6 @@
 """Compiles the checker of histories for tests/long/test_faults.py, unless the bundle's cache has it, and prints its path.
 
-    python -m lab.auditing.porcupine ~/.cache/quorum.kubeadm/bundle/cache
+python -m lab.auditing.porcupine ~/.cache/quorum.kubeadm/bundle/cache
 """
 
 from __future__ import annotations

@@ -21,7 +21,7 @@ cd /etc/kubernetes
 find . /var/lib/kubelet/config.yaml /var/lib/kubelet/pki -path ./tmp -prune -o -type f -exec sha256sum {} + | sort
 ls -d /var/lib/etcd/* /run/quorum.kubeadm.repair 2> /dev/null || true
 """
-RUNNING = "systemctl show --property=MainPID kubelet containerd; crictl ps --quiet --name=\"$1\" | sort"
+RUNNING = 'systemctl show --property=MainPID kubelet containerd; crictl ps --quiet --name="$1" | sort'
 
 
 @contextlib.contextmanager
