@@ -37,6 +37,9 @@ options:
     type: list
     elements: str
     default: []
+  documents:
+    description: The API server's files according to the inventory, as a JSON list of paths and contents in base64.
+    type: str
 """
 
 EXAMPLES = r"""
@@ -86,6 +89,8 @@ def repair(params: Mapping[str, Any], check_mode: bool, runner: Runner, root: Pa
     restarted: list[str] = []
     notes = []
     if params["state"] == "written":
+        if params["documents"]:
+            remedy.write_described(work["described"], {file["path"]: file["content"] for file in json.loads(base64.b64decode(params["documents"]))})
         remedy.run()
         if remedy.written:
             notes = [f"replaced {', '.join(remedy.written)}; what was there is in {backups.DIRECTORY / backups.BACKUPS}", *remedy.notes]
@@ -107,6 +112,7 @@ def main() -> None:
             "state": {"type": "str", "choices": ["offered", "written", "restarted"], "required": True},
             "work": {"type": "dict", "required": True},
             "offers": {"type": "list", "elements": "str", "default": [], "no_log": True},
+            "documents": {"type": "str", "no_log": True},
         },
         supports_check_mode=True,
     )

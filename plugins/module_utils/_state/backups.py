@@ -49,6 +49,11 @@ def is_unedited(path: str, content: bytes) -> bool | None:
     return _checksum(content) in recorded if recorded else None
 
 
+def is_latest(path: str, content: bytes) -> bool:
+    """Tell whether this is what the collection last wrote to a path."""
+    return _recorded(path)[:1] == [_checksum(content)]
+
+
 def last_written(path: str) -> float:
     """Return when the collection last wrote to a path, in seconds since the epoch; 0 without a record."""
     return _record(path).stat().st_mtime if _record(path).exists() else 0.0

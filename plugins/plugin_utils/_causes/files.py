@@ -21,11 +21,13 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.files.reade
     Files,
     ours,
 )
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ETCD_MANIFEST, MANIFESTS, PKI
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import FILE as ENCRYPTION_FILE
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import API_SERVER_FILES, ETCD_MANIFEST, MANIFESTS, PKI
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed, remove_command
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.cause import ETCD_LINES, NODE_LINES, Cause, Rank, Step
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import Facts, Machine
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.machine import diagnose as machine_causes
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.api_server_files import PATHS
 
 LINES = ("No certificate", "The cluster is what", "The endpoint answers")
 PAGE = "docs/operations/repair-files.md"
@@ -41,6 +43,8 @@ class Work:
 
     faults: list[Fault]
     peers: dict[str, dict[str, Any]] = field(default_factory=dict)
+    described: list[str] = field(default_factory=list)
+    """The API server's documents that only the inventory has."""
     obstacles: list[str] = field(default_factory=list)
     """What the owner has to do first."""
 
@@ -86,8 +90,10 @@ def _without_copy(facts: Facts, fault: Fault) -> str:
         return "check the clock; no playbook replaces a CA that has expired: rotate it by hand"
     if silent := [host for host in facts.silent if host in facts.hosts and (facts.hosts[host].control_plane or facts.hosts[host].etcd)]:
         return f"bring back {listed(silent)}, which may have {fault['path']}"
+    if fault["path"].startswith(f"/{API_SERVER_FILES}/"):
+        return f"no host has an intact {fault['path']}: copy it from its source in cluster_files, or from a backup, to one control plane"
     return (
-        f"no host has an intact {fault['path']}, and it is never generated: copy it from a backup or a snapshot archive to one control plane, "
+        f"no host has an intact {fault['path']}, and it is never generated: put it on one control plane, from a backup or decrypted from an archive, "
         "or run `ansible-playbook quorum.kubeadm.restore` with an archive"
     )
 
@@ -111,6 +117,8 @@ def _work(facts: Facts, read: Mapping[str, Files], host: str) -> Work:
                 work.obstacles.append(f"{listed(holders)} have different copies of {fault['path']}: copy the right one to the others")
             elif holders:
                 work.of(max(holders, key=lambda peer: bool(read[peer]["shared"][name])))["copies"].append(name)
+            elif name in (*PATHS.values(), ENCRYPTION_FILE):
+                work.described.append(name)
             else:
                 work.obstacles.append(_without_copy(facts, fault))
         elif fault["source"] == "issued":
@@ -144,6 +152,7 @@ def _step(facts: Facts, works: Mapping[str, Work]) -> Step:
         host: {
             "damaged": [fault["path"] for fault in work.faults],
             "peers": list(work.peers.values()),
+            "described": work.described,
             "etcd": _etcd_role(facts, host),
             "names": {one["name"]: _common_names(facts, host, one["name"]) for one in work.faults if one["path"].endswith(".crt")},
             "api_servers": [one.address for one in facts.hosts.values() if one.control_plane and one.host != host],
@@ -157,6 +166,8 @@ def _step(facts: Facts, works: Mapping[str, Work]) -> Step:
 def _remedy(work: Work) -> str:
     sources = {fault["source"] for fault in work.faults}
     parts = [f"copy {listed(wanted['copies'])} from {peer}" for peer, wanted in work.peers.items() if wanted["copies"]]
+    if work.described:
+        parts.append(f"write {listed(work.described)} from the inventory")
     if "issued" in sources:
         parts.append(f"issue {listed(dict.fromkeys(fault['name'] for fault in work.faults if fault['source'] == 'issued'))} again")
     if "rendered" in sources:

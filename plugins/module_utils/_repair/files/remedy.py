@@ -29,7 +29,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates i
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.etcd.member import _on_host
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.files import formats, reader, settings
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.files.reader import KUBELET, KUBELET_CONF, Fault
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import backups, node_state
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state import backups, encryption_at_rest, node_state
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.kubeconfig_copies import update_copies
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import CERTIFICATE_DATA, KEY_DATA, KUBELET_CERTIFICATE, KUBERNETES, PKI, located
 
@@ -129,6 +129,17 @@ class Remedy:
         if found is None:
             raise Refused("this host is not a member of a cluster: run `ansible-playbook quorum.kubeadm.site`")
         return [fault for fault in reader.ours(found["faults"], self.etcd) if not sources or fault["source"] in sources]
+
+    def write_described(self, paths: Sequence[str], files: Mapping[str, str]) -> None:
+        """Write the API server's documents that no peer has from the inventory."""
+        advice = "put it back from a backup, and run again (docs/operations/repair-files.md)"
+        for path in paths:
+            if path not in files:
+                raise Refused(f"neither a peer nor the inventory has {path}: {advice}")
+            # With other keys, a running API server would drop the only ones that read the Secrets.
+            if path == encryption_at_rest.FILE and not backups.is_latest(path, files[path].encode()):
+                raise Refused(f"the inventory's {path} is not the one that was last written here: undo the changes of its encryption inputs, or {advice}")
+        self._install({self.host.shared(path): files[path] for path in paths})
 
     def run(self) -> None:
         """Write all that can be made."""

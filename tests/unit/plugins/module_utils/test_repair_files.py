@@ -31,6 +31,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts i
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import API_SERVER_MANIFEST, ETCD_MANIFEST, KUBELET_CERTIFICATE, PKI
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import Facts, Machine
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.files import diagnose
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.api_server_files import PATHS
 
 from ...needs import BUNDLE, need
 from ..plugin_utils.test_cluster_plan import Refused as PlanRefused
@@ -213,7 +214,7 @@ def test_a_replaced_ca_is_copied_back_and_nothing_is_issued(make):
     assert repair(root, peer).written == [f"/{PKI}/ca.crt", f"/{PKI}/ca.key"]
 
 
-@pytest.mark.parametrize("path", [f"{PKI}/sa.key", f"{PKI}/ca.key", encryption_at_rest.FILE[1:]])
+@pytest.mark.parametrize("path", [f"{PKI}/sa.key", f"{PKI}/ca.key", "etc/own-encryption.json"])
 def test_a_shared_key_is_never_generated(make, path):
     root = make("cp1")
     if path.endswith("json"):
@@ -364,6 +365,21 @@ def test_a_control_plane_without_any_trace_has_to_join_again(make):
     (cause,) = diagnose(Facts({"cp1": Machine("cp1", "cp1", "", True)}, found))
     assert (cause.step, "quorum.kubeadm.remove_node" in cause.remedy) == (None, True)
     assert not plan(found=found, procedure="repair")["initialise"]
+
+
+def test_without_a_peer_documents_come_from_the_inventory_and_keys_only_if_they_are_the_same(make):
+    root, policy, keys = make("cp1"), PATHS["audit-policy-file"], encryption_at_rest.FILE
+    edit(root / API_SERVER_MANIFEST, "- kube-apiserver\n", f"- kube-apiserver\n    - --audit-policy-file={policy}\n    - --encryption-provider-config={keys}\n")
+    wanted = causes(root)[0].step.arguments["cp1"]["described"]
+    configuration = {"kind": "EncryptionConfiguration", "resources": [{"resources": ["secrets"], "providers": [{"identity": {}}]}]}
+    files, done = {policy: "kind: Policy\n", keys: json.dumps(configuration)}, remedy.Remedy(host(root), "member", [], {})
+    for content in (files[keys].encode(), b"rotated since"):
+        backups._remember(keys, content)
+    with pytest.raises(Refused, match="not the one that was last written"):
+        done.write_described(wanted, files)
+    backups._remember(keys, files[keys].encode())
+    done.write_described(wanted, files)
+    assert (done.written, problems(root)) == ([policy, keys], {})
 
 
 def test_a_flag_whose_volume_is_lost_is_not_dropped(make):
