@@ -60,6 +60,6 @@ class ActionModule(SecretAction):
         cleaner.drop({name: value for name, value in written.items() if names_secret(name) and isinstance(value, str) and "{{" not in value})
         cleaner.drop(list(_vaulted(written, "")))
         # From --ask-pass, --ask-become-pass and their files.
-        for password in (self._play_context.password, self._play_context.become_pass):
+        for password in (self.get_connection_option("password"), self.get_become_option("become_pass")):
             cleaner.drop(password.decode(errors="replace") if isinstance(password, bytes) else password, "password")
         return sorted(cleaner.secrets)

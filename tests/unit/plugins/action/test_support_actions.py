@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 import tarfile
-from types import SimpleNamespace
 from unittest.mock import Mock
 
 import pytest
@@ -28,8 +27,8 @@ def run_tasks(monkeypatch, words, check_mode=False):
     modules = {"cp1": Mock(return_value={"parts": [LOG]}), "w1": Mock(side_effect=AnsibleConnectionFailure("no route"))}
 
     def on_host(host, arguments):
-        prompted = SimpleNamespace(password=None, become_pass=b"of-prompt")
-        result = run_action(support_info, arguments, {**shared, **hostvars[host], "inventory_hostname": host}, secretly=modules[host], _play_context=prompted)
+        prompted = {"get_connection_option": {}.get, "get_become_option": {"become_pass": b"of-prompt"}.get}
+        result = run_action(support_info, arguments, {**shared, **hostvars[host], "inventory_hostname": host}, secretly=modules[host], **prompted)
         assert is_hidden(result)
         return result
 
