@@ -6,3 +6,5 @@ minor_changes:
   - "``verify`` prints causes first, each with the failed checks that follow from it. The result file has them as ``causes``."
   - "``site``, ``drill`` and the rolling procedures refuse a damaged cluster at once and name ``repair``, instead of waiting for a timeout."
   - The Lease records the options of a rolling procedure, so that ``verify`` and ``repair`` can print the command that continues it.
+bugfixes:
+  - If most hosts were slow to answer, the plan could report the correct clock of a quick one as behind, and refuse the run.

@@ -224,7 +224,7 @@ def _different_keys(read: Mapping[str, Files]) -> Iterator[Cause]:
 def diagnose(facts: Facts) -> Iterator[Cause]:
     """One cause for each host. Control planes and etcd hosts share a step, since none may come up alone; the workers share another."""
     read: dict[str, Files] = {host: files for host, files in facts.damage("files").items() if not facts.found[host].get("busy")}
-    works = {host: _work(facts, read, host) for host in read}
+    works = {host: _work(facts, read, host) if files["faults"] or files["unused"] else Work([]) for host, files in read.items()}
     # In a shared step, one host with a full disk would hold back all.
     held = {host for cause in machine_causes(facts) for host in cause.holds_back} if any(work.faults for work in works.values()) else set()
     central = [host for host in read if facts.hosts[host].control_plane or facts.hosts[host].etcd]

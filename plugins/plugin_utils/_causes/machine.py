@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import re
+from bisect import bisect_left, bisect_right
 from collections.abc import Iterator, Sequence
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.connections import DISK_ERRORS, explain
@@ -91,11 +92,13 @@ def _clocks(facts: Facts) -> Iterator[Cause]:
     read = {host: facts.found[host]["clock_ahead"] for host in machines if "clock_ahead" in facts.found.get(host, {})}
     of_controller = {host: _ahead(bounds, (0, 0)) for host, bounds in read.items()}
     explains, agree = ("No certificate expires", "No repository key", "etcd's snapshots", "Archives are"), True
+    lower, upper = (sorted(bounds[end] for bounds in read.values()) for end in (0, 1))
     for host, bounds in read.items():
-        others = {other: ahead for other in read if abs(ahead := _ahead(bounds, read[other])) > APART}
+        differing = bisect_left(upper, bounds[0] - APART) + len(read) - bisect_right(lower, bounds[1] + APART)
         # The majority is right, and the controller breaks a tie.
-        if 2 * len(others) + (abs(of_controller[host]) > APART) > len(read):
+        if 2 * differing + (abs(of_controller[host]) > APART) > len(read):
             agree = False
+            others = {other: ahead for other in read if abs(ahead := _ahead(bounds, read[other])) > APART}
             evidence = [f"it is {_offset(min(others.values(), key=abs))} {listed(others)}"]
             evidence += ["it agrees with the controller's, so the other hosts may be the wrong ones"] if abs(of_controller[host]) <= APART else []
             held = [host] if abs(of_controller[host]) > APART else list(read)

@@ -223,9 +223,10 @@ def check_machines(situation: Situation) -> Iterator[Problem]:
 def clocks(situation: Situation) -> Iterator[tuple[str, float]]:
     """By how many seconds, at the least, a host's clock is ahead of that of most; what may be due to the time that reading it took, is nothing."""
     read = {host.host: host.found["clock_ahead"] for host in situation.with_kubelet if host.found}
-    middle = median_low([sum(bounds) / 2 for bounds in read.values()]) if read else 0
+    # The median clock is known only within bounds too, which are far apart if most hosts were slow.
+    lower, upper = map(median_low, zip(*read.values())) if read else (0, 0)
     for host, (least, most) in read.items():
-        yield host, max(0.0, least - middle) or min(0.0, most - middle)
+        yield host, max(0.0, least - upper) or min(0.0, most - lower)
 
 
 def apart(seconds: float) -> str:

@@ -44,7 +44,8 @@ REPAIR = Procedure(
     words=(CONFIRM, SURVIVOR, "repair_gone", WAIT, TAKEOVER, "verify_image"),
     numbers=(WAIT,),
     checks=(check_there, check_words, check_consents, check_name),
-    planned=planned,
+    # The shared warnings would repeat symptoms of the causes in every round.
+    planned=lambda situation: {**planned(situation), "warnings": []},
     tests_all_ports=True,
     questions=lambda _host, _words: {"thorough": True},
 )

@@ -139,8 +139,8 @@ REFUSED = [
         {"found": {"w1": node("w1", listening=[{"port": 10250, "address": "::", "process": "kubelet"}])}},
         "w1: runs a kubelet that does not belong to a kubeadm cluster; run `systemctl disable --now kubelet` there",
     ),
-    ("a clock that is slow", {"found": {"w2": node("w2", clock_ahead=[-61.2, -60.1])}}, "w2: its clock is 60 s behind the others; synchronise it"),
-    ("a clock that is fast", {"found": {"cp1": node("cp1", clock_ahead=[59.1, 60.1])}}, "cp1: its clock is 60 s ahead of the others; synchronise it"),
+    ("a clock that is slow", {"found": {"w2": node("w2", clock_ahead=[-61.2, -60.1])}}, "w2: its clock is 59 s behind the others; synchronise it"),
+    ("a clock that is fast", {"found": {"cp1": node("cp1", clock_ahead=[59.1, 60.1])}}, "cp1: its clock is 59 s ahead of the others; synchronise it"),
     (
         "an endpoint with a node's full name",
         {"found": having("cp1", names=["cp1", "cp1.example.org"]), "inputs": {"cluster_endpoint_name": "cp1.example.org"}},
@@ -299,8 +299,8 @@ def test_kubeadm_does_not_mind_a_disk_of_its_own_for_etcd() -> None:
     ("differs", "warning"),
     [
         ({"found": {"w1": node("w1", memory_mb=481)}}, "w1: less than 900 MiB of memory leaves almost nothing for pods."),
-        ({"found": {"w1": node("w1", clock_ahead=[4.2, 5.4])}}, "w1: its clock is 5 s ahead of the others. Synchronise it"),
-        ({"found": {**living(), "w1": worker("w1", clock_ahead=[-99.2, -98.1])}, "cluster": CLUSTER}, "w1: its clock is 98 s behind the others. Synchronise"),
+        ({"found": {"w1": node("w1", clock_ahead=[4.2, 5.4])}}, "w1: its clock is 4 s ahead of the others. Synchronise it"),
+        ({"found": {**living(), "w1": worker("w1", clock_ahead=[-99.2, -98.1])}, "cluster": CLUSTER}, "w1: its clock is 97 s behind the others. Synchronise"),
         ({"found": having("cp2", "w1", machine_id="3d12")}, "cp2 and w1 have the same /etc/machine-id, as cloned machines do"),
         ({"found": having("cp2", "w1", product_uuid="4c4c")}, "cp2 and w1 have the same product_uuid"),
         ({"found": left("w1", cni=["87-podman-bridge.conflist"])}, "w1: /etc/cni/net.d has 87-podman-bridge.conflist, which applies to pods that start"),

@@ -140,7 +140,7 @@ def test_a_worker_that_has_left_keeps_other_procedures_from_beginning() -> None:
     with pytest.raises(Refused, match="w3: is not Ready, since kubelet-client has expired; run `ansible-playbook quorum.kubeadm.renew_"):
         plan(hosts, "reboot", not_ready=("w3",))
     assert plan(hosts, not_ready=("w3",))["expired"]["workers"] == ["w3"]
-    with pytest.raises(Refused, match="w2: is not Ready; see `journalctl"):
+    with pytest.raises(Refused, match="w2: is not Ready; run `ansible-playbook quorum.kubeadm.repair`"):
         plan(hosts, not_ready=("w2", "w3"))
 
 

@@ -249,6 +249,21 @@ def test_what_repair_refuses(arguments, subject):
     assert [line.partition(":")[0] for line in problems(procedure="repair", **arguments)] == [f"- {subject}"]
 
 
+def test_hosts_that_are_slow_to_read_make_no_clock_wrong():
+    made, known = world(), facts()
+    for found in (made["found"], known.found):
+        for host, node in found.items():
+            node["clock_ahead"] = [-0.1, 1 if host == "w1" else 200]
+    assert [warning for warning in plan(**made)["warnings"] if "clock" in warning] == []
+    assert diagnoses.diagnose(known) == []
+
+
+def test_repair_does_not_warn_of_symptoms():
+    made = world()
+    made["found"]["cp3"]["api_ready"] = False
+    assert [bool(plan(**made, procedure=name)["warnings"]) for name in ("verify", "repair")] == [True, False]
+
+
 def test_a_damaged_ca_is_not_another_cluster():
     made = world()
     made["found"]["cp1"]["ca_hash"] = "sha256:other"
