@@ -133,7 +133,7 @@ def resource(key: str) -> str:
 
 
 def largest(path: Path, seconds: float = 20) -> str:
-    """Name the resources that take the most room, with all revisions that are not compacted."""
+    """Name the resources that take the most room, with all revisions that are not compacted; none below 1 % of the database."""
     sizes: Counter[str] = Counter()
     deadline, whole = Deadline(seconds), False
     with contextlib.suppress(OSError, *MALFORMED), path.open("rb") as file:
@@ -145,5 +145,5 @@ def largest(path: Path, seconds: float = 20) -> str:
             sizes[name if name in sizes or len(sizes) < 10_000 else "other keys"] += length
         else:
             whole = True
-    named = ", ".join(f"{name} {size / 2**20:.1f} MiB" for name, size in sizes.most_common(5))
-    return named if whole else f"{named or 'none'} (in the part that could be read)"
+    named = ", ".join(f"{name} {size / 2**20:.1f} MiB" for name, size in sizes.most_common(5) if 100 * size >= pages.length)
+    return named if whole or not named else f"{named} (in the part that could be read)"

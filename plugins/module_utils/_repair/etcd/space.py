@@ -44,7 +44,7 @@ def make_room(own: member.Local, root: Path, timeout: float) -> str | None:
     warning = None
     if size / quota >= NEARLY_FULL:
         warning = (
-            f"live data takes {size >> 20} of etcd's {quota >> 20} MiB. The largest resources: {database.largest(own.database)}. "
+            f"live data takes {size >> 20} of etcd's {quota >> 20} MiB. The largest resources: {database.largest(own.database) or 'none stands out'}. "
             "Delete objects or raise the quota (docs/operations/etcd.md)"
         )
     if size / quota >= FULL:

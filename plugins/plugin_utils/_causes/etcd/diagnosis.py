@@ -85,7 +85,7 @@ def _rebuilds(facts: Facts, seen: Sequence[Seen], cluster: Sequence[Seen], fault
 
 
 def _no_space(facts: Facts, cluster: Sequence[Seen]) -> Cause:
-    fullest = max(cluster, key=lambda one: one.size)
+    fullest = max(cluster, key=lambda one: one.size / one.quota)
     evidence = [f"etcd has raised the alarm NOSPACE; the database on {fullest.host} has {fullest.size >> 20} of {fullest.quota >> 20} MiB"]
     return cause(
         "no_space",

@@ -48,6 +48,11 @@ def test_the_files_say_what_the_running_member_said(tmp_path):
     assert [key for key in ("id", "cluster", "members", "revision", "torn") if found[key] != said["cp2"][key]] == []
     assert found["alarms"] == {"CORRUPT": [said["cp3"]["id"]]}
     assert database.largest(own.database) == "/registry/pods 0.0 MiB"
+    with own.database.open("r+b") as file:
+        # The number of pages, in both headers.
+        for place in (56, 4096 + 56):
+            os.pwrite(file.fileno(), (10_000).to_bytes(8, "little"), place)
+    assert database.largest(own.database) == ""
 
 
 @pytest.mark.parametrize(

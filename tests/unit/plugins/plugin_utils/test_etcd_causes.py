@@ -132,3 +132,8 @@ def test_intact_data_that_is_newer_or_may_be_a_majority_is_never_replaced(change
 
 def test_a_member_that_was_restored_by_hand_is_the_cluster():
     assert outcome(causes("healthy", cp1=RESTORED, cp2=DEAD, cp3=DEAD)) == ["rebuild cp2", "rebuild cp3"]
+
+
+def test_the_fullest_member_is_named_by_its_share_of_the_quota():
+    (found,) = causes("full", cp1={"size": 45 << 20, "quota": 44 << 20, "largest": ""}, cp2={"size": 48 << 20})
+    assert found.evidence == ["etcd has raised the alarm NOSPACE; the database on cp1 has 45 of 44 MiB"]
