@@ -17,14 +17,16 @@ BYTECODE = os.environ.get("QUORUM_TEST_BYTECODE", "")
 original = builtins.compile
 
 
-def compile_once(*arguments, **named):
-    """Ansible's loader keeps no bytecode of collections, and the unit tests start it hundreds of times."""
-    if arguments or named.get("flags") or not isinstance(named.get("source"), bytes):
-        return original(*arguments, **named)
-    path = os.path.join(BYTECODE, source_hash(repr(named).encode()).hex())
+def compile_once(source, filename, mode, flags=0, *arguments, **named):
+    """Ansible keeps no bytecode of collections or of the modules that it packs, and the unit tests start it hundreds of times."""
+    if flags or not isinstance(source, bytes):
+        return original(source, filename, mode, flags, *arguments, **named)
+    # Each module's archive is in a new directory.
+    options = str(filename).rpartition(".zip/")[2], mode, arguments, named
+    path = os.path.join(BYTECODE, source_hash(repr(options).encode() + source).hex())
     if not os.path.exists(path):
-        with open(f"{path}.{os.getpid()}", "wb") as file:
-            marshal.dump(original(**named), file)
+        with open(f"{path}.{os.urandom(8).hex()}", "wb") as file:
+            marshal.dump(original(source, filename, mode, flags, *arguments, **named), file)
         os.replace(file.name, path)
     with open(path, "rb") as file:
         return marshal.loads(file.read())
