@@ -167,7 +167,7 @@ def diagnose(facts: Facts) -> Iterator[Cause]:
             facts,
             "address-unannounced",
             begun,
-            "the move to another address is not finished",
+            "the cluster still uses the former address",
             f"give the new address to the rest of the cluster{'' if can_finish else ', once an API server answers'}{_left_to_owner(facts, begun)}",
             cost=f"kube-proxy and the pod network restart there{restarts}",
             step=_step(facts, "address_cluster.yml", begun, _concerned(facts, list(begun))) if can_finish else None,
