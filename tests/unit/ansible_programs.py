@@ -13,6 +13,14 @@ from pathlib import Path
 COLLECTIONS = Path(__file__).parents[2] / "collections"
 # By default Ansible looks for results a thousand times a second.
 CONFIGURATION = "[defaults]\ninternal_poll_interval = 0.01\n"
+# For a test's own action, which Ansible's main process imports. Otherwise the fork of each task and host loads these anew.
+PRELOAD = """
+from ansible.plugins.loader import filter_loader, test_loader
+
+test_loader.get("defined")
+for name in ("default", "quorum.kubeadm.containerd_config", "quorum.kubeadm.encryption_files"):
+    filter_loader.get(name)
+"""
 
 
 def run_in(directory: Path, program: str, *arguments: str, stdin: str = "") -> subprocess.CompletedProcess[str]:
@@ -20,5 +28,6 @@ def run_in(directory: Path, program: str, *arguments: str, stdin: str = "") -> s
     if not (directory / "ansible.cfg").exists():
         (directory / "ansible.cfg").write_text(CONFIGURATION, encoding="utf-8")
     environment = {**os.environ, "ANSIBLE_CONFIG": "ansible.cfg", "ANSIBLE_COLLECTIONS_PATH": str(COLLECTIONS), "ANSIBLE_NOCOLOR": "1"}
+    environment["ANSIBLE_ACTION_PLUGINS"] = str(Path(__file__).with_name("action_plugins"))
     command = [sys.executable, str(Path(sys.executable).with_name(program)), *arguments]
     return subprocess.run(command, input=stdin, capture_output=True, text=True, env=environment, cwd=directory, check=False)

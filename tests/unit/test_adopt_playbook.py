@@ -41,7 +41,7 @@ masters:
 
 @pytest.fixture
 def adopt(tmp_path, monkeypatch):
-    (tmp_path / "ssh").write_text(f"#!{sys.executable}{SSH}")
+    (tmp_path / "ssh").write_text(f"#!{sys.executable} -S{SSH}")
     (tmp_path / "ssh").chmod(0o755)
     (tmp_path / "password").write_text("a password\n")
     (tmp_path / "old.yml").write_text(INVENTORY)

@@ -27,11 +27,11 @@ PACKAGE = "ansible_collections.quorum.kubeadm.plugins.module_utils"
 
 def run_task(directory, task):
     """Run a module of library/ on localhost, and return its result."""
-    keep = {"ansible.builtin.copy": {"content": "{{ result | to_json }}", "dest": str(directory / "result.json")}}
+    keep = {"keep": {"content": "{{ result | to_json }}", "dest": str(directory / "result.json")}}
     play = {
         "hosts": "localhost",
         "gather_facts": False,
-        "vars": {"ansible_python_interpreter": sys.executable},
+        "vars": {"ansible_python_interpreter": sys.executable, "ansible_pipelining": True},
         "tasks": [{**task, "register": "result"}, keep],
     }
     (directory / "play.yml").write_text(yaml.safe_dump([play]), encoding="utf-8")

@@ -24,7 +24,7 @@ ROUND = FIXTURES / "holder_frozen-01.json"
 
 def play(directory, hosts, tasks, kept):
     """Run tasks on the controller, and return the value of an expression after them."""
-    keep = {"ansible.builtin.copy": {"content": f"{{{{ {kept} | to_json }}}}", "dest": str(directory / "kept.json")}, "delegate_to": "localhost"}
+    keep = {"keep": {"content": f"{{{{ {kept} | to_json }}}}", "dest": str(directory / "kept.json")}, "delegate_to": "localhost"}
     (directory / "hosts.yml").write_text(yaml.safe_dump(hosts), encoding="utf-8")
     playbook = [{"hosts": "all:!others", "gather_facts": False, "run_once": True, "tasks": [*tasks, keep]}]
     (directory / "play.yml").write_text(yaml.safe_dump(playbook), encoding="utf-8")

@@ -12,6 +12,7 @@ from typing import Any
 
 import pytest
 import yaml
+from ansible.parsing.vault import VaultLib, VaultSecret
 
 from ...ansible_programs import run_in
 from ...samples import clean_machine
@@ -34,12 +35,10 @@ PLAYBOOK = """
       ignore_errors: true
       register: planned
     - name: Keep what came of it
-      ansible.builtin.copy:
+      keep:
         content: "{{ planned | to_json }}"
         dest: "{{ playbook_dir }}/planned.json"
-      delegate_to: localhost
       run_once: true
-      check_mode: false
 """
 
 
@@ -70,15 +69,12 @@ class Site:
         (directory / "play.yml").write_text(PLAYBOOK, encoding="utf-8")
         (directory / "password").write_text(VAULT_PASSWORD, encoding="utf-8")
 
-    def ansible(self, program: str, *arguments: str, stdin: str = "") -> str:
-        return run_in(self.directory, program, *arguments, "--vault-password-file", "password", stdin=stdin).stdout
-
     def encrypt(self, text: str) -> Vaulted:
-        return Vaulted(self.ansible("ansible-vault", "encrypt", "--output", "-", stdin=text))
+        return Vaulted(VaultLib().encrypt(text, VaultSecret(VAULT_PASSWORD.encode())).decode())
 
     def plan(self, inventory: dict[str, Any], *arguments: str) -> dict[str, Any]:
         (self.directory / "hosts.yml").write_text(yaml.dump(inventory, Dumper=Dumper), encoding="utf-8")
-        self.output = self.ansible("ansible-playbook", "-i", "hosts.yml", "play.yml", *arguments)
+        self.output = run_in(self.directory, "ansible-playbook", "-i", "hosts.yml", "play.yml", *arguments, "--vault-password-file", "password").stdout
         result: dict[str, Any] = json.loads((self.directory / "planned.json").read_text(encoding="utf-8"))
         return result
 

@@ -20,10 +20,9 @@ PLAYBOOK = """
         procedure: "{{ planned_for | default('site') }}"
       run_once: true
       register: planned
-    - ansible.builtin.copy:
+    - keep:
         content: "{{ planned.plan | to_json }}"
         dest: "{{ playbook_dir }}/plan.json"
-      delegate_to: localhost
       run_once: true
 """
 CONTROL_PLANES = "[control_planes]\nnode[1:3]\n"

@@ -14,7 +14,7 @@ import yaml
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import expectations
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan import worker_view
 
-from ...ansible_programs import run_in
+from ...ansible_programs import PRELOAD, run_in
 from ...task_files import ROOT, included, read, tasks
 from ..plugin_utils.test_cluster_plan import CLUSTER, INPUTS, SIX, WORKERS, living, plan
 from .test_host_differences import EL, member
@@ -57,7 +57,7 @@ def test_the_same_as_for_each_by_itself(tmp_path, case):
     (tmp_path / "hosts.json").write_text(json.dumps({"all": {"hosts": {host: {**hosts[host], "found": {"node": found[host]}} for host in WORKERS}}}))
     (tmp_path / "plan.json").write_text(json.dumps({"planned": planned}))
     (tmp_path / "action_plugins").mkdir()
-    (tmp_path / "action_plugins/recording.py").write_text(RECORDING)
+    (tmp_path / "action_plugins/recording.py").write_text(PRELOAD + RECORDING)
     (shipped,) = (play for play in read(ROOT / "playbooks/site.yml") if play["name"] == "Compare the hosts with the plan")
     steps = [
         {"quorum.kubeadm.worker_expectations": {"file": str(COMPARED)}, "run_once": True, "register": "once"},

@@ -49,6 +49,7 @@ def command(directory, plays, *words, hosts=("w1", "w2"), **variables):
         "PYTHONWARNINGS": "ignore",
         "QUORUM_TERMINAL_ALL_PLAYS": "no" if isinstance(plays, str) else "yes",
         "QUORUM_RESULT_FILE": "result.json",
+        "QUORUM_TEST_BYTECODE": os.environ["QUORUM_TEST_BYTECODE"],
         "TERM": "xterm",
         **variables,
     }

@@ -14,7 +14,7 @@ import yaml
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import ENDPOINT_TYPES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import cluster_bundle
 
-from ...ansible_programs import run_in
+from ...ansible_programs import PRELOAD, run_in
 from ...task_files import ROOT, read
 from ..action.test_host_differences import EL, member
 from ..action.test_worker_expectations import COMPARED, MIRRORS, NODE_LOCAL
@@ -75,7 +75,7 @@ def calls_of(directory, plays, hosts, extra, files=None):
     """Run plays, and return the calls by host and way."""
     # Nothing is sent to these hosts, and nothing could be.
     inventory = {"all": {"hosts": hosts, "vars": {"ansible_ssh_executable": "false"}}}
-    for name, content in {"action_plugins/walk.py": WALK, "play.yml": plays, "hosts.yml": inventory, "extra.yml": extra, **(files or {})}.items():
+    for name, content in {"action_plugins/walk.py": PRELOAD + WALK, "play.yml": plays, "hosts.yml": inventory, "extra.yml": extra, **(files or {})}.items():
         (directory / name).parent.mkdir(parents=True, exist_ok=True)
         (directory / name).write_text(content if isinstance(content, str) else yaml.dump(json.loads(json.dumps(content)), Dumper=yaml.CSafeDumper))
     done = run_in(directory, "ansible-playbook", "play.yml", "-i", "hosts.yml", "-e", "@extra.yml")
