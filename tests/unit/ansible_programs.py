@@ -23,11 +23,26 @@ for name in ("default", "quorum.kubeadm.containerd_config", "quorum.kubeadm.encr
 """
 
 
-def run_in(directory: Path, program: str, *arguments: str, stdin: str = "") -> subprocess.CompletedProcess[str]:
+def run_in(directory: Path, program: str, *arguments: str, stdin: str = "", collections: Path = COLLECTIONS) -> subprocess.CompletedProcess[str]:
     """Run a program of the ansible-core that is tested, with this collection and without its ansible.cfg."""
     if not (directory / "ansible.cfg").exists():
         (directory / "ansible.cfg").write_text(CONFIGURATION, encoding="utf-8")
-    environment = {**os.environ, "ANSIBLE_CONFIG": "ansible.cfg", "ANSIBLE_COLLECTIONS_PATH": str(COLLECTIONS), "ANSIBLE_NOCOLOR": "1"}
+    environment = {**os.environ, "ANSIBLE_CONFIG": "ansible.cfg", "ANSIBLE_COLLECTIONS_PATH": str(collections), "ANSIBLE_NOCOLOR": "1"}
     environment["ANSIBLE_ACTION_PLUGINS"] = str(Path(__file__).with_name("action_plugins"))
     command = [sys.executable, str(Path(sys.executable).with_name(program)), *arguments]
     return subprocess.run(command, input=stdin, capture_output=True, text=True, env=environment, cwd=directory, check=False)
+
+
+def run_without_modules(directory: Path, *arguments: str) -> subprocess.CompletedProcess[str]:
+    """Run ansible-playbook where a script answers in place of ssh. It gets only each module's name and arguments: packing the code takes a third of a run."""
+    collection = directory / "collections/ansible_collections/quorum/kubeadm"
+    if not collection.exists():
+        (collection / "plugins/modules").mkdir(parents=True)
+        root = COLLECTIONS.parent
+        for path in (root / "meta", root / "playbooks", root / "roles", *root.glob("plugins/*")):
+            if path.name != "modules":
+                (collection / path.relative_to(root)).symlink_to(path)
+        for path in root.glob("plugins/modules/*.py"):
+            text = f"#!/usr/bin/python\n# module_fqn='quorum.kubeadm.{path.stem}'\n# <<INCLUDE_ANSIBLE_MODULE_JSON_ARGS>>\n"
+            (collection / path.relative_to(root)).write_text(text, encoding="utf-8")
+    return run_in(directory, "ansible-playbook", *arguments, collections=directory / "collections")

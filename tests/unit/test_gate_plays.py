@@ -14,7 +14,7 @@ import pytest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import HOOK_PENDING
 
 from . import test_lost_connections as planned_by_hand
-from .ansible_programs import CONFIGURATION, run_in
+from .ansible_programs import CONFIGURATION, run_without_modules
 from .plugins.plugin_utils.test_cluster_plan import CONTROL_PLANES, INPUTS, LEASE, WORKERS, cluster, living, marked
 from .task_files import ROOT, read
 
@@ -89,7 +89,7 @@ def fixture_run(tmp_path, monkeypatch):
         for name, text in files.items():
             (tmp_path / name).write_text(text)
         (tmp_path / "ssh").chmod(0o755)
-        done = run_in(tmp_path, "ansible-playbook", "-i", "hosts.json", "play.yml", "-e@rules.yml", "--limit=w1,w2", *words)
+        done = run_without_modules(tmp_path, "-i", "hosts.json", "play.yml", "-e@rules.yml", "--limit=w1,w2", *words)
         output = done.stdout + done.stderr
         print(output)
         assert "hunter2" not in output + (tmp_path / "result.json").read_text()

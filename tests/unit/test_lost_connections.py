@@ -20,7 +20,7 @@ import yaml
 
 from ansible_collections.quorum.kubeadm.plugins.lookup.lost_connections import WATCHED
 
-from .ansible_programs import run_in
+from .ansible_programs import run_without_modules
 from .task_files import FILES, ROOT, arguments, included, read, tasks
 
 # Records each module with its state, and answers for it. Nothing runs on any host.
@@ -134,7 +134,7 @@ def run(directory: Path, plays: list[dict[str, Any]], hosts: dict[str, Any], pla
     for name, text in {playbook: yaml.safe_dump([FIRST, *plays]), "hosts.json": json.dumps(hosts), "answer.json": json.dumps(ANSWER), "ssh": SSH}.items():
         (directory / name).write_text(text, encoding="utf-8")
     (directory / "ssh").chmod(0o755)
-    done = run_in(directory, "ansible-playbook", "-i", "hosts.json", playbook)
+    done = run_without_modules(directory, "-i", "hosts.json", playbook)
     return Run(done.returncode, done.stdout + done.stderr, {path.suffix[1:]: path.read_text(encoding="utf-8").split() for path in directory.glob("calls.*")})
 
 

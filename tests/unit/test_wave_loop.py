@@ -9,7 +9,7 @@ import json
 
 import yaml
 
-from .ansible_programs import CONFIGURATION, run_in
+from .ansible_programs import CONFIGURATION, run_without_modules
 from .test_lost_connections import FIRST, inventory
 
 # wave_info gets the lines of a file as its answers, and loses its connection at an empty one.
@@ -48,7 +48,7 @@ def run(directory, groups, answers, *options, apart=(), failing=""):
         (directory / name).parent.mkdir(parents=True, exist_ok=True)
         (directory / name).write_text(text, encoding="utf-8")
     (directory / "ssh").chmod(0o755)
-    done = run_in(directory, "ansible-playbook", "-i", "hosts.json", "play.yml", *options)
+    done = run_without_modules(directory, "-i", "hosts.json", "play.yml", *options)
     print(output := done.stdout + done.stderr)
     assert not done.returncode
     assert not (directory / "answers").read_text(encoding="utf-8")
