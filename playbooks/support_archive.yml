@@ -39,7 +39,7 @@
         objects: "{{ inventory_hostname in __support_asked }}"
         log_size: "{{ __support.log_sizes[inventory_hostname] }}"
         hours: "{{ __support.hours }}"
-      when: not ansible_check_mode and __support_secrets.problem | default(none) == ''
+      when: not ansible_check_mode and __support_secrets.problem | default('not asked') | length == 0
       register: __support_collected
       timeout: 600
       ignore_errors: true

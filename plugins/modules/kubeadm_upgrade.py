@@ -301,6 +301,7 @@ def run_kubeadm(
 ) -> Result:
     """Let kubeadm upgrade the node, and wait until its API server is ready, where it has one; raise Stopped with the old manifests back."""
     before = old_manifests.read_manifests(root)
+    reasons: list[str] = []
     try:
         with last_check.guarding_kubeadm(root, lambda: old_manifests.read_manifests(root) == before) as reasons:
             result = run_keeping_edits(arguments, params, runner, kubectl, root) if kubectl else kubeadm(runner, arguments, [document])

@@ -83,7 +83,7 @@ def offer(host: Host, wanted: Mapping[str, Any]) -> Offer:
         made["copies"] = {name: text_of(host.shared(name)) for name in wanted["copies"]}
         if wanted["node"]:
             init = {**host.described.init, "nodeRegistration": {**host.described.init["nodeRegistration"], "name": wanted["node"]}}
-            (kubeconfig,) = issuing.issue([KUBELET_CONF], host.described.cluster, init, host.runner, host.root).values()
+            kubeconfig = issuing.issue([KUBELET_CONF], host.described.cluster, init, host.runner, host.root)[host.root / node_state.KUBELET_KUBECONFIG]
             made["kubeconfig"] = _with_server(kubeconfig, text_of(host.root / node_state.ADMIN_KUBECONFIG))
         if wanted["edited"]:
             rendered = {path: text for path, text in _rendered_despite_damage(host).items() if f"/{path}" in wanted["edited"]}

@@ -246,7 +246,7 @@ REFUSED: list[tuple[str, Any, dict[str, Any], str]] = [
         {"cluster": cluster(etcd_members=members("cp1", "cp2", dead=("cp3",)))},
         (
             "cp2: without it, etcd would have 1 healthy of 2 voters and lose its quorum, since cp3 does not answer; "
-        "run `ansible-playbook quorum.kubeadm.repair` for cp3, or take it out first: "
+            "run `ansible-playbook quorum.kubeadm.repair` for cp3, or take it out first: "
             "`ansible-playbook quorum.kubeadm.remove_node -e remove=cp3`"
         ),
     ),
