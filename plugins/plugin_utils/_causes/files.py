@@ -27,7 +27,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases impor
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.cause import ETCD_LINES, NODE_LINES, Cause, Rank, Step
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import Facts, Machine
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.machine import diagnose as machine_causes
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.api_server_files import PATHS
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.api_server_fields import PATHS
 
 LINES = ("No certificate", "The cluster is what", "The endpoint answers")
 PAGE = "docs/operations/repair-files.md"
