@@ -7,7 +7,7 @@ LESS_GC := PYTHONPATH="$(CURDIR)/tests/startup"
 
 .DEFAULT_GOAL := help
 .PHONY: help check demo vm drill audit clean test test-cluster beside-cluster setup-upgrade test-long lint linters sanity unit adoption molecule bench setup build files compat docs tables minor
-.PHONY: tools check-tools check-types check-units history
+.PHONY: tools check-tools history
 
 help: ## List these commands
 	@awk -F ':.*## ' '/^[a-z-]+:.*## /{ printf "  make %-12s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -42,12 +42,7 @@ history:
 
 check: check-tools ## Run ruff, shellcheck, mypy and the unit tests (needs only Python and make)
 	tests/run_linters
-	@$(MAKE) --no-print-directory --jobs=2 check-types check-units
-
-check-types:
 	mypy
-
-check-units:
 	$(LESS_GC) pytest --numprocesses=logical --dist=worksteal
 
 test: setup-upgrade ## Run what CI runs: lint, docs, unit, interfaces, a Molecule scenario and test-cluster (needs root or sudo)
