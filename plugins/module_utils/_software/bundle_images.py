@@ -53,8 +53,13 @@ def read_archive(path: str) -> list[Image]:
 
 def oci_images(index: Mapping[str, Any]) -> list[Image]:
     """Return the images that the index of an OCI layout names in full."""
-    manifests = index.get("manifests") or []
-    return [Image(manifest["annotations"][_NAME], manifest["digest"]) for manifest in manifests if _NAME in (manifest.get("annotations") or {})]
+    return [Image(name, manifest["digest"]) for manifest in index.get("manifests") or [] if (name := _full_name(manifest.get("annotations") or {}))]
+
+
+def _full_name(annotations: Mapping[str, str]) -> str:
+    """OCI's own annotation, which skopeo writes, may be a mere tag."""
+    reference = annotations.get("org.opencontainers.image.ref.name", "")
+    return annotations.get(_NAME) or (reference if normalise(reference) == reference else "")
 
 
 def docker_images(manifest: Sequence[Mapping[str, Any]]) -> list[Image]:

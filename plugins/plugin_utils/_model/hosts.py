@@ -18,6 +18,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_st
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import Member
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.pod_interfaces import is_pod_interface
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certificates import has_expired
+from ansible_collections.quorum.kubeadm.plugins.module_utils._helm.program import ARCHITECTURES
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import EtcdFacts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import MEMBER_STATES, State
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import Address, Network, as_address
@@ -104,6 +105,12 @@ class Host:
     @property
     def ca_hash(self) -> str | None:
         return self.found["ca_hash"] if self.found else None
+
+    @property
+    def architecture(self) -> str:
+        """As Kubernetes names it; empty for a host that was not asked."""
+        machine = self.found["system"]["architecture"] if self.found else ""
+        return ARCHITECTURES.get(machine, machine)
 
     @property
     def has_own_runtime(self) -> bool:

@@ -33,7 +33,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.network.prox
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import YES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Request
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.visits import Order, walking_order
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import cluster_bundle
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import bundle_layout, cluster_bundle
 
 # The check of kubeadm's preflight that wants an empty directory for etcd's data.
 ETCD_PREFLIGHT = "DirAvailable--var-lib-etcd"
@@ -331,9 +331,9 @@ class Situation:
             return self.version
         return upgrade.joining_version(host.control_plane, self.versions, self.configured_version)
 
-    def bundle_path(self, version: str) -> str:
-        """Where the bundle of a version is."""
-        return self.inputs.bundle_path.replace("{version}", version)
+    def bundle_path(self, version: str, host: Host | None = None) -> str:
+        """The bundle's directory for a version and for the architecture of a host, by default the primary."""
+        return bundle_layout.locate(self.inputs.bundle_path, version, (host or self.hosts[self.course.primary]).architecture)
 
     @cached_property
     def containerd_source(self) -> str:

@@ -108,7 +108,7 @@ def _node(host: Host, situation: Situation, patches: list[Patch]) -> PlannedNode
         interface=host.interface,
         control_plane=host.control_plane,
         version=version,
-        bundle_path=situation.bundle_path(version),
+        bundle_path=situation.bundle_path(version, host),
         sandbox_image=f"{situation.inputs.image_repository}/pause:{PAUSE_TAGS.get(minor(version), PAUSE_TAGS[max(PAUSE_TAGS)])}",
         keeps_containerd=situation.keeps_containerd(host),
         existing_programs=installation.has_existing_programs(host, situation),

@@ -9,6 +9,7 @@ Before 0.17.0, a bundle was a single such directory, without the list.
 
 from __future__ import annotations
 
+import glob
 import json
 import os
 import re
@@ -49,6 +50,22 @@ def version_directory(path: str, version: str) -> str:
 
 def directory(path: str, version: str, architecture: str) -> str:
     return os.path.join(version_directory(path, version), architecture)
+
+
+def directories(path: str) -> list[tuple[str, str]]:
+    """The versions and architectures for which there is a directory, finished or not."""
+    before = version_directory(path, "{version}").partition("{version}")[0]
+    versions = {found[0] for one in glob.glob(f"{glob.escape(before)}1.*") if (found := re.match(r"1\.\d+\.\d+(-[a-z]+\.\d+)?", one.removeprefix(before)))}
+    return [(version, one) for version in sorted(versions) for one in ARCHITECTURES if os.path.isdir(directory(path, version, one))]
+
+
+def locate(path: str, version: str, architecture: str) -> str:
+    """The directory that a machine installs from, which need not exist. Without an architecture, any will do."""
+    if not path:
+        return ""
+    candidates = [directory(path, version, one) for one in ([architecture] if architecture else ARCHITECTURES)]
+    single = path.replace("{version}", version)
+    return next(filter(os.path.isdir, candidates), "") or (single if os.path.isdir(os.path.join(single, "bin")) or not directories(path) else candidates[0])
 
 
 def image_name(reference: str) -> str:

@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterator
 from pathlib import Path
 from typing import Any, List, Tuple
 from urllib.error import HTTPError, URLError
@@ -88,3 +89,17 @@ def parse_manifest(text: str, source: str) -> List[KubernetesObject]:
         return flatten(yaml.load_all(text, Loader=ManifestLoader), source)
     except yaml.YAMLError as error:
         raise ManifestError(f"{source} is not YAML: {error}") from error
+
+
+def containers_of(value: Any) -> Iterator[dict[str, Any]]:
+    """The containers that name an image, in objects of any kind."""
+    for key, below in value.items() if isinstance(value, dict) else enumerate(value) if isinstance(value, list) else ():
+        if key in ("containers", "initContainers") and isinstance(below, list):
+            yield from (one for one in below if isinstance(one, dict) and isinstance(one.get("image"), str) and one["image"])
+        else:
+            yield from containers_of(below)
+
+
+def images_of(objects: List[KubernetesObject]) -> List[str]:
+    """As the containers write them, each once."""
+    return sorted({container["image"] for container in containers_of(objects)})
