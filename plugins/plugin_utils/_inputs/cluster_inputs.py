@@ -75,7 +75,7 @@ SWITCHES = ("measure",)
 # No message shows their values, and no plan holds them. Playbooks pass them to roles as they are written, so they are never converted.
 SECRETS = tuple(
     "statistics_password statistics_certificate proxy_check_certificate files registry_mirrors http_proxy https_proxy encryption_keys "
-    "charts pod_network_values pod_network_chart snapshot_s3 measure_urls gates".split()
+    "bundle_mirrors charts pod_network_values pod_network_chart snapshot_s3 measure_urls gates".split()
 )
 
 

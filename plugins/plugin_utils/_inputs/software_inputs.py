@@ -16,10 +16,14 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.document_ch
 )
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import ONCE, RECONFIGURED, _expanded, option
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.value_checks import (
+    _architecture_names,
+    _architectures,
     _bundle_path,
     _containerd_version,
     _distributions_url,
+    _download_mirrors,
     _image_repository,
+    _images,
     _repository_url,
     _url,
 )
@@ -40,6 +44,16 @@ class SoftwareInputs:
         check=_bundle_path,
         convert=_expanded,
         example="/srv/bundle",
+    )
+    bundle_architectures: list[str] = option(
+        ["amd64"], "Architectures for which `bundle` fetches: `amd64`, `arm64` or both.", check=_architectures, spelling=_architecture_names
+    )
+    bundle_images: list[str] = option([], "Further images for the bundle, named as in pods.", check=_images, example="[docker.io/library/nginx:1.29]")
+    bundle_mirrors: dict[str, str] = option(
+        {},
+        "Mirrors for `bundle`. A key is the beginning of a URL or of an image's name, and its value the URL that replaces it, which may contain a login.",
+        check=_download_mirrors,
+        example="{dl.k8s.io: https://mirror.example.org/k8s}",
     )
     repository_url: str = option(
         "https://pkgs.k8s.io/core:/stable:/v{minor}",

@@ -268,6 +268,32 @@ def _bundle_path(value: str) -> Iterator[Fault]:
         yield f"{value!r} has {name}, which is not a known placeholder", "write {version}, which is replaced by the Kubernetes version"
 
 
+def _architecture_names(value: object) -> object:
+    """Also as `uname -m` prints them."""
+    names = {"x86_64": "amd64", "aarch64": "arm64"}
+    return [names.get(one.lower(), one.lower()) if isinstance(one, str) else one for one in value] if isinstance(value, list) else value
+
+
+def _architectures(value: list[str]) -> Iterator[Fault]:
+    if not value or set(value) - {"amd64", "arm64"}:
+        yield f"is [{', '.join(value)}]", "write amd64, arm64 or both"
+
+
+def _images(value: list[str]) -> Iterator[Fault]:
+    for image in value:
+        if not re.fullmatch(r"([\w.-]+(:\d+)?/)?[a-z0-9][a-z0-9._/-]*(:\w[\w.-]*)?(@sha256:[0-9a-f]{64})?", image):
+            yield f"{re.sub('[^/]*@(?!sha)', '', image)!r} is not the name of an image", "write it as in a pod, such as docker.io/library/nginx:1.29"
+
+
+def _download_mirrors(value: dict[str, str]) -> Iterator[Fault]:
+    """No message shows a mirror's URL, which may contain a login."""
+    for site, url in value.items():
+        if not re.fullmatch(r"(https?://)?(localhost|[\w-]+[.:][\w.:-]+)(/\S*)?", str(site)):
+            yield f"has the key {str(site).rpartition('@')[2]!r}", "write the beginning of a URL or of an image's full name, such as dl.k8s.io"
+        elif any(_url(url)) or not re.fullmatch(r"https?://([^/@?#\[\]]*@)?[^@?#]+", url):
+            yield f"the mirror of {site} is not a URL", "write https://[USER:PASSWORD@]HOST[:PORT][/PATH], and percent-encode special characters of the login"
+
+
 def _file_path(value: str) -> Iterator[Fault]:
     yield from _controller_path(value)
     if value.endswith("/"):
