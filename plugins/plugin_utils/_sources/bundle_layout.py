@@ -32,7 +32,7 @@ class Item(NamedTuple):
     path: str
     """Below bin/, images/, charts/, manifests/ or packages/, which tells its kind."""
     name: str
-    """What it is asked for by: a program's or package's name, image_name(), chart_name(), or a manifest's URL."""
+    """What it is asked for by: a program's or package's name, image_name(), chart_name(), or manifest_name()."""
     version: str
     source: str
     """Where it was fetched from, without a login."""
@@ -78,6 +78,11 @@ def image_name(reference: str) -> str:
 def chart_name(release: Mapping[str, Any]) -> str:
     """The repository and chart of an item of cluster_charts, as one URL."""
     return "/".join(str(release[key]).rstrip("/") for key in ("repository", "chart") if release.get(key))
+
+
+def manifest_name(url: str) -> str:
+    """A manifest's URL without its login."""
+    return re.sub("(?<=://)[^/]*@", "", url, count=1)
 
 
 def read(bundle: str) -> list[Item]:
