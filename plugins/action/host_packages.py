@@ -1,7 +1,7 @@
 # Copyright: Quorum contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Controller side of host_packages: runs apt_packages, or ansible.builtin.dnf once no other package manager holds a lock."""
+"""Controller side of host_packages: for what no bundle has, runs apt_packages, or ansible.builtin.dnf once no other package manager holds a lock."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from typing import Any
 from ansible.plugins.action import ActionBase
 from ansible.plugins.action.dnf import ActionModule as Dnf
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.host_action import HostAction
+from ansible_collections.quorum.kubeadm.plugins.action.bundle_packages import PackageAction
 
 OPTIONS = {
     "packages": {"type": "list", "elements": "str", "required": True},
@@ -18,23 +18,35 @@ OPTIONS = {
     "state": {"type": "str", "choices": ["present", "latest"], "default": "present"},
     "optional": {"type": "bool", "default": False},
     "disable_excludes": {"type": "str"},
+    "bundle": {"type": "str", "default": ""},
+    "system": {"type": "dict", "default": {}},
 }
 # Seconds, as apt_packages and package_manager wait by default.
 LOCK_TIMEOUT = 600
 
 
-class ActionModule(HostAction, Dnf):  # type: ignore[misc]  # the base class is untyped
+class ActionModule(PackageAction, Dnf):  # type: ignore[misc]  # the base class is untyped
     """Dnf chooses between DNF 4 and DNF 5. Check mode is that of the modules."""
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         ActionBase.run(self, tmp, task_vars)
         _validation, given = self.validate_argument_spec(argument_spec=OPTIONS)
-        package_format = given["package_format"]
-        if not package_format:
+        system = given["system"]
+        if not system and (given["bundle"] or not given["package_format"]):
             found = self._module("node_info", {}, task_vars)
             if found.get("failed"):
                 return found
-            package_format = found["node"]["system"]["packages"]
+            system = found["node"]["system"]
+        bundled = self.from_bundle(given["bundle"], given["packages"], system, task_vars)
+        remaining, advice = bundled.pop("remaining"), bundled.pop("advice")
+        if bundled.get("failed") or not remaining:
+            return bundled
+        done = self._from_repositories({**given, "packages": remaining}, given["package_format"] or system["packages"], task_vars)
+        if done.get("failed") and advice:
+            done["msg"] = f"{done.get('msg', '')} Also, {advice}"
+        return {**done, "changed": True} if bundled["changed"] else done
+
+    def _from_repositories(self, given: dict[str, Any], package_format: str, task_vars: dict[str, Any] | None) -> dict[str, Any]:
         if package_format == "deb":
             return self._module("apt_packages", {name: given[name] for name in ("packages", "state", "optional")}, task_vars)
         # DNF itself would wait without a timeout.

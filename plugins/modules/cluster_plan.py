@@ -293,7 +293,7 @@ plan:
     proxies:
       description:
         - By host that serves the endpoint, its C(address) for VRRP, the C(listen_address) of HAProxy, the C(interface) of the virtual IP,
-          the C(peers), the C(priority), C(owns_first), C(statistics_address), where its statistics page listens, and C(etcd_address),
+          the C(peers), the C(priority), C(owns_first), C(bundle_path), C(statistics_address), where its statistics page listens, and C(etcd_address),
           where it tells the others of its etcd; empty where proxies have none.
       type: dict
     reporters:

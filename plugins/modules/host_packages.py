@@ -38,6 +38,16 @@ options:
   disable_excludes:
     description: The DNF repository whose excludes do not apply. APT ignores this.
     type: str
+  bundle:
+    description: A bundle's directory on the controller. The packages that it has for the host are installed by M(quorum.kubeadm.bundle_packages).
+    type: str
+    default: ""
+    version_added: 0.17.0
+  system:
+    description: What M(quorum.kubeadm.node_info) returns as C(system). With it, that module is not run, and O(package_format) is not needed.
+    type: dict
+    default: {}
+    version_added: 0.17.0
 """
 
 EXAMPLES = r"""

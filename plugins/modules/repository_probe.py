@@ -46,6 +46,11 @@ options:
     type: list
     elements: str
     default: []
+  bundle_advice:
+    description: What M(quorum.kubeadm.bundle_packages) advises for O(packages), for the message.
+    type: str
+    default: ""
+    version_added: 0.17.0
   http:
     description: The URL of the HTTP proxy, as for M(quorum.kubeadm.package_proxy).
     type: str
@@ -107,6 +112,7 @@ def main() -> None:
         argument_spec={
             "repositories": {"type": "list", "elements": "dict", "default": [], "options": repository},
             "packages": {"type": "list", "elements": "str", "default": []},
+            "bundle_advice": {"type": "str", "default": ""},
             "http": {"type": "str", "default": "", "no_log": True},
             "https": {"type": "str", "default": "", "no_log": True},
             "exceptions": {"type": "list", "elements": "str", "default": []},
@@ -122,7 +128,8 @@ def main() -> None:
         return cached(tuple(argv), stdin)
 
     mirrors = {one["url"]: one["input"] for one in given["repositories"] if not is_cached(one["package"], one["version"], ROOT)}
-    mirrors.update(dict.fromkeys(distribution_urls(given["packages"], once, ROOT), "the sources of apt"))
+    of_distribution = distribution_urls(given["packages"], once, ROOT)
+    mirrors.update(dict.fromkeys(of_distribution, "the sources of apt"))
     proxies = Proxies(given["http"], given["https"] or given["http"])
     tried = {url: routes(url, proxies, given["exceptions"], run, ROOT) for url in mirrors}
     # urllib would bypass a proxy that the package manager is configured to use.
@@ -132,13 +139,14 @@ def main() -> None:
             "host": without_login(url),
             "target": "(package repository)",
             "reason": reason,
-            "advice": f"repair the network or DNS there, set or correct cluster_http_proxy, or name a mirror in {mirrors[url]}",
+            "advice": (url in of_distribution and given["bundle_advice"])
+            or f"repair the network or DNS there, set or correct cluster_http_proxy, or name a mirror in {mirrors[url]}",
         }
         for url, reason in unreachable(tried, given["timeout"]).items()
     ]
     lacking = apt_cannot_get(given["packages"], proxies, given["exceptions"], given["timeout"], once, ROOT)
     lacking.update(dnf_cannot_get(given["packages"], proxies, run, ROOT))
-    advice = "install it there beforehand, or give the host a repository of its distribution that has it"
+    advice = given["bundle_advice"] or "install it there beforehand, or give the host a repository of its distribution that has it"
     blocked += [{"host": name, "target": "(package)", "reason": reason, "advice": advice} for name, reason in lacking.items()]
     module.exit_json(changed=False, blocked=blocked)
 

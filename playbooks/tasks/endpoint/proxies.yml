@@ -45,5 +45,6 @@
     haproxy_monitor_port: "{{ plan.proxy_ports.monitor }}"
     haproxy_state_file: "{{ plan.vrrp.state_file }}"
     haproxy_virtual_address: "{{ plan.endpoint.floating | ternary(plan.inputs.endpoint_address, '') }}"
+    haproxy_bundle_path: "{{ __proxy.bundle_path }}"
     haproxy_node: "{{ found.node }}"
   when: inventory_hostname in plan.proxies

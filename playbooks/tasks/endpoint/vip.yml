@@ -22,5 +22,6 @@
     keepalived_priority: "{{ __proxy.priority }}"
     keepalived_advert_interval: "{{ plan.inputs.vrrp_advert_interval }}"
     keepalived_state_file: "{{ plan.vrrp.state_file }}"
+    keepalived_bundle_path: "{{ __proxy.bundle_path }}"
     keepalived_node: "{{ found.node }}"
   when: inventory_hostname in plan.proxies

@@ -12,3 +12,5 @@
     firewall_closes: "{{ plan.inputs.firewall_default == 'drop' }}"
     firewall_ssh_ports: "{{ plan.firewall.ssh_ports[inventory_hostname] }}"
     firewall_node: "{{ found.node }}"
+    firewall_bundle_path: >-
+      {{ (plan.nodes.get(inventory_hostname) or plan.etcd_hosts.get(inventory_hostname) or plan.proxies.get(inventory_hostname, {})).get('bundle_path', '') }}

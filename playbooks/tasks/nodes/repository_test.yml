@@ -1,13 +1,29 @@
 ---
+- name: Test the packages of the bundle
+  quorum.kubeadm.bundle_packages:
+    path: "{{ planned.plan.repository_tests[inventory_hostname].bundle }}"
+    packages: "{{ planned.plan.repository_tests[inventory_hostname].packages }}"
+    system: "{{ found.node.system }}"
+  check_mode: true
+  changed_when: false
+  when: planned.plan.repository_tests[inventory_hostname].bundle | default('') is truthy
+  any_errors_fatal: true
+  register: __bundle_tested
+
 - name: Test the package repositories
   quorum.kubeadm.repository_probe:
     repositories: "{{ planned.plan.repository_tests[inventory_hostname].repositories }}"
-    packages: "{{ planned.plan.repository_tests[inventory_hostname].packages }}"
+    packages: "{{ __remaining }}"
+    bundle_advice: "{{ __bundle_tested.advice | default('') }}"
     # Past the plan, which holds no secret.
     http: "{{ cluster_http_proxy | default('', true) }}"
     https: "{{ cluster_https_proxy | default('', true) }}"
     exceptions: "{{ planned.plan.http_proxy.exceptions }}"
-  when: inventory_hostname in planned.plan.repository_tests
+  vars:
+    __remaining: "{{ __bundle_tested.remaining | default(planned.plan.repository_tests[inventory_hostname].packages) }}"
+  when:
+    - inventory_hostname in planned.plan.repository_tests
+    - (planned.plan.repository_tests[inventory_hostname].repositories + __remaining) | length > 0
   # The plan counts on every host.
   any_errors_fatal: true
   register: tested_repositories

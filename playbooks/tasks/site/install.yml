@@ -37,6 +37,7 @@
     snapshot_uploads_schedule: "{{ plan.inputs.snapshot_schedule }}"
     snapshot_uploads_recipients: "{{ plan.inputs.snapshot_recipients }}"
     snapshot_uploads_keep: "{{ plan.inputs.snapshot_destination_keep }}"
+    snapshot_uploads_bundle_path: "{{ node.bundle_path }}"
     snapshot_uploads_node: "{{ found.node }}"
     # Past the plan, which holds no secret.
     snapshot_uploads_s3: "{{ cluster_snapshot_s3 | default({}, true) }}"

@@ -7,6 +7,7 @@
   vars:
     node_hosts: "{{ node.hosts_entries }}"
     node_packages: "{{ node.packages }}"
+    node_bundle_path: "{{ node.bundle_path }}"
     node_facts: "{{ found.node }}"
     node_kernel_modules: "{{ node.modules_to_load }}"
     node_sysctls: "{{ node.sysctls }}"

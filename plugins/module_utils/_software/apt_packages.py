@@ -24,6 +24,8 @@ INSTALL = ("--no-install-recommends", "--allow-change-held-packages", "--allow-d
 UPGRADE = ("--with-new-pkgs", "upgrade")
 # Seconds for one command.
 LONGEST = 3600.0
+# The packages of a bundle, until they are installed: an interrupted installation needs them again.
+BUNDLED = "var/cache/quorum.kubeadm-packages"
 
 
 class Package(NamedTuple):
@@ -37,6 +39,13 @@ class Package(NamedTuple):
 def errors(result: Result) -> str:
     """Return the end of what a command that failed has printed. APT explains unmet dependencies and failed scripts on standard output."""
     return " ".join(line.strip() for line in [*result.stdout.strip().splitlines()[-8:], *result.stderr.strip().splitlines()[-8:]])
+
+
+def only_from(directory: Path) -> list[str]:
+    """Return the options that make a directory with a file Packages the only source, without `apt-get update` and without writing APT's caches."""
+    options = ("Dir::Etc::sourcelist=/dev/null", "Dir::Etc::sourceparts=/dev/null", "Dir::Cache::pkgcache=", "Dir::Cache::srcpkgcache=")
+    # APT fails if no source has the default release.
+    return [f"--with-source={directory / 'Packages'}", *(f"--option={option}" for option in (*options, "APT::Default-Release="))]
 
 
 class Apt:

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import fcntl
 import re
+import shutil
 from pathlib import Path
 from typing import Callable
 
@@ -14,7 +15,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command impor
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.run_processes import take_lock
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software.apt_packages import KEEPING, Apt, errors
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.apt_packages import BUNDLED, KEEPING, Apt, errors, only_from
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.package_locks import holders, still_running, wait_for_locks
 
 JOURNAL = "var/lib/dpkg/updates"
@@ -60,7 +61,11 @@ def complete(patience: float, run: Run, root: Path = Path("/")) -> bool:
             return False
         # It may fail for a package that another one needs, which apt then brings.
         run(CONFIGURE, extra_environment={"DEBIAN_FRONTEND": "noninteractive", "DPKG_FRONTEND_LOCKED": "true"}, timeout=LONGEST)
-    mended = Apt(patience, run, root).get(*MEND)
+    apt = Apt(patience, run, root)
+    if (root / BUNDLED / "Packages").exists() and not apt.get(*only_from(root / BUNDLED), *MEND).rc:
+        shutil.rmtree(root / BUNDLED)
+        return True
+    mended = apt.get(*MEND)
     if mended.rc:
         raise Refused(f"dpkg was killed here, and its packages cannot be completed: {errors(mended)}. See `dpkg --audit`, and `apt-get --fix-broken install`")
     return True

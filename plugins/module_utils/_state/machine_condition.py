@@ -25,7 +25,7 @@ WRITTEN = ("etc", HOSTS_FILE, "usr/bin", "usr/local", "opt", "var/lib")
 # Where what a node brings with it lies, as the kubelet counts it: its images, and all else of its own. Then programs, and etcd's data.
 PLACES = ("var/lib/containerd", "var/lib/kubelet", "usr/bin", ETCD_DATA, KUBERNETES)
 # What the roles node and kubernetes install where it is missing.
-PROGRAMS = ("iptables", "mount", "losetup", "modprobe", "crictl")
+PROGRAMS = ("iptables", "mount", "losetup", "modprobe", "crictl", "nft")
 # Bytes. A larger file among the manifests is something else, such as an archive.
 LARGEST_MANIFEST = 2**18
 

@@ -75,7 +75,7 @@ SWITCHES = ("measure",)
 # No message shows their values, and no plan holds them. Playbooks pass them to roles as they are written, so they are never converted.
 SECRETS = tuple(
     "statistics_password statistics_certificate proxy_check_certificate files registry_mirrors http_proxy https_proxy encryption_keys "
-    "bundle_mirrors charts pod_network_values pod_network_chart snapshot_s3 measure_urls gates".split()
+    "bundle_mirrors bundle_systems charts pod_network_values pod_network_chart snapshot_s3 measure_urls gates".split()
 )
 
 
@@ -181,9 +181,7 @@ class ClusterInputs(MaintenanceInputs, ProxyInputs, ChartInputs, NetworkInputs, 
         choices=tuple(security_profile.PROFILES),
         effective=RECONFIGURED,
     )
-    audit_log: bool = option(
-        False, "Whether API servers write an audit log to `/var/log/kubernetes/audit` on each control plane.", effective=RECONFIGURED
-    )
+    audit_log: bool = option(False, "Whether API servers write an audit log to `/var/log/kubernetes/audit` on each control plane.", effective=RECONFIGURED)
     audit_policy: dict[str, Any] = option(
         {},
         "Fields of the audit policy (`audit.k8s.io/v1`). Not set: a policy that logs the content of roles and role bindings only.",

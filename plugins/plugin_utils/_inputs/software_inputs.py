@@ -29,6 +29,11 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.value_check
 )
 
 
+def _systems(value: Any) -> Any:
+    items = value.strip("[]").split(",") if isinstance(value, str) else [value] if isinstance(value, dict) else value
+    return [{"name": item} if isinstance(item, str) else item for item in items if item] if isinstance(items, list) else value
+
+
 @dataclass(frozen=True)
 class SoftwareInputs:
     """Packages, bundles, images and containerd."""
@@ -54,6 +59,13 @@ class SoftwareInputs:
         "Mirrors for `bundle`. A key is the beginning of a URL or of an image's name, and its value the URL that replaces it, which may contain a login.",
         check=_download_mirrors,
         example="{dl.k8s.io: https://mirror.example.org/k8s}",
+    )
+    bundle_systems: list[dict[str, Any]] = option(
+        [],
+        "The systems whose packages `bundle` fetches, such as `debian-12`, `ubuntu-24.04` or `rocky-9`. An item is a name, or a mapping with `name` and "
+        "optionally `packages`, `key` and `repositories`.",
+        spelling=_systems,
+        example="[debian-12]",
     )
     repository_url: str = option(
         "https://pkgs.k8s.io/core:/stable:/v{minor}",

@@ -8,6 +8,7 @@ from __future__ import annotations
 import re
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.pod_networks import POD_NETWORKS
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import ENDPOINT_TYPES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import ClusterInputs, HostInputs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
 
@@ -90,3 +91,22 @@ def missing_packages(host: Host) -> list[str]:
 def packages_to_install(inputs: ClusterInputs, host: Host) -> list[str]:
     """The packages that the role node installs. A member gets none: it may have no repository, and serves without them."""
     return [*missing_packages(host), *filter(None, [_kernel_package(inputs, host)])] if _is_new(host) else []
+
+
+def feature_packages(inputs: ClusterInputs) -> list[str]:
+    """The packages that roles other than node install for these inputs, on the hosts that lack them."""
+    endpoint = ENDPOINT_TYPES[inputs.endpoint_type]
+    used = {
+        "haproxy": endpoint.check_interval > 0,
+        "keepalived": endpoint.mover == "keepalived",
+        "containerd": inputs.containerd_source == "distribution",
+        "nftables": inputs.firewall == "nftables",
+        "age": bool(inputs.snapshot_destination),
+        "rclone": inputs.snapshot_destination.startswith("s3://"),
+    }
+    return [package for package, is_used in used.items() if is_used]
+
+
+def all_packages(inputs: ClusterInputs, package_format: str) -> list[str]:
+    """What any host may get of its distribution, except for a kernel's modules."""
+    return list(dict.fromkeys([*(names[package_format] for names in PACKAGES.values()), *feature_packages(inputs)]))

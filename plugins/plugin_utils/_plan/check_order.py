@@ -280,6 +280,7 @@ def warnings_of(situation: Situation) -> list[str]:
     warnings += _eviction_warnings(situation) if situation.request.procedure.applies_settings else []
     warnings += warn_of_firewalls(situation) if situation.request.procedure.gives_steps else []
     warnings += warn_of_metrics(situation) if situation.request.procedure.gives_steps else []
+    warnings += package_checks.warn_of_upload_packages(situation) if situation.request.procedure.gives_steps else []
     warnings += warn_of_files(situation)
     warnings += warn_of_manifests(situation)
     warnings += machine_checks.warnings_of_machines(situation)

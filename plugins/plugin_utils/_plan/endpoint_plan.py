@@ -46,6 +46,7 @@ def _proxies(situation: Situation) -> dict[str, Proxy]:
             owns_first=position == 0,
             statistics_address=proxy.inputs.statistics_address or str(proxy.address),
             etcd_address=str(proxy.address) if situation.proxies_have_etcd else "",
+            bundle_path=situation.bundle_path(situation.version_of(proxy), proxy),
         )
     return proxies
 

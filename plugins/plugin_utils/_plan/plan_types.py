@@ -102,6 +102,7 @@ class Proxy(TypedDict):
     owns_first: bool
     statistics_address: str
     etcd_address: str
+    bundle_path: str
 
 
 class PlannedBackend(TypedDict):

@@ -50,7 +50,7 @@ argument_specs:
         type: bool
         default: false
       containerd_bundle_path:
-        description: The bundle's directory on the controller. Required if the source is a bundle.
+        description: The bundle's directory on the controller. Required if the source is a bundle. It may also have the distribution's package.
         type: path
       containerd_sandbox_image:
         description: The pod sandbox (pause) image. It should match kubeadm's, or the node loads both.

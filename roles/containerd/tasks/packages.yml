@@ -4,6 +4,14 @@
   ansible.builtin.include_tasks: configure.yml
   when: not __containerd_outgrows_configuration
 
+- name: Packages | Install the distribution's containerd from the bundle
+  quorum.kubeadm.bundle_packages:
+    path: "{{ containerd_bundle_path }}"
+    packages: [containerd]
+    system: "{{ __containerd_node.system }}"
+  when: containerd_source == 'distribution' and __containerd_present is falsy and containerd_bundle_path | default('') is truthy
+  register: __containerd_bundled
+
 - name: Packages | Install containerd with the system's package manager
   ansible.builtin.include_tasks:
     file: "{{ (__containerd_node.system.packages == 'deb') | ternary('deb', 'rpm') }}.yml"
@@ -12,7 +20,7 @@
 # For a user's own play that ignores unreachable hosts.
 - name: Packages | Check that no connection was lost
   ansible.builtin.assert:
-    that: not query('quorum.kubeadm.lost_connections', '__containerd_installed')
+    that: not query('quorum.kubeadm.lost_connections', '__containerd_bundled', '__containerd_installed')
     fail_msg: "The connection to {{ inventory_hostname }} was lost while containerd was installed; run again."
     quiet: true
 

@@ -33,5 +33,6 @@
   when:
     # What is installed needs no network, which dnf asks in any case.
     - not __containerd_stays
+    - containerd_version is truthy or __containerd_bundled.remaining | default(true) is truthy
     # In check mode the package manager does not know a new repository yet.
     - not (ansible_check_mode and __containerd_repository is changed)

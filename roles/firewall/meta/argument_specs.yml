@@ -53,6 +53,11 @@ argument_specs:
         type: list
         elements: int
         default: [22]
+      firewall_bundle_path:
+        description: The directory of a bundle on the controller, which is tried for nftables before the host's repositories.
+        type: str
+        default: ""
+        version_added: 0.17.0
       firewall_node:
         description: >-
           The result C(node) of M(quorum.kubeadm.node_info), if the play has it already. If empty, the role runs the module when it has to install nftables.

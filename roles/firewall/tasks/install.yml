@@ -2,7 +2,8 @@
 - name: Install | Install nftables
   quorum.kubeadm.host_packages:
     packages: [nftables]
-    package_format: "{{ firewall_node.system.packages | default('') }}"
+    system: "{{ firewall_node.system | default({}) }}"
+    bundle: "{{ firewall_bundle_path }}"
   register: __firewall_installed
 
 - name: Install | Load the rules

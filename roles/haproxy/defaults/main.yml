@@ -39,3 +39,5 @@ haproxy_virtual_address: ""
 
 # What module node_info said about the host, where a play has asked already; it is asked here when this is empty.
 haproxy_node: {}
+
+haproxy_bundle_path: ""

@@ -136,6 +136,11 @@ argument_specs:
           preempt it, and a planned stop hands it over without a gap. If empty, the address returns to the host with the highest priority.
         type: str
         default: ""
+      haproxy_bundle_path:
+        description: The directory of a bundle on the controller, which is tried for HAProxy before the host's repositories.
+        type: str
+        default: ""
+        version_added: 0.17.0
       haproxy_node:
         description: The result C(node) of M(quorum.kubeadm.node_info), if the play has it already. If empty, the role runs the module.
         type: dict

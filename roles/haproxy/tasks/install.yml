@@ -2,4 +2,5 @@
 - name: Install | Install HAProxy
   quorum.kubeadm.host_packages:
     packages: [haproxy]
-    package_format: "{{ __haproxy_packages }}"
+    system: "{{ haproxy_node.system | default({}) }}"
+    bundle: "{{ haproxy_bundle_path }}"

@@ -13,3 +13,5 @@ keepalived_state_file: ""
 
 # What module node_info said about the host, where a play has asked already; it is asked here when this is empty.
 keepalived_node: {}
+
+keepalived_bundle_path: ""

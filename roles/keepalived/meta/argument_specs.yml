@@ -50,6 +50,11 @@ argument_specs:
           - It must be in a dedicated directory below C(/run). Empty for none.
         type: str
         default: ""
+      keepalived_bundle_path:
+        description: The directory of a bundle on the controller, which is tried for keepalived before the host's repositories.
+        type: str
+        default: ""
+        version_added: 0.17.0
       keepalived_node:
         description: The result C(node) of M(quorum.kubeadm.node_info), if the play has it already. If empty, the role runs the module.
         type: dict

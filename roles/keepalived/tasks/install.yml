@@ -2,4 +2,5 @@
 - name: Install | Install keepalived
   quorum.kubeadm.host_packages:
     packages: [keepalived]
-    package_format: "{{ keepalived_node.system.packages | default('') }}"
+    system: "{{ keepalived_node.system | default({}) }}"
+    bundle: "{{ keepalived_bundle_path }}"

@@ -16,3 +16,5 @@ node_sysctls: {}
 
 # off: no swap, now and at boot. keep: leave it as it is; the kubelet must then be told to accept it.
 node_swap: "off"
+
+node_bundle_path: ""

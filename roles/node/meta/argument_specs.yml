@@ -34,6 +34,11 @@ argument_specs:
         type: list
         elements: str
         default: []
+      node_bundle_path:
+        description: The directory of a bundle on the controller, which is tried for the packages before the host's repositories.
+        type: str
+        default: ""
+        version_added: 0.17.0
       node_facts:
         description: The result C(node) of the module node_info, if the play has it already. Otherwise the role gathers it when it installs packages.
         type: dict

@@ -2,4 +2,5 @@
 - name: Install | Install the packages
   quorum.kubeadm.host_packages:
     packages: "{{ node_packages }}"
-    package_format: "{{ node_facts.system.packages | default('') }}"
+    system: "{{ node_facts.system | default({}) }}"
+    bundle: "{{ node_bundle_path }}"

@@ -7,3 +7,5 @@ snapshot_uploads_keep: 30
 snapshot_uploads_s3: {}
 snapshot_uploads_proxy: {}
 snapshot_uploads_node: {}
+
+snapshot_uploads_bundle_path: ""

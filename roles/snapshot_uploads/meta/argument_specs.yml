@@ -32,6 +32,11 @@ argument_specs:
         description: The environment variables HTTP_PROXY, HTTPS_PROXY and NO_PROXY for the bucket.
         type: dict
         default: {}
+      snapshot_uploads_bundle_path:
+        description: The directory of a bundle on the controller, which is tried for age and rclone before the host's repositories.
+        type: str
+        default: ""
+        version_added: 0.17.0
       snapshot_uploads_node:
         description: The result of the module node_info for the host, if a play has it. Without it, the packages age and rclone are always installed.
         type: dict

@@ -19,7 +19,8 @@
 - name: Present | Install age and rclone
   quorum.kubeadm.host_packages:
     packages: "{{ __snapshot_uploads_packages }}"
-    package_format: "{{ snapshot_uploads_node.system.packages | default('') }}"
+    system: "{{ snapshot_uploads_node.system | default({}) }}"
+    bundle: "{{ snapshot_uploads_bundle_path }}"
   # Neither missing packages nor storage that is down must stop a restore, or the replacement of a control plane. The last task warns of both.
   failed_when: false
   when: __snapshot_uploads_packages | length > 0

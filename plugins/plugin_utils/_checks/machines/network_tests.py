@@ -10,9 +10,10 @@ from typing import TypedDict
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines.package_checks import wanted_packages
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.host_needs import packages_to_install
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.host_needs import feature_packages, packages_to_install
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources.bundle_packages import has_packages
 
 
 class VrrpTest(TypedDict):
@@ -27,6 +28,8 @@ class RepositoryTest(TypedDict):
 
     repositories: list[dict[str, str]]
     packages: list[str]
+    bundle: str
+    """Where those packages are looked for first; empty without a bundle that has any."""
 
 
 def _lacks(host: Host, package: str) -> bool:
@@ -50,15 +53,17 @@ def plan_vrrp(situation: Situation) -> dict[str, VrrpTest]:
 
 
 def _distribution_packages(situation: Situation, host: Host) -> list[str]:
-    proxy = (situation.request.procedure.gives_steps or situation.request.procedure.changes_endpoint) and situation.is_proxy(host)
+    sets_up = situation.request.procedure.gives_steps or situation.request.procedure.changes_endpoint
+    proxy = sets_up and situation.is_proxy(host)
     without_runtime = (host.node or host.etcd_only) and not host.has_own_runtime and host.found is not None and not host.found["containerd"]["version"]
     needed = {
         "haproxy": proxy and _lacks(host, "haproxy"),
-        "keepalived": proxy and situation.endpoint_type.mover == "keepalived" and _lacks(host, "keepalived"),
-        "containerd": situation.containerd_source == "distribution" and without_runtime,
+        "keepalived": proxy and _lacks(host, "keepalived"),
+        "containerd": without_runtime,
+        "nftables": sets_up and host.found is not None and "nft" in host.found["condition"]["missing_programs"],
     }
     of_node = packages_to_install(situation.inputs, host) if situation.request.procedure.gives_steps else []
-    return [*of_node, *(package for package, is_needed in needed.items() if is_needed)]
+    return [*of_node, *(package for package in feature_packages(situation.inputs) if needed.get(package))]
 
 
 def plan_repositories(situation: Situation) -> dict[str, RepositoryTest]:
@@ -74,10 +79,13 @@ def plan_repositories(situation: Situation) -> dict[str, RepositoryTest]:
                     wanted_packages(situation, host) if installs_nodes and (host.node or host.etcd_only) and not situation.left_to_upgrade(host) else ()
                 )
             ],
-            packages=_distribution_packages(situation, host),
+            packages=packages,
+            bundle=bundle if has_packages(bundle) else "",
         )
         for host in situation.hosts.values()
         if host.in_run
+        for packages in [_distribution_packages(situation, host)]
+        for bundle in [situation.bundle_path(situation.version_of(host), host) if packages else ""]
     }
     return {host: test for host, test in tests.items() if test["repositories"] or test["packages"]}
 

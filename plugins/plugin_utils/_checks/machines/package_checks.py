@@ -8,10 +8,12 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import NamedTuple
 
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.host_needs import feature_packages
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host, grouped
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import package_repository
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import bundle_packages, package_repository
 
 
 class Wanted(NamedTuple):
@@ -53,3 +55,26 @@ def check_packages(situation: Situation) -> Iterator[Problem]:
             yield Problem(wanted.url_input, f"there is no {wanted.package} at {wanted.url}", "write the URL of the upstream repository, or of a mirror")
         elif there and wanted.version not in ("", *there):
             yield Problem(wanted.version_input, f"is {wanted.version}, which {wanted.url} does not have", f"write {there[-1]}, the newest that it has")
+
+
+def containerd_candidate(situation: Situation, host: Host) -> str | None:
+    """The version of the distribution's containerd that a host can get. Only a first installation is from the bundle."""
+    if not host.found:
+        return None
+    there, bundle = host.found["containerd"], situation.bundle_path(situation.version_of(host), host)
+    return (None if there["version"] else bundle_packages.version_of(bundle, host.found["system"], "containerd")) or there["candidate"]
+
+
+def warn_of_upload_packages(situation: Situation) -> Iterator[str]:
+    """Not a refusal as for other packages, because a restore must not depend on them."""
+
+    def lacking(host: Host) -> str:
+        found, bundle = host.found, situation.bundle_path(situation.version_of(host), host)
+        if not (found and host.in_run and "uploads" in found and bundle_packages.has_packages(bundle)):
+            return ""
+        needed = [name for name in feature_packages(situation.inputs) if name in ("age", "rclone") and name not in found["uploads"]["programs"]]
+        return listed(name for name in needed if not bundle_packages.version_of(bundle, found["system"], name))
+
+    for packages, hosts in grouped(situation.control_planes, lacking).items():
+        if packages:
+            yield f"{listed(hosts)}: the bundle lacks {packages}, which uploads need. Unless a repository provides that, run quorum.kubeadm.bundle again."

@@ -10,6 +10,7 @@ from collections.abc import Iterator
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import release
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines.package_checks import containerd_candidate
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.minors import MINORS
@@ -40,9 +41,9 @@ def check_containerd(situation: Situation) -> Iterator[Problem]:
         return
     for host in situation.with_kubelet:
         if host.in_run and host.found and not host.has_own_runtime:
+            newest = containerd_candidate(situation, host) if distribution else None
             # What is installed stays, unless an exact version is wanted.
-            version = inputs.containerd_version or host.found["containerd"]["version"] or (host.found["containerd"]["candidate"] if distribution else None)
-            newest = host.found["containerd"]["candidate"] if distribution else None
+            version = inputs.containerd_version or host.found["containerd"]["version"] or newest
             if version is None and distribution:
                 yield Problem(host.host, "its distribution has no containerd package", "set cluster_containerd_source to repository or bundle")
             elif newest and version != host.found["containerd"]["version"] and (release(version or "") or ()) > (release(newest) or ()):

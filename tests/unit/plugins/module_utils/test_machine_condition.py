@@ -66,7 +66,7 @@ def test_a_machine_that_somebody_has_had_before(machine: Path) -> None:
         "few_inodes": [],
         # What is loaded need not be asked for.
         "missing_modules": ["br_netfilter"],
-        "missing_programs": ["iptables", "mount", "losetup", "modprobe", "crictl"],
+        "missing_programs": ["iptables", "mount", "losetup", "modprobe", "crictl", "nft"],
         "barred": [],
         "firewall": "",
         "nameservers": ["127.0.0.1", "192.0.2.53"],

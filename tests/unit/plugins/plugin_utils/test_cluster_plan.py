@@ -418,6 +418,7 @@ def test_a_new_cluster() -> None:
         "peers": ["198.18.64.12", "198.18.64.13"],
         "priority": 200,
         "owns_first": True,
+        "bundle_path": "",
         "statistics_address": "198.18.64.11",
         "etcd_address": "198.18.64.11",
     }
