@@ -78,7 +78,7 @@ class ActionModule(ControllerAction):
         "must_pass": {"type": "bool", "default": True},
     }
 
-    def work(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
+    def _request(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> Request:
         procedure = PROCEDURES[arguments["procedure"]]
         members = {name: task_vars["groups"].get(name, []) if arguments[name] is None else arguments[name] for name in Groups._fields}
         groups = Groups(**{name: [str(host) for host in hosts] for name, hosts in members.items()})
@@ -92,7 +92,7 @@ class ActionModule(ControllerAction):
         written = ({name: value for name, value in variables.items() if name not in OF_ALL_HOSTS} for variables in raw.values())
         others = {name: meant for variables in written for name, meant in unread(variables, on_command_line, procedure.words).items()}
         run = task_vars.get("ansible_play_hosts_all", hosts) if procedure.needs_hosts else ()
-        request = Request(
+        return Request(
             groups=groups,
             etcd_hosts=etcd_hosts,
             run=frozenset(run if arguments["run_hosts"] is None else arguments["run_hosts"]),
@@ -113,6 +113,10 @@ class ActionModule(ControllerAction):
             lease_verdict=judge(living["lease"]["run"], own) if living and living.get("lease") else "unknown",
             vault=vault.has_identity(self._loader),
         )
+
+    def work(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
+        request = self._request(arguments, task_vars)
+        procedure, hosts = request.procedure, request.hosts
         files = ControllerFiles(self._loader.path_dwim, self._text, lambda text: vault.decrypt(self._loader, text), constants.DEFAULT_LOCAL_TMP)
         try:
             request = prepared(request, files)

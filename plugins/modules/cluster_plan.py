@@ -47,6 +47,7 @@ options:
       - guide
       - monitoring
       - support_archive
+      - bundle
     default: site
   control_planes:
     description: The hosts of the inventory that are to be control planes. When not given, the group of that name.

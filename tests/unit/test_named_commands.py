@@ -33,6 +33,8 @@ ELSEWHERE = {
         "install/offline.md",
         "_helm/releases.py",
         "chart_source.py",
+        "bundle/charts.py",
+        "install/bundle.md",
         "manual-changes.md",
         "_helm/reconcile.py",
         "_helm/release_edits.py",
@@ -41,6 +43,7 @@ ELSEWHERE = {
     "lsattr": ("part of every system whose files can be immutable", "machine_checks.py", "member_checks.py"),
     "needs-restarting": ("run only where it is installed", ".md"),
     "openssl": ("run on the controller", "value_checks.py"),
+    "rsync": ("run on the controller", "install/bundle.md"),
     "ufw": ("named only where it is the firewall", ""),
 }
 # Words that begin quoted output or configuration.

@@ -50,6 +50,10 @@ def test_every_playbook_begins_with_the_look(path: Path) -> None:
         # It goes on after their errors.
         assert first["tasks"][0]["ansible.builtin.import_tasks"] == "tasks/nodes/facts_and_plan.yml" and first["vars"]["procedure"] == path.stem
         return
+    if path.stem == "bundle":
+        # It contacts no host.
+        assert not others and [set(task) for task in first["tasks"]] == [{"name", "quorum.kubeadm.cluster_bundle", "run_once"}]
+        return
     if path.stem == "restore":
         # What is restored is built as `site` builds it; what a playbook is imported with counts for all that it imports.
         assert first["ansible.builtin.import_playbook"] == "site.yml" and first["vars"] == {"procedure": "restore"}

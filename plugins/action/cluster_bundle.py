@@ -1,0 +1,45 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Controller side of cluster_bundle: reads the inventory as cluster_plan does, and makes its bundle."""
+
+from __future__ import annotations
+
+import tempfile
+from pathlib import Path
+from typing import Any
+
+from ansible import constants
+from ansible.utils.display import Display
+
+from ansible_collections.quorum.kubeadm.plugins.action import cluster_plan
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.check_order import problems_of
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import RefusedPlan, _situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.checks import matters
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.making import Maker
+
+
+class ActionModule(cluster_plan.ActionModule):
+    """In check mode it makes no request, and writes nothing."""
+
+    OPTIONS: dict[str, Any] = {}
+
+    def work(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
+        defaults = {name: option.get("default") for name, option in cluster_plan.ActionModule.OPTIONS.items()}
+        request, display = self._request({**defaults, "procedure": "bundle"}, task_vars), Display()
+        try:
+            situation, of_inputs = _situation(request)
+            if problems := [*filter(matters, of_inputs), *problems_of(situation)]:
+                raise RefusedPlan(problems, request.procedure)
+            with tempfile.TemporaryDirectory(dir=constants.DEFAULT_LOCAL_TMP) as scratch:
+                maker = Maker(situation, Path(scratch), display.display, bool(self._task.check_mode))
+                try:
+                    return maker.make()
+                finally:
+                    for warning in maker.store.warnings:
+                        display.warning(warning)
+        except Refused as error:
+            display.display(str(error), color=constants.COLOR_ERROR)
+            count = str(error).count("\n- ")
+            return {"failed": True, "msg": f"{count} problem{'s' if count > 1 else ''}; see the messages above"}

@@ -1,0 +1,182 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The parts of quorum.kubeadm.bundle that need neither skopeo nor Helm; files come from the lab's mirror on loopback."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+import tarfile
+import threading
+from pathlib import Path
+
+import pytest
+
+from ansible_collections.quorum.kubeadm.lab.mirror.server import Fault, Mirror
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_files import read_sums
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_images import read_archive
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import ClusterInputs
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import read_inputs
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle import charts, checks, images, jobs, programs, pushing, registries
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.downloads import Downloads, mirrored
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.store import Store
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import bundle_layout
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources.bundle_layout import Item
+
+KUBELET = programs.kubernetes("kubelet", "1.37.2", "arm64")
+CONTENT = b"0123456789"
+SHA256 = hashlib.sha256(CONTENT).hexdigest()
+
+
+@pytest.fixture(name="mirror")
+def serving(tmp_path, monkeypatch):
+    monkeypatch.setattr(jobs, "PAUSES", (0, 0))
+    # Reading the system's CAs takes longer than a test.
+    monkeypatch.setattr("ssl.SSLContext.load_default_certs", lambda *_arguments: None)
+    with Mirror(tmp_path, "", 0, "me:p@ss", None) as mirror:
+        publish(mirror, KUBELET.url, CONTENT)
+        publish(mirror, KUBELET.checksum, SHA256.encode())
+        threading.Thread(target=mirror.serve_forever, args=(0.002,), daemon=True).start()
+        yield mirror
+        mirror.shutdown()
+
+
+def publish(mirror, url, content):
+    file = mirror.files / url.removeprefix("https://")
+    file.parent.mkdir(parents=True, exist_ok=True)
+    file.write_bytes(content)
+    return file
+
+
+def downloads(mirror, running):
+    return Downloads(
+        ClusterInputs(bundle_mirrors={site: f"http://me:p%40ss@{mirror.address}/{site}" for site in ("dl.k8s.io", "github.com", "c.test")}), running
+    )
+
+
+def make(mirror, wanted=(KUBELET,), version="1.37.2"):
+    """Returns the directories that changed."""
+    running = jobs.Jobs(print)
+    store = Store(str(mirror.files.parent / "bundle"), running)
+    mirror.requests.clear()
+    with store.locked():
+        store.scan([version])
+        files = [held for one in wanted for held in programs.fetch(one, downloads(mirror, running), store, running)]
+        changed = store.assemble({(version, "arm64"): files})
+        store.tidy(files)
+    return [Path(directory) for directory in changed]
+
+
+def test_a_program_is_listed_without_the_login_and_fetched_once(mirror):
+    [first] = make(mirror)
+    assert bundle_layout.read(str(first)) == [Item("bin/kubelet", "kubelet", "1.37.2", KUBELET.url.replace("https:/", mirror.url), SHA256, "", [])]
+    assert (make(mirror), mirror.requests) == ([], [])
+    [second] = make(mirror, version="1.38.0")
+    status = (second / "bin/kubelet").stat()
+    assert (mirror.requests, status.st_nlink, status.st_mode & 0o777) == ([], 2, 0o755)
+
+
+@pytest.mark.parametrize(("fault", "statuses"), [("cut", [200, 206]), ("503", [503, 200])])
+def test_a_download_continues(mirror, fault, statuses):
+    mirror.faults.append(Fault("kubelet$", fault, 1))
+    assert (make(mirror)[0] / "bin/kubelet").read_bytes() == CONTENT
+    assert [one.status for one in mirror.requests if one.path.endswith("kubelet") and one.status != 302] == statuses
+
+
+@pytest.mark.parametrize(
+    ("fault", "text"), [("damage", f"but {SHA256} is published"), ("404", "404 Not Found; correct"), ("500", "3 attempts"), ("429", "wait 1 s")]
+)
+def test_a_failure_leaves_no_bundle_and_does_not_last(mirror, tmp_path, monkeypatch, fault, text):
+    monkeypatch.setattr(jobs, "LONGEST_PAUSE", 0)
+    mirror.faults.append(Fault("kubelet$", fault))
+    with pytest.raises(Refused, match=text) as refused:
+        make(mirror)
+    assert "me:" not in str(refused.value) and not list(tmp_path.rglob("SHA256SUMS"))
+    mirror.faults.clear()
+    assert make(mirror)
+
+
+def test_an_archive_must_have_its_programs(mirror):
+    plugins = programs.of_nodes(ClusterInputs(), "1.37.2", "arm64")[5]
+    with tarfile.open(file := publish(mirror, plugins.url, b""), "w:gz") as archive:
+        for name in ("./bridge", "./ptp", "./vlan"):
+            archive.addfile(tarfile.TarInfo(name))
+    publish(mirror, plugins.checksum, f"{SHA256}  other\n{hashlib.sha256(file.read_bytes()).hexdigest()} *{file.name}\n".encode())
+    with pytest.raises(Refused, match="lacks host-local, loopback, portmap;"):
+        make(mirror, [plugins])
+
+
+def test_the_owners_files_stay_also_after_a_run_that_died(mirror, monkeypatch):
+    [directory] = make(mirror)
+    (directory / "bin/mine").write_bytes(CONTENT)
+    (directory / "bin/kubelet").write_bytes(b"patched")
+    (directory / "SHA256SUMS").write_text(f"{SHA256}  bin/kubelet\n{SHA256}  bin/mine\n")
+    with monkeypatch.context() as patch, pytest.raises(ZeroDivisionError):
+        patch.setattr("shutil.move", lambda *_paths: 1 / 0)
+        make(mirror)
+    assert not (directory / "SHA256SUMS").exists()
+    assert (make(mirror), mirror.requests, (directory / "bin/kubelet").read_bytes()) == ([directory], [], CONTENT)
+    make(mirror, [])
+    assert {file.name: file.read_bytes() for file in directory.glob("bin/*")} == {"mine": CONTENT, "kubelet.1~": b"patched"}
+    assert read_sums(str(directory)) == {"bin/mine": SHA256}
+
+
+@pytest.mark.parametrize(("written", "url"), [("web.tgz", "https://c.test/web.tgz"), ("https://github.com/web.tgz", "https://github.com/web.tgz")])
+def test_a_chart_comes_from_the_mirrors_and_matches_its_index(mirror, written, url):
+    index = f"entries:\n  web:\n  - version: v1.0.0\n    digest: {SHA256}\n    urls:\n    - {written}\n  other: [not parsed\n"
+    publish(mirror, "https://c.test/index.yaml", index.encode())
+    file, arguments = (
+        publish(mirror, url, CONTENT),
+        ({"repository": "https://c.test/", "chart": "web", "version": "1.0.0"}, downloads(mirror, jobs.Jobs(print))),
+    )
+    assert charts.from_repository(*arguments) == (url.replace("https:/", mirror.url), CONTENT)
+    file.write_bytes(b"other")
+    with pytest.raises(Refused, match="is published"):
+        charts.from_repository(*arguments)
+
+
+def test_the_longest_whole_key_names_the_mirror():
+    mirrors = {"https://a.test/": "http://one/", "a.test/b": "http://two"}
+    assert [mirrored(one, mirrors) for one in ("https://a.test/bc", "a.test/b/c", "a.test.org/b")] == ["http://one/bc", "http://two/c", "a.test.org/b"]
+
+
+def test_registries_are_asked_in_containerds_order_with_their_own_logins():
+    endpoints = [{"url": f"https://m.test/v2/{name}", "username": name} for name in ("a", "b")]
+    inputs = ClusterInputs(registry_mirrors=[{"registry": "_default", "endpoints": endpoints}], bundle_mirrors={"q.test": "https://m.test/b"})
+    found = [*registries.remotes("r.test/x", inputs), *registries.remotes("q.test/y", inputs)]
+    found += [pushing.destination(name, "m.test/b", inputs) for name in ("r.test/c/d:1", "m.test/b/e:1")]
+    logins = [("m.test/a/x", "a"), ("m.test/b/x", "b"), ("r.test/x", None), ("m.test/b/y", "b"), ("m.test/b/c/d", "b"), ("m.test/b/e", "b")]
+    assert [(one.repository, one.endpoint.get("username")) for one in found] == logins
+
+
+def test_an_archive_names_its_image_as_the_pod_does(tmp_path):
+    (tmp_path / SHA256).write_bytes(CONTENT)
+    name, manifest, file = f"r.test/x@sha256:{SHA256}", json.dumps({"schemaVersion": 2}).encode(), tmp_path / "x.tar"
+    file.write_bytes(b"".join(images.archive(name, manifest, "arm64", [tmp_path / SHA256])))
+    assert read_archive(str(file)) == [(name, images.digest_of(manifest))]
+    with tarfile.open(file) as archive:
+        assert archive.extractfile(f"blobs/sha256/{SHA256}").read() == CONTENT
+
+
+def test_the_platform_is_linux_in_its_lowest_variant():
+    platforms = [{"os": "windows"}, {"os": "linux", "variant": "v3"}, {"os": "linux"}]
+    index = {"manifests": [{"digest": str(number), "platform": {"architecture": "amd64", **one}} for number, one in enumerate(platforms)]}
+    assert [images.for_platform(index, one) for one in ("amd64", "arm64")] == ["2", ""]
+
+
+def test_only_inputs_that_decide_something_are_refused_and_no_login_is_shown():
+    given = {
+        "bundle_architectures": "x86_64,AArch64",
+        "bundle_images": ["me:hush@r.test/x"],
+        "bundle_mirrors": {"a.test": "https://me:1/hush@m.test"},
+        "files": 1,
+    }
+    read = read_inputs({"cp1": {f"cluster_{name}": value for name, value in given.items()}})
+    assert read.cluster.bundle_architectures == ["amd64", "arm64"] and "hush" not in str(read.problems)
+    assert {one.subject: checks.matters(one) for one in read.problems} == {
+        "cluster_bundle_images": True,
+        "cluster_bundle_mirrors": True,
+        "cluster_files": False,
+    }
