@@ -58,8 +58,7 @@ def mirrors(origin: str, items: Sequence[str]) -> dict[str, str]:
             raise ValueError(f"{origin} {item}: write NAME=URL with one of {', '.join(MIRRORED)}")
         if name in UPSTREAM and "://" not in address:
             raise ValueError(f"{origin} {item}: begin the URL with https:// or http://")
-        # The name of an image has no scheme.
-        found[name] = address.rpartition("://")[2] if name in REGISTRIES else address
+        found[name] = address.removeprefix("https://") if name in REGISTRIES else address
     return found
 
 
@@ -89,7 +88,7 @@ def make(output: Path, release: Release, source: str, base: Mapping[str, str], l
         if source == "compile":
             print(f"{base['kubernetes']} does not answer, or lacks {release.kubernetes}. To download it, name a mirror in QUORUM_MIRRORS.", file=sys.stderr)
     cache = output.parent / "cache"
-    progress = Progress(1 + (upstream.steps(release, base, lab) + int(lab) if source == "download" else compiled.steps(release)))
+    progress = Progress(1 + (1 + int(lab) if source == "download" else compiled.steps(release)))
     progress.say(f"Kubernetes {release.kubernetes}: {source}")
 
     def fill(staging: Path) -> Mapping[str, str]:
