@@ -17,10 +17,14 @@ from ansible_collections.quorum.kubeadm.lab.mirror.server import Fault, Mirror
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_files import read_sums
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_images import read_archive
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import Groups
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import ClusterInputs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import read_inputs
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Request
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import look
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle import charts, checks, images, jobs, programs, pushing, registries
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.downloads import Downloads, mirrored
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.procedure import BUNDLE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.store import Store
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import bundle_layout
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources.bundle_layout import Item
@@ -135,6 +139,17 @@ def test_a_chart_comes_from_the_mirrors_and_matches_its_index(mirror, written, u
     file.write_bytes(b"other")
     with pytest.raises(Refused, match="is published"):
         charts.from_repository(*arguments)
+
+
+@pytest.mark.parametrize("network", ["cilium", "flannel"])
+def test_releases_are_known_without_facts_of_hosts(network):
+    extras = {"late": {}, "gone": {"state": "absent"}, "early": {"before_pod_network": "yes"}}
+    items = [{"name": name, "namespace": "a", "chart": "/chart", **more} for name, more in extras.items()]
+    variables = {"cp1": {"cluster_pod_network": network, "cluster_pod_network_values": {"image": {"tag": "mine"}}, "cluster_charts": items}}
+    found = charts.releases(look(Request(Groups(["cp1"], [], []), frozenset(), variables, {}, procedure=BUNDLE), read_inputs(variables)))
+    assert [one["name"] for one in found] == ["early", network, "late"]
+    assert network in found[1]["repository"] and found[1]["version"]
+    assert found[1]["values"]["image"] == {"tag": "mine", **({"useDigest": False} if network == "cilium" else {})}
 
 
 def test_the_longest_whole_key_names_the_mirror():
