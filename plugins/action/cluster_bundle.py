@@ -23,7 +23,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.
 class ActionModule(cluster_plan.ActionModule):
     """In check mode it makes no request, and writes nothing."""
 
-    OPTIONS: dict[str, Any] = {}
+    OPTIONS = {}
 
     def work(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         defaults = {name: option.get("default") for name, option in cluster_plan.ActionModule.OPTIONS.items()}
