@@ -99,7 +99,9 @@ class Progress:
         tasks = {one.task.name for one in self.running.values()}
         may_grow = any(isinstance(one, Note) and one.task in tasks for one in self._held)
         is_urgent = now - self._held_since >= HOLD_AT_MOST and any(isinstance(one, Text) or one not in self._shown for one in self._held)
-        if self._held and (is_urgent or (now - self._last_held >= HOLD and not may_grow)):
+        # A task that reports its progress never pauses for that long.
+        since = self._held_since if all(isinstance(one, Text) for one in self._held) else self._last_held
+        if self._held and (is_urgent or (now - since >= HOLD and not may_grow)):
             self.flush(now)
         if not has_status_line and self._phase and (name := self._overdue(now)) is not None:
             self._print([Text(f"{clock(now):>5}  … {self._waiting_for(now, name)}", "faint")], now)

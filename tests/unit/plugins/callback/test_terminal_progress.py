@@ -114,6 +114,14 @@ def test_text_is_not_held_while_the_phase_goes_on(terminal):
     assert terminal.lines == ["Waiting at most 600 seconds"]
 
 
+def test_text_is_not_held_while_more_of_it_comes(terminal):
+    terminal.started("w1", JOIN, "w1", 0)
+    for second in range(4):
+        terminal.printed(Text(str(second)), second)
+        terminal.tick(second, has_status_line=True)
+    assert terminal.lines == list("0123")
+
+
 def test_a_long_wait_is_named(terminal):
     for host in ("w1", "w2", "w3"):
         terminal.started(host, JOIN, host, 0)
