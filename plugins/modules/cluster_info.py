@@ -34,6 +34,11 @@ options:
     type: bool
     default: false
     version_added: 0.14.0
+  feature_use:
+    description: Whether to return the objects that use a feature which a minor version of Kubernetes removes.
+    type: bool
+    default: false
+    version_added: 0.17.0
   drained_nodes:
     description: The only nodes that RV(cluster.drain_facts) has to cover; all by default. If they are a small part of the cluster, only their pods are read.
     type: list
@@ -198,6 +203,12 @@ cluster:
       elements: dict
       version_added: 0.14.0
       sample: [{name: ledger, claim: default/data-ledger-0, released: false, path: /var/lib/ledger, nodes: [w3]}]
+    feature_use:
+      description: The C(users) of each feature, or the C(problem) that kept them from being read.
+      returned: with O(feature_use)
+      type: dict
+      version_added: 0.17.0
+      sample: {users: {git_repo: [Deployment default/site]}, problem: ""}
     certificates_uploaded:
       description: Whether the control planes' certificates are stored in the cluster.
       type: bool
@@ -215,6 +226,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.local_volu
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import denial
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads import feature_use
 
 # Seconds for a page of pods, at least.
 PODS_TIMEOUT = 120
@@ -247,6 +259,7 @@ def main() -> None:
             "must_answer": {"type": "bool", "default": True},
             "drain_facts": {"type": "bool", "default": False},
             "local_volumes": {"type": "bool", "default": False},
+            "feature_use": {"type": "bool", "default": False},
             "drained_nodes": {"type": "list", "elements": "str", "default": []},
             "obstacles_only": {"type": "bool", "default": False},
             "timeout": {"type": "float", "default": 15},
@@ -262,6 +275,8 @@ def main() -> None:
         if module.params["drain_facts"]:
             patient = local_kubectl(Deadline(max(PODS_TIMEOUT, module.params["timeout"])))
             answer["cluster"]["drain_facts"] = drain_facts(patient, module.params["obstacles_only"], module.params["drained_nodes"])
+        if module.params["feature_use"]:
+            answer["cluster"]["feature_use"] = feature_use.read(local_kubectl(Deadline(PODS_TIMEOUT)))
         if module.params["local_volumes"]:
             answer["cluster"]["local_volumes"] = read_local_volumes(local_kubectl(Deadline(module.params["timeout"])), answer["cluster"]["nodes"])
     except (KubectlError, NoControlPlane, OSError) as error:

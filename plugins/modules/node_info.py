@@ -452,6 +452,7 @@ node:
           server for since it was started, each a list of group, version, resource and the release that removes it. C(metrics_problem) says why
           they are not known.
         - C(kubelet_flags), the names of the running kubelet's flags that an upgrade leaves as they are.
+        - C(referring_pods), the manifests of static pods that refer to API objects.
       type: dict
       sample:
         etcd_mb: 133

@@ -10,11 +10,17 @@ import re
 from pathlib import Path
 from typing import Callable, NamedTuple, TypedDict
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import yaml_reader
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.installation import lasting_kubelet_flags
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ETCD_DATA
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ETCD_DATA, MANIFESTS, text_of
 
 METRIC = "apiserver_requested_deprecated_apis"
 _LABEL = re.compile(r'(\w+)="((?:[^"\\]|\\.)*)"')
+# The fields of a pod that name an API object (HasAPIObjectReference in pkg/api/pod/util.go of Kubernetes).
+_REFERENCE = re.compile(
+    r"serviceAccount(Name|Token)?|imagePullSecrets|(secret|configMap)(Ref|KeyRef)?|resourceClaims"
+    r"|csi|glusterfs|persistentVolumeClaim|ephemeral|azureFile|clusterTrustBundle|podCertificate"
+)
 
 
 class DeprecatedApi(NamedTuple):
@@ -33,6 +39,7 @@ class UpgradeFacts(TypedDict):
     deprecated_apis: list[DeprecatedApi]
     metrics_problem: str | None
     kubelet_flags: list[str]
+    referring_pods: list[str]
 
 
 def parse_deprecated_apis(metrics: str) -> list[DeprecatedApi]:
@@ -61,6 +68,15 @@ def size_mb(directory: Path) -> int:
     return -(-total // 2**20)
 
 
+def referring_pods(root: Path) -> list[str]:
+    """Return the manifests of static pods that refer to API objects. Such a pod gets no mirror pod, so the API does not show it."""
+    return [
+        file.name
+        for file in sorted((root / MANIFESTS).glob("[!.]*"))
+        if file.is_file() and any(entry.path[:1] == ("spec",) and any(map(_REFERENCE.fullmatch, entry.path)) for entry in yaml_reader.scalars(text_of(file)))
+    ]
+
+
 def read_upgrade_facts(root: Path, metrics: Callable[[], str] | None) -> UpgradeFacts:
     """Read a node; `metrics` asks the API server on it, None where there is none, and raises OSError with the reason when it does not tell."""
     problem, apis = None, []
@@ -69,4 +85,10 @@ def read_upgrade_facts(root: Path, metrics: Callable[[], str] | None) -> Upgrade
             apis = parse_deprecated_apis(metrics())
         except OSError as error:
             problem = str(error)
-    return UpgradeFacts(etcd_mb=size_mb(root / ETCD_DATA), deprecated_apis=apis, metrics_problem=problem, kubelet_flags=lasting_kubelet_flags(root))
+    return UpgradeFacts(
+        etcd_mb=size_mb(root / ETCD_DATA),
+        deprecated_apis=apis,
+        metrics_problem=problem,
+        kubelet_flags=lasting_kubelet_flags(root),
+        referring_pods=referring_pods(root),
+    )

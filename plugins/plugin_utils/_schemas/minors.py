@@ -18,6 +18,23 @@ class RemovedSetting(NamedTuple):
     advice: str
 
 
+class RemovedFeature(NamedTuple):
+    """Something that workloads may use, and that a minor removes or turns off."""
+
+    name: str
+    """As module_utils/_workloads/feature_use.py reports its users."""
+    effect: str
+    """What the minor does, as the end of a sentence."""
+    advice: str
+    refuses: bool = False
+    only_without: str = ""
+    """A feature gate of the kubelet: unless it is off, nothing changes."""
+
+
+GIT_REPO = RemovedFeature("git_repo", "starts no pod with a gitRepo volume", "clone the repository in an init container")
+STATIC_POD = RemovedFeature("static_pod_reference", "starts no static pod that refers to an API object", "use files of the host, or a DaemonSet")
+
+
 class Minor(NamedTuple):
     """What every plan needs to know about a minor, and what only its release notes say. The rest is in releases/."""
 
@@ -33,12 +50,14 @@ class Minor(NamedTuple):
     removed_settings: tuple[RemovedSetting, ...] = ()
     etcd_before: str = ""
     """A published tag of etcd's image that satisfies `oldest_etcd`, where the kubeadm before installs an older one: `upgrade` raises the members to it."""
+    removed_features: tuple[RemovedFeature, ...] = ()
+    """Both where a feature is first off by default, and where it can no longer be turned on."""
 
 
 MINORS: Mapping[int, Minor] = {
     31: Minor(pause="3.10", etcd="3.5.15-0", oldest_calico=(3, 29)),
     32: Minor(pause="3.10", etcd="3.5.16-0", oldest_calico=(3, 29)),
-    33: Minor(pause="3.10", etcd="3.5.21-0", oldest_calico=(3, 30)),
+    33: Minor(pause="3.10", etcd="3.5.21-0", oldest_calico=(3, 30), removed_features=(GIT_REPO,)),
     34: Minor(
         pause="3.10.1",
         etcd="3.6.5-0",
@@ -47,14 +66,37 @@ MINORS: Mapping[int, Minor] = {
         oldest_etcd={(3, 5): (3, 5, 26)},
         # Promoted to registry.k8s.io by k8s.io#9119.
         etcd_before="3.5.27-0",
+        removed_features=(STATIC_POD,),
     ),
-    35: Minor(pause="3.10.1", etcd="3.6.6-0", oldest_calico=(3, 30), oldest_etcd={(3, 5): (3, 5, 26)}),
+    35: Minor(
+        pause="3.10.1",
+        etcd="3.6.6-0",
+        oldest_calico=(3, 30),
+        oldest_etcd={(3, 5): (3, 5, 26)},
+        removed_features=(
+            RemovedFeature(
+                "exec_probe",
+                "enforces the timeout of exec probes",
+                "check their timeoutSeconds before you remove the feature gate ExecProbeTimeout",
+                refuses=True,
+                only_without="ExecProbeTimeout",
+            ),
+        ),
+    ),
     36: Minor(
         pause="3.10.2",
         etcd="3.6.8-0",
         oldest_calico=(3, 32),
         oldest_containerd=(2, 0, 0),
         oldest_etcd={(3, 5): (3, 5, 26)},
+        removed_features=(
+            GIT_REPO,
+            RemovedFeature(
+                "ambiguous_address",
+                "rejects new objects with an ambiguous IP address or CIDR",
+                "write it without leading zeros, ::ffff: and bits beyond the prefix length",
+            ),
+        ),
     ),
     37: Minor(
         pause="3.10.2",
@@ -73,6 +115,15 @@ MINORS: Mapping[int, Minor] = {
                 "a flag of etcd that begins with experimental-",
                 "delete it from cluster_kubeadm_config, and run `ansible-playbook quorum.kubeadm.reconfigure`",
             ),
+        ),
+        removed_features=(
+            STATIC_POD,
+            RemovedFeature(
+                "shared_selinux_volume",
+                "does not let pods with different SELinux labels share a volume on a node with SELinux",
+                "set securityContext.seLinuxChangePolicy to Recursive in all of them",
+            ),
+            RemovedFeature("alpha_scheduling", "cannot read objects of scheduling.k8s.io/v1alpha2", "delete them first", refuses=True),
         ),
     ),
     38: Minor(

@@ -17,7 +17,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure im
     WALKS,
     Procedure,
 )
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade import checks, later_versions, losses, plan
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade import checks, later_versions, losses, plan, removed_features
 
 UPGRADE = Procedure(
     name="upgrade",
@@ -44,6 +44,7 @@ UPGRADE = Procedure(
         checks.check_upgrade_cgroups,
         later_versions.check,
         checks.check_upgrade_apis,
+        removed_features.check,
         checks.check_upgrade_calico,
         checks.check_upgrade_room,
     ),
@@ -60,5 +61,5 @@ UPGRADE = Procedure(
     planned=plan.planned,
     notes=plan.notes,
     summary=plan.summary,
-    warnings=later_versions.warnings,
+    warnings=lambda situation: [*later_versions.warnings(situation), *removed_features.warnings(situation)],
 )
