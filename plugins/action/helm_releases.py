@@ -20,7 +20,16 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.secret_mod
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import aligned
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.chart_checks import POD_NETWORK_KEYS, release_faults
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render import release_output
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import chart_source
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import bundle_contents, chart_source
+
+
+def _check_images(release: dict[str, Any], arguments: dict[str, Any]) -> None:
+    """Takes the manifests out of a release's result, since they were not asked for to be shown."""
+    release["secret"].pop("before", None)
+    objects = release_output.objects_in(release["secret"].pop("after", ""))
+    has_proxy = arguments["proxy"].get("http_proxy") or arguments["proxy"].get("https_proxy")
+    faults = bundle_contents.image_faults(arguments["bundle"], objects, [bundle_contents.ANY_REGISTRY] if has_proxy else arguments["registries"])
+    release["problem"] = release["problem"] or ". It also ".join("; ".join(fault) for fault in faults)
 
 
 class ActionModule(SecretAction):
@@ -56,14 +65,18 @@ class ActionModule(SecretAction):
         bundle, stage = arguments["bundle"], arguments["stage"]
         helm = {"version": arguments["helm_version"], "url": arguments["helm_url"], "sha256": chart_source.helm_checksum(bundle) if bundle else ""}
         releases = [chart_source.wanted(item, bundle)._asdict() for item in arguments["releases"]]
+        checks_images = stage == "check" and bool(bundle_contents.items(bundle))
+        with_manifests = checks_images or (bool(self._task.diff) and stage == "apply")
 
         def run_module(**more: str) -> dict[str, Any]:
-            request = {"releases": releases, "helm": {**helm, **more}, "proxy": arguments["proxy"], "diff": bool(self._task.diff) and stage == "apply"}
+            request = {"releases": releases, "helm": {**helm, **more}, "proxy": arguments["proxy"], "diff": with_manifests}
             return self.secretly("helm_releases", {**arguments, "releases": [], "proxy": {}, "_request": json.dumps(request)}, task_vars)
 
         found = run_module()
-        if not found.get("needs_helm"):
-            return found
-        staged = self._connection._shell.join_path(self._connection._shell.tmpdir or self._make_tmp_path(), "helm")
-        self._transfer_file(os.path.join(bundle, chart_source.HELM), staged)
-        return run_module(staged=staged)
+        if found.get("needs_helm"):
+            staged = self._connection._shell.join_path(self._connection._shell.tmpdir or self._make_tmp_path(), "helm")
+            self._transfer_file(os.path.join(bundle, chart_source.HELM), staged)
+            found = run_module(staged=staged)
+        for release in found["releases"] if checks_images else ():
+            _check_images(release, arguments)
+        return found

@@ -14,8 +14,9 @@ author: Quorum contributors (@quorum)
 description:
   - Imports the image archives in C(images/) of a bundle, which is a directory on the controller, into containerd on a node.
   - Transfers only the archives with an image that the node lacks, or has with another digest. A node that is up to date needs one round trip.
-  - An archive is an OCI layout whose index names its images in the annotation C(io.containerd.image.name), or the output of C(docker save). The latter has no
-    digest, so an image with that name counts as imported.
+  - An archive is an OCI layout whose index names its images in the annotation C(io.containerd.image.name), or in full in
+    C(org.opencontainers.image.ref.name). It can also be the output of C(docker save), which has no digest, so an image with that name counts as imported.
+  - Pins the images, also those that were there before, so that the kubelet's garbage collection keeps them.
   - Waits a limited time for containerd's socket.
 extends_documentation_fragment: [quorum.kubeadm.bundle, quorum.kubeadm.attributes.changes]
 attributes:
@@ -49,6 +50,12 @@ options:
       - How many seconds containerd may take to answer.
     type: int
     default: 60
+  unpin_except:
+    description:
+      - If given, nothing is imported. Instead, the images that this module has pinned are unpinned, except for these and those of the bundle.
+    type: list
+    elements: str
+    version_added: 0.17.0
   _archives:
     description: The images in each archive of the bundle, from its list. The action plugin of this name sets it; a task does not.
     type: dict
@@ -69,6 +76,18 @@ loaded:
   type: list
   elements: str
   sample: [registry.k8s.io/pause:3.10.2]
+pinned:
+  description: The images that were there before and were pinned, or would be in check mode.
+  returned: success
+  type: list
+  elements: str
+  version_added: 0.17.0
+unpinned:
+  description: The images that were unpinned, or would be in check mode.
+  returned: success
+  type: list
+  elements: str
+  version_added: 0.17.0
 """
 
 import os
@@ -79,7 +98,7 @@ from concurrent.futures import ThreadPoolExecutor
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, wait_until
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_images import OPTIONS, Image, absent, parse_list
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_images import OPTIONS, OURS, PINNED, Image, absent, labelled, parse_list, unpinned
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result, run
 
 # Measured on two cores with 540 MB in eight archives: one at a time 6.9 s, two 4.4 s, four 4.4 s.
@@ -101,12 +120,26 @@ def wait_for(address: str, timeout: float) -> bool:
     return wait_until(lambda: answers(address), Deadline(timeout), 0.2)
 
 
-def images_there(ctr: Sequence[str]) -> dict[str, str]:
+def image_table(ctr: Sequence[str]) -> str:
     """Ask containerd for its images."""
     result = run([*ctr, "images", "ls"])
     if result.rc:
         raise ValueError(f"`ctr images ls` failed: {result.stderr.strip()}")
-    return parse_list(result.stdout)
+    return result.stdout
+
+
+def images_there(ctr: Sequence[str]) -> dict[str, str]:
+    """Return the digests of containerd's images; part of the interface of earlier releases."""
+    return parse_list(image_table(ctr))
+
+
+def set_pins(ctr: Sequence[str], names: Sequence[str], pinned: bool) -> None:
+    """Pin or unpin images. A label without a value is removed."""
+    labels = [label if pinned else f"{label.partition('=')[0]}=" for label in (PINNED, OURS)]
+    for name in names:
+        result = run([*ctr, "images", "label", name, *labels])
+        if result.rc:
+            raise ValueError(f"`ctr images label {name}` failed: {result.stderr.strip()}")
 
 
 def load(ctr: Sequence[str], staging: str, archives: Sequence[str]) -> None:
@@ -144,28 +177,37 @@ def main() -> None:
     try:
         # In check mode containerd may not even be installed yet.
         if wait_for(params["address"], 0 if module.check_mode else params["timeout"]):
-            there = images_there(ctr)
+            table = image_table(ctr)
         elif module.check_mode:
-            there = {}
+            table = "REF TYPE DIGEST"
         else:
             module.fail_json(
                 msg=f"containerd does not accept connections on {params['address']} within {params['timeout']} s: "
                 "look at `systemctl status containerd` and `journalctl -u containerd`."
             )
+        there, wanted = parse_list(table), [image for images in archives.values() for image in images]
+        if params["unpin_except"] is not None:
+            others = sorted(set(labelled(table, OURS)) - {*params["unpin_except"], *(image.name for image in wanted)})
+            set_pins(ctr, [] if module.check_mode else others, pinned=False)
+            module.exit_json(changed=bool(others), loaded=[], pinned=[], unpinned=others)
+        pinned = unpinned(wanted, table)
         lacking = {name: absent(images, there) for name, images in archives.items()}
         missing = [name for name, images in lacking.items() if images]
         if params["_staging"] and missing:
             load(ctr, params["_staging"], missing)
-            there = images_there(ctr)
+            table = image_table(ctr)
+            there = parse_list(table)
             still = [image.name for name in missing for image in absent(archives[name], there)]
             if still:
                 raise ValueError(f"after the import containerd still has no {', '.join(still)}; the archives' contents are not what their index says")
+        # While archives are missing, the action calls again.
+        if not module.check_mode and (params["_staging"] or not missing):
+            set_pins(ctr, unpinned(wanted, table), pinned=True)
     except ValueError as error:
         module.fail_json(msg=f"Bundle {params['path']}: {error}")
     loaded = [image.name for name in missing for image in lacking[name]]
-    module.exit_json(
-        changed=bool(loaded), loaded=loaded, diff={"prepared": f"images of the bundle: {', '.join(loaded)}\n"} if loaded else {}, _missing=missing
-    )
+    told = "".join(f"{title}: {', '.join(names)}\n" for title, names in (("images of the bundle", loaded), ("pinned images", pinned)) if names)
+    module.exit_json(changed=bool(told), loaded=loaded, pinned=pinned, unpinned=[], diff={"prepared": told} if told else {}, _missing=missing)
 
 
 if __name__ == "__main__":

@@ -36,9 +36,17 @@ options:
     type: bool
     default: true
   bundle:
-    description: A bundle on the controller, with C(bin/helm) and charts in C(charts/).
+    description:
+      - A bundle on the controller, with C(bin/helm) and charts in C(charts/).
+      - If it has a C(contents.json), the charts of repositories come from it too, and the stage V(check) refuses a release whose images it lacks.
     type: str
     default: ""
+  registries:
+    description: The registries that the nodes reach. With such a bundle and without a proxy, only their images may have C(imagePullPolicy) V(Always).
+    type: list
+    elements: str
+    default: []
+    version_added: 0.17.0
   helm_version:
     description: The version of Helm to download if there is no O(bundle).
     type: str

@@ -7,6 +7,7 @@
     kubernetes_version: "{{ plan.nodes[plan.primary].version }}"
     cluster_exists: "{{ not plan.initialise or (charts_stage == 'apply' and not ansible_check_mode) }}"
     bundle: "{{ plan.charts.bundle }}"
+    registries: "{{ cluster_registry_mirrors | default([], true) | map(attribute='registry') | list }}"
     helm_version: "{{ plan.inputs.helm_version }}"
     helm_url: "{{ plan.inputs.helm_url }}"
     discard_edits: "{{ plan.words.discard_settings | default(false, true) | bool }}"

@@ -75,6 +75,18 @@
     # A node on which nothing was done, or that is again what it was, goes back into service with the kubelet that it has.
     node_maintenance_version: "{{ (visit_stage == 'work' and visit_failed is not defined) | ternary(node.version, '') }}"
 
+- name: Unpin superseded images
+  hosts: "{{ everybody if everybody is defined else hostvars | default({}) | quorum.kubeadm.with_etcd_hosts }}"
+  gather_facts: false
+  ignore_unreachable: true
+  vars: *prepared
+  tasks:
+    - name: Unpin the images that nothing uses
+      ansible.builtin.include_tasks: unpin.yml
+      when:
+        - plan.inputs.install_source == 'bundle' and plan.todo | length > 0 and 'trial' not in plan and not ansible_check_mode
+        - walk.visits.nodes | default([]) | quorum.kubeadm.failed_visits(hostvars) | length == 0
+
 - name: Copy the admin kubeconfig to the controller
   ansible.builtin.import_playbook: ../../kubeconfig.yml
 

@@ -15,9 +15,9 @@
   block:
     - name: Load etcd's image from the bundle
       quorum.kubeadm.bundle_images:
-        path: "{{ plan.upgrade.etcd.bundle }}"
+        path: "{{ plan.upgrade.etcd.bundles[inventory_hostname] }}"
         exclude: "{{ plan.upgrade.etcd.others }}"
-      when: plan.upgrade.etcd.bundle | length > 0
+      when: inventory_hostname in plan.upgrade.etcd.bundles
       register: __visit_etcd_loaded
 
     - name: Pull etcd's image

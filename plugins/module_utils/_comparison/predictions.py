@@ -66,8 +66,9 @@ def _bundle_images(given: Arguments, _warn: Warn) -> Iterator[str]:
         yield "check the images"
         return
     there = bundle_images.parse_list(listed.stdout)
-    wanted = (bundle_images.Image(*image) for images in given["_archives"].values() for image in images)
+    wanted = [bundle_images.Image(*image) for images in given["_archives"].values() for image in images]
     yield from (f"load {image.name}" for image in bundle_images.absent(wanted, there))
+    yield from (f"pin {name}" for name in bundle_images.unpinned(wanted, listed.stdout))
 
 
 def _apt_source(given: Arguments, _warn: Warn) -> Iterator[str]:

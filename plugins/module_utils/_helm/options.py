@@ -15,6 +15,7 @@ OPTIONS: dict[str, dict[str, Any]] = {
     "kubernetes_version": {"type": "str", "required": True},
     "cluster_exists": {"type": "bool", "default": True},
     "bundle": {"type": "str", "default": ""},
+    "registries": {"type": "list", "elements": "str", "default": []},
     "helm_version": {"type": "str", "default": VERSION},
     "helm_url": {"type": "str", "default": URL},
     "discard_edits": {"type": "bool", "default": False},

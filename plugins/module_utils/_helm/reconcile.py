@@ -14,7 +14,7 @@ from typing import Any
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._helm import release_edits
 from ansible_collections.quorum.kubeadm.plugins.module_utils._helm.client import Helm
-from ansible_collections.quorum.kubeadm.plugins.module_utils._helm.releases import Revision, Wanted, decide, read_revisions
+from ansible_collections.quorum.kubeadm.plugins.module_utils._helm.releases import Revision, Wanted, decide, read_revisions, same_version
 from ansible_collections.quorum.kubeadm.plugins.module_utils._helm.rollout import Rollout, workloads
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube import cluster_wait
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError
@@ -73,6 +73,11 @@ def inspect(wanted: Wanted, kubectl: Kubectl | None) -> Release:
         gone = [str(one.target) for one in pending if one.found is None]
         if gone:
             release.action, release.reason = "upgrade", "; ".join(filter(None, [release.reason, f"create {', '.join(gone)} again"]))
+    if wanted.archive and release.action != "none" and not same_version(wanted.version, release.wanted.version):
+        release.problem = (
+            f"has version {release.wanted.version}, and the bundle has {wanted.version}; "
+            "write the version that you want into cluster_pod_network_version, and make the bundle with it"
+        )
     return release
 
 

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import json
+import re
 import tarfile
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, NamedTuple
@@ -21,7 +22,11 @@ OPTIONS: Mapping[str, Any] = {
     "address": {"type": "path", "default": "/run/containerd/containerd.sock"},
     "namespace": {"type": "str", "default": "k8s.io"},
     "timeout": {"type": "int", "default": 60},
+    "unpin_except": {"type": "list", "elements": "str"},
 }
+# containerd reports an image as pinned if one of its names has the first label, and the kubelet's garbage collection skips those.
+# The second tells our pins from the owner's and from containerd's own, which stay.
+PINNED, OURS = "io.cri-containerd.pinned=pinned", "quorum.kubeadm/pinned=bundle"
 _NAME = "io.containerd.image.name"
 
 
@@ -87,6 +92,16 @@ def parse_list(stdout: str) -> dict[str, str]:
         raise ValueError(f"`ctr images ls` printed no table of images: {stdout[:200]!r}")
     rows = (line.split() for line in lines[1:])
     return {row[0]: row[2] for row in rows if len(row) > 2}
+
+
+def labelled(stdout: str, label: str) -> list[str]:
+    """Return the references that have a label, from the same table."""
+    return [words[0] for line in stdout.splitlines() if label in (words := re.split(r"[\s,]+", line))]
+
+
+def unpinned(images: Iterable[Image], stdout: str) -> list[str]:
+    """Return those of the images that the table has without a pin."""
+    return sorted({image.name for image in images}.intersection(parse_list(stdout)).difference(labelled(stdout, PINNED)))
 
 
 def absent(images: Iterable[Image], present: Mapping[str, str]) -> list[Image]:

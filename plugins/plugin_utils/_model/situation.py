@@ -33,7 +33,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.network.prox
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import YES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Request
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.visits import Order, walking_order
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import bundle_layout, cluster_bundle
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import bundle_contents, bundle_layout, cluster_bundle
 
 # The check of kubeadm's preflight that wants an empty directory for etcd's data.
 ETCD_PREFLIGHT = "DirAvailable--var-lib-etcd"
@@ -400,8 +400,9 @@ class Situation:
     @cached_property
     def calico_manifest(self) -> str:
         """Calico's manifest: the user's, else the bundle's; empty is upstream's of the release."""
-        bundled = os.path.join(self.bundle_path(self.version), "manifests", "calico.yaml")
-        return self.inputs.calico_manifest or (bundled if self.uses_bundle and os.path.isfile(bundled) else "")
+        bundle = self.bundle_path(self.version) if self.uses_bundle else ""
+        bundled = os.path.join(bundle, "manifests", "calico.yaml")
+        return bundle_contents.manifest(bundle, self.inputs.calico_manifest) or (bundled if bundle and os.path.isfile(bundled) else "")
 
     @cached_property
     def calico_installed(self) -> bool:

@@ -64,6 +64,8 @@ class EtcdStep(TypedDict):
     """By host."""
     bundle: str
     """The bundle that has the image; empty where it is pulled."""
+    bundles: dict[str, str]
+    """Its directory for each host's architecture."""
     others: list[str]
     """The other components with images in that bundle, which are not loaded."""
 

@@ -61,7 +61,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.r
     check_same_pod_network,
 )
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.upload_checks import check_uploads
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines import machine_checks, new_nodes, package_checks
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines import bundle_checks, machine_checks, new_nodes, package_checks
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines.host_checks import check_names, check_reached, check_systems
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines.installation_checks import check_certificates_dir
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines.software_checks import (
@@ -117,6 +117,9 @@ CHECKS: tuple[tuple[Aspect, Check], ...] = (
     ("machines", machine_checks.check_kernel_modules),
     ("machines", check_containerd),
     ("machines", check_bundle),
+    ("machines", bundle_checks.check_forced_pulls),
+    ("building", bundle_checks.check_calico_version),
+    ("building", bundle_checks.check_kept_pod_network),
     ("machines", check_repository),
     ("machines", package_checks.check_packages),
     ("building", check_pod_network),

@@ -20,7 +20,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases impor
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem, RefusedValue
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import as_address
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster import expired_nodes
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines import network_tests
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines import bundle_checks, network_tests
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.visits import left_behind, obstacles
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.drift import by_name, changes
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import kubeadm_patches, node_marks
@@ -186,7 +186,6 @@ def _beside_profile(situation: Situation) -> list[str]:
 
 def _refusal_of_kubeadm(situation: Situation, kubeadm: Kubeadm, init_configuration: Document) -> Problem | None:
     """What only kubeadm itself finds wrong with a new cluster's documents, where the controller has the one that will read them."""
-    bundle = situation.bundle_path(situation.version)
     if not situation.course.initialise or not situation.request.procedure.gives_steps or situation.inputs.install_source != "bundle":
         return None
     documents = [
@@ -195,6 +194,7 @@ def _refusal_of_kubeadm(situation: Situation, kubeadm: Kubeadm, init_configurati
         kubeadm_config.kubelet_configuration(kubeadm["kubelet_configuration"]),
         kubeadm_config.kube_proxy_configuration(kubeadm["kube_proxy_configuration"]),
     ]
+    bundle = cluster_bundle.for_controller(situation.inputs.bundle_path, situation.version) or situation.bundle_path(situation.version)
     refusal = cluster_bundle.kubeadm_refusal(bundle, kubeadm_config.render(documents))
     return Problem(f"the kubeadm of {bundle}", f"does not take its configuration: {refusal}", "correct the input that this is from") if refusal else None
 
@@ -285,7 +285,9 @@ def _plan(request: Request) -> Plan:
     has_primary = primary.in_run or not request.procedure.needs_hosts
     firewall = plan_firewall(situation, {host: proxy["peers"] for host, proxy in proxies.items()} if situation.endpoint_type.floating else {})
     shared = Plan(
-        inputs=without_secrets(inputs) | {"calico_version": situation.calico_version or inputs.calico_version, "endpoint_name": situation.endpoint_host},
+        inputs=without_secrets(inputs)
+        | {"calico_version": situation.calico_version or inputs.calico_version, "endpoint_name": situation.endpoint_host}
+        | {"pod_network_manifests": bundle_checks.manifests(situation)},
         endpoint=Endpoint(
             port=situation.endpoint_port,
             host_port=situation.endpoint_host_port,

@@ -18,7 +18,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.network.families import families
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.kubeadm_documents import node_addresses
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources.chart_source import bundled
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources.chart_source import bundled, copies
 
 Values = dict[str, Any]
 # Pod Security exempts it, and the cluster's other DaemonSets are looked for there.
@@ -133,7 +133,8 @@ def release(situation: Situation) -> dict[str, Any] | None:
         return None
     row = POD_NETWORKS[name]
     given = {key: value for key, value in inputs.pod_network_chart.items() if key in ("chart", "repository") and value}
-    source = {"chart": name, **(given or ({} if bundled(chart_bundle(situation), name) else {"repository": row.repository}))}
+    bundle, upstream = chart_bundle(situation), {"chart": name, "repository": row.repository}
+    source = {"chart": name, **(given or ({} if bundled(bundle, name) and not copies(bundle, upstream) else upstream))}
     by_default = is_remote(normalized(source)) and not inputs.pod_network_version
     return {
         "name": name,

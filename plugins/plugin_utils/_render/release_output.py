@@ -75,7 +75,7 @@ def _masked(value: Any, secrets: re.Pattern[str]) -> Any:
     return secrets.sub(HIDDEN, str(value)) if secrets.search(str(value)) else value
 
 
-def _objects(manifest: str) -> dict[str, dict[str, Any]]:
+def objects_in(manifest: str) -> dict[str, dict[str, Any]]:
     try:
         objects = parse_manifest(manifest, "the release")
     except ManifestError:  # its message would quote the manifest
@@ -94,7 +94,7 @@ def _text(one: Mapping[str, Any], earlier: Mapping[str, Any], secrets: re.Patter
 
 def differences(release: str, before: str, after: str, secrets: re.Pattern[str]) -> Iterator[dict[str, str]]:
     """A diff for each object that differs between two manifests."""
-    old, new = _objects(before), _objects(after)
+    old, new = objects_in(before), objects_in(after)
     for name in sorted({*old, *new}):
         one, other = old.get(name, {}), new.get(name, {})
         if one != other:

@@ -11,6 +11,7 @@ from typing import Any, NamedTuple
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_files import Wanted, read_sums, select
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_images import DIRECTORY, component, read_archive
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources.bundle_layout import image_name
 
 
 class Offer(NamedTuple):
@@ -37,7 +38,8 @@ def images_offer(bundle: str, args: Mapping[str, Any]) -> Offer:
     repository = args["repository"]
     elsewhere = repository and not any(image.name.startswith(f"{repository}/") for images in archives.values() for image in images)
     warning = f"No image of bundle {bundle} is below {repository}, where this node will look for Kubernetes' images: it must be able to pull them."
-    return Offer(files, {"_archives": wanted}, [warning] if elsewhere else [])
+    kept = {"unpin_except": list(map(image_name, args["unpin_except"]))} if args.get("unpin_except") else {}
+    return Offer(files, {"_archives": wanted, **kept}, [warning] if elsewhere else [])
 
 
 OFFERS = {"bundle_files": files_offer, "bundle_images": images_offer}

@@ -19,11 +19,13 @@ from typing import Any
 import yaml
 from ansible.utils.vars import merge_hash
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._helm.releases import Wanted, same_version
+from ansible_collections.quorum.kubeadm.plugins.module_utils._helm.releases import REMOTE, Wanted, same_version
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_files import BundleError, read_sums, sha256_of
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.encodings import decoded
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import RefusedValue
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.chart_checks import VERSION, is_path, is_remote, normalized
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import bundle_contents
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources.bundle_layout import Item, chart_name
 
 HELM = "bin/helm"
 # Helm stores a chart in a Secret, which holds 1 MiB compressed. This limit only stops a wrong directory early.
@@ -40,7 +42,8 @@ def _sums(bundle: str) -> dict[str, str]:
 def helm_checksum(bundle: str) -> str:
     sums = _sums(bundle)
     if HELM not in sums or not os.path.isfile(os.path.join(bundle, HELM)):
-        raise RefusedValue(f"the bundle {bundle} has no {HELM}; put Helm 4 there, and add it to SHA256SUMS")
+        write = bundle_contents.MAKE if bundle_contents.items(bundle) else "put Helm 4 there, and add it to SHA256SUMS"
+        raise RefusedValue(f"the bundle {bundle} has no {HELM}; {write}")
     return sums[HELM]
 
 
@@ -58,9 +61,29 @@ def _in_bundle(bundle: str, chart: str, version: str) -> Path:
         raise RefusedValue(f"the chart {chart} has no repository{', and is not in the bundle' if bundle else ''}; write the URL of its repository{other}")
     if len(fitting) != 1:
         raise RefusedValue(f"the bundle has {chart} {', '.join(archives)}{f', and not {version}' if version else ''}; write a version that it has")
-    if sha256_of(os.path.join(bundle, fitting[0])) != _sums(bundle)[fitting[0]]:
-        raise RefusedValue(f"{fitting[0]} of the bundle does not match SHA256SUMS; make or copy the bundle again")
-    return Path(bundle, fitting[0])
+    return _verified(bundle, fitting[0])
+
+
+def _verified(bundle: str, path: str) -> Path:
+    if sha256_of(os.path.join(bundle, path)) != _sums(bundle).get(path, ""):
+        raise RefusedValue(f"{path} of the bundle does not match SHA256SUMS; make or copy the bundle again")
+    return Path(bundle, path).absolute()
+
+
+def copies(bundle: str, item: Mapping[str, Any]) -> list[Item]:
+    """The versions that a bundle has of a repository's chart."""
+    return [one for one in bundle_contents.items(bundle) if one.path.startswith("charts/") and one.name == chart_name(item)]
+
+
+def _copied(release: Wanted, bundle: str) -> Wanted:
+    there = copies(bundle, release._asdict())
+    # A default version may have changed since the bundle was made.
+    fitting = [one for one in there if same_version(one.version, release.version)] or (there if release.keeps_version else [])
+    if not fitting:
+        others = f" (it has {', '.join(one.version for one in there)})" if there else ""
+        raise RefusedValue(f"{bundle} lacks the chart {release.chart} {release.version}{others}; {bundle_contents.MAKE}")
+    # It is the repository's chart, so a release that was installed from there does not change.
+    return _local(release._replace(chart=str(_verified(bundle, fitting[0].path)), version=""), bundle)._replace(digest=REMOTE)
 
 
 def _is_ignored(path: Path, relative: str, patterns: Sequence[str]) -> bool:
@@ -124,4 +147,8 @@ def wanted(item: Mapping[str, Any], bundle: str) -> Wanted:
     given = normalized(item)
     given["values"] = merge_hash(given.get("values", {}), given.get("secret_values", {}))
     release = Wanted(**{key: value for key, value in given.items() if key in Wanted._fields})
-    return release if release.state == "absent" or is_remote(given) else _local(release, bundle)
+    if release.state == "absent":
+        return release
+    if is_remote(given):
+        return _copied(release, bundle) if bundle_contents.items(bundle) else release
+    return _local(release, bundle)

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import os
+import platform
 import subprocess
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
@@ -13,6 +14,8 @@ from concurrent.futures import ThreadPoolExecutor
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_files import SUMS, BundleError, read_sums, sha256_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_images import read_archive
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.machine import parse_version
+from ansible_collections.quorum.kubeadm.plugins.module_utils._helm.program import ARCHITECTURES
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import bundle_contents, bundle_layout
 
 KUBERNETES = (
     *(f"bin/{name}" for name in ("kubeadm", "kubelet", "kubectl")),
@@ -20,6 +23,10 @@ KUBERNETES = (
     *(f"images/{name}.tar" for name in ("kube-apiserver", "kube-controller-manager", "kube-scheduler", "kube-proxy", "etcd", "coredns", "pause")),
 )
 CONTAINERD = tuple(f"bin/{name}" for name in ("containerd", "containerd-shim-runc-v2", "ctr", "runc"))
+# kubeadm does not name these for every configuration. Of a bundle with a list, images are checked by their names.
+OPTIONAL_IMAGES = ("images/etcd.tar", "images/kube-proxy.tar", "images/coredns.tar")
+# e_machine of an ELF header, in the machine's byte order.
+MACHINES = {b"\x3e\x00": "amd64", b"\xb7\x00": "arm64", b"\x15\x00": "ppc64le", b"\x00\x16": "s390x"}
 
 
 class OtherVersion(str):
@@ -67,8 +74,27 @@ def kubernetes_version(bundle: str) -> str | None:
     return name.rpartition(":")[2].removeprefix("v") if ":" in name.rpartition("/")[2] else None
 
 
+def architecture_of(program: str) -> str:
+    """Empty for a file that does not tell."""
+    try:
+        with open(program, "rb") as file:
+            header = file.read(20)
+    except OSError:
+        return ""
+    return MACHINES.get(header[18:], "") if header.startswith(b"\x7fELF") else ""
+
+
+def for_controller(path: str, version: str) -> str:
+    """The finished directory of the controller's own architecture; empty if there is none."""
+    bundle = bundle_layout.locate(path, version, ARCHITECTURES.get(platform.machine(), platform.machine()))
+    return bundle if os.path.isfile(os.path.join(bundle, SUMS)) else ""
+
+
 def containerd_version(bundle: str) -> str | None:
-    """The version of containerd in a bundle; None where it does not run here, being made for another kind of machine."""
+    """The version of containerd in a bundle; None where no list has it and it does not run here, being made for another kind of machine."""
+    for item in bundle_contents.items(bundle):
+        if item.path == "bin/containerd" and item.version and item.sha256 == read_sums(bundle).get(item.path):
+            return item.version
     try:
         said = subprocess.run([os.path.join(bundle, "bin/containerd"), "--version"], capture_output=True, text=True, timeout=10, check=True).stdout
     except (OSError, subprocess.SubprocessError):
@@ -82,7 +108,8 @@ def faults(bundle: str, version: str, *, kubernetes: bool, containerd: bool, con
         return ["is not a bundle: the controller has no such directory"]
     try:
         sums = read_sums(bundle)
-        required = needed(kubernetes, containerd)
+        optional = OPTIONAL_IMAGES if bundle_layout.read(bundle) else ()
+        required = [path for path in needed(kubernetes, containerd) if path not in optional]
         known = used(sums, kubernetes, containerd)
         found = list(missing(bundle, sums, dict.fromkeys([*required, *known])))
         if contents:
@@ -103,4 +130,4 @@ def kubeadm_refusal(bundle: str, documents: str) -> str:
     except (OSError, subprocess.SubprocessError):
         return ""
     told = [line.removeprefix("error: ") for line in said.stderr.splitlines() if line.startswith("error: ")]
-    return (told[-1] if told else said.stderr.strip()) if said.returncode else ""
+    return (told[-1] if told else said.stderr.strip()) if said.returncode > 0 else ""

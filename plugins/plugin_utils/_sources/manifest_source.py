@@ -7,7 +7,6 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
 from pathlib import Path
 from typing import Any, List, Tuple
 from urllib.error import HTTPError, URLError
@@ -16,6 +15,7 @@ import yaml
 from ansible.module_utils.urls import ConnectionError as UrlConnectionError
 from ansible.module_utils.urls import SSLValidationError, open_url
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import KubernetesObject
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.containers import containers_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.manifests import ManifestError, flatten
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.encodings import decoded
 
@@ -89,15 +89,6 @@ def parse_manifest(text: str, source: str) -> List[KubernetesObject]:
         return flatten(yaml.load_all(text, Loader=ManifestLoader), source)
     except yaml.YAMLError as error:
         raise ManifestError(f"{source} is not YAML: {error}") from error
-
-
-def containers_of(value: Any) -> Iterator[dict[str, Any]]:
-    """The containers that name an image, in objects of any kind."""
-    for key, below in value.items() if isinstance(value, dict) else enumerate(value) if isinstance(value, list) else ():
-        if key in ("containers", "initContainers") and isinstance(below, list):
-            yield from (one for one in below if isinstance(one, dict) and isinstance(one.get("image"), str) and one["image"])
-        else:
-            yield from containers_of(below)
 
 
 def images_of(objects: List[KubernetesObject]) -> List[str]:

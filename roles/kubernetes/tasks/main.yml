@@ -24,4 +24,4 @@
 
 - name: Load the images
   ansible.builtin.import_tasks: images.yml
-  when: not (kubernetes_existing and __kubernetes_member)
+  when: not (kubernetes_existing and __kubernetes_member) or __kubernetes_takes_images

@@ -24,6 +24,10 @@ __kubernetes_unit_files:
 # Programs that someone else has installed are replaced only by an upgrade, and only those that the node has.
 __kubernetes_replaces: "{{ kubernetes_source == 'bundle' and (kubernetes_allow_version_change or not __kubernetes_with_kubelet) }}"
 __kubernetes_replaced: "{{ __kubernetes_programs | map('extract', __kubernetes_node.programs) | select | list if __kubernetes_replaces else [] }}"
+# Such a node has its images, but not those of new charts. A bundle with a list is made for a site that cannot pull them.
+__kubernetes_takes_images: >-
+  {{ kubernetes_source == 'bundle' and (kubernetes_bundle_path | default('') ~ '/contents.json') is file
+     and kubernetes_cri_socket is match('$|unix://(/var)?/run/containerd/containerd.sock$') }}
 __kubernetes_kept: /var/lib/quorum.kubeadm-programs/{{ __kubernetes_present }}
 
 __kubernetes_member: "{{ __kubernetes_node.state in ['control_plane', 'worker'] or __kubernetes_node.etcd.address | default('', true) | length > 0 }}"

@@ -16,11 +16,12 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.manifests imp
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem, RefusedValue
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.address_checks import _contains
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.release_checks import STAYS, configurations
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines import bundle_checks
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import calico_manifest
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.calico_manifest import ENCAPSULATIONS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.pod_network_chart import without_kube_proxy
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import manifest_source
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import bundle_contents, bundle_layout, manifest_source
 
 
 def _names_calico(situation: Situation) -> str:
@@ -56,13 +57,14 @@ def check_pod_network(situation: Situation) -> Iterator[Problem]:
     inputs = situation.inputs
     local: list[tuple[str, str]] = []
     settings = None
+    bundles = bundle_checks.with_list(situation)
     online = situation.request.online and situation.course.initialise
     if inputs.pod_network == "manifests":
         if not inputs.pod_network_manifests and "cluster_pod_network_manifests" not in situation.refused_inputs:
             yield Problem(
                 "cluster_pod_network_manifests", "is empty, and cluster_pod_network is manifests", "write the manifests' paths on the controller, or their URLs"
             )
-        local += [("cluster_pod_network_manifests", source) for source in inputs.pod_network_manifests]
+        local += [("cluster_pod_network_manifests", source) for source in bundle_checks.manifests(situation)]
     if inputs.pod_network == "calico":
         settings = calico_manifest.CalicoSettings(inputs.pod_subnets, inputs.calico_encapsulation, inputs.calico_backend, inputs.calico_image_registry)
         backends = ["auto", *ENCAPSULATIONS[inputs.calico_encapsulation].backends]
@@ -70,13 +72,15 @@ def check_pod_network(situation: Situation) -> Iterator[Problem]:
             yield Problem("cluster_calico_backend", f"{inputs.calico_backend} cannot do {inputs.calico_encapsulation}", f"write {' or '.join(backends)}")
             settings = settings._replace(backend="auto")
         subject = _names_calico(situation)
-        # Reading one takes a second, so those of bundles and of upstream are read for a new cluster alone.
-        if inputs.calico_manifest or (situation.course.initialise and subject not in situation.refused_inputs):
+        # Reading one takes a second, so those of bundles and of upstream are read only for a new cluster, or to find its images in a bundle.
+        if inputs.calico_manifest or ((situation.course.initialise or bundles) and subject not in situation.refused_inputs):
             local.append((subject, situation.calico_manifest or calico_manifest.UPSTREAM.format(version=situation.calico_version or inputs.calico_version)))
     absent = [source for _name, source in local if source.startswith("/") and not os.path.exists(source)]
     for name, source in sorted(local, key=lambda one: manifest_source.is_url(one[1])):
         if source in absent:
             yield Problem(name, f"there is no {source} on the controller", "write the path of an existing file")
+        elif bundles and source.startswith(("http://", "https://")):
+            yield Problem(name, f"{situation.bundle_path(situation.version)} lacks the manifest {bundle_layout.manifest_name(source)}", bundle_contents.MAKE)
         elif source and (not manifest_source.is_url(source) or online):
             if manifest_source.is_url(source):
                 situation.request.before_download()
@@ -86,7 +90,10 @@ def check_pod_network(situation: Situation) -> Iterator[Problem]:
                     yield Problem(name, f"{source} contains no object", "write the path or URL of a manifest")
                 elif settings:
                     # As the role does when there is a cluster already.
-                    calico_manifest.edit_calico(documents, settings)
+                    documents = calico_manifest.edit_calico(documents, settings)
+                for bundle in bundles:
+                    faults = bundle_contents.image_faults(bundle, documents, bundle_checks.registries(situation))
+                    yield from (Problem(name, f"{source} {wrong}", write) for wrong, write in faults)
                 yield from _check_flannel(situation, name, source, documents)
                 yield from _check_replacement(situation, name, source, documents)
             except manifest_source.Unreadable as error:

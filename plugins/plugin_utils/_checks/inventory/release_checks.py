@@ -11,6 +11,8 @@ from collections.abc import Iterator
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.pod_networks import POD_NETWORKS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem, RefusedValue
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines import bundle_checks
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.chart_checks import is_remote, normalized
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render import pod_network_chart
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import chart_source
@@ -37,9 +39,12 @@ def check_charts(situation: Situation) -> Iterator[Problem]:
         if network and key in network["values"] and situation.inputs.pod_network_values.get(key, network["values"][key]) != network["values"][key]:
             yield Problem("cluster_pod_network_values", f"has a {key} that differs from cluster_pod_subnets", "leave it out")
     items += [("the chart of cluster_pod_network", network)] if network else []
+    # Those of other architectures have the chart's images only if they were made with it.
+    directories = dict.fromkeys([bundle, *bundle_checks.with_list(situation)]) if items else {}
     for subject, item in items:
         try:
-            chart_source.wanted(item, bundle)
+            for directory in directories if is_remote(normalized(item)) else [bundle]:
+                chart_source.wanted(item, directory)
         except RefusedValue as error:
             yield _problem(subject, error)
     if items and bundle:

@@ -11,10 +11,11 @@ from collections.abc import Iterator
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import release
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines.package_checks import containerd_candidate
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines import bundle_checks
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.minors import MINORS
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import cluster_bundle
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import bundle_contents, cluster_bundle
 
 OLDEST_CONTAINERD = {minor: row.oldest_containerd for minor, row in MINORS.items() if row.oldest_containerd}
 
@@ -73,15 +74,18 @@ def check_bundle(situation: Situation) -> Iterator[Problem]:
         source = "cluster_install_source" if inputs.install_source == "bundle" else "cluster_containerd_source"
         yield Problem("cluster_bundle_path", f"is not set, and {source} is bundle", "write the bundle's directory on the controller")
         return
-    hosts = [host for host in situation.with_kubelet if host.in_run and not situation.left_to_upgrade(host)]
-    for version in dict.fromkeys([situation.version_of(host) for host in hosts] or [situation.version]):
+    takers: dict[tuple[str, str], list[Host]] = {}
+    for host in situation.with_kubelet:
+        if host.in_run and not situation.left_to_upgrade(host):
+            version = situation.version_of(host)
+            takers.setdefault((version, situation.bundle_path(version, host)), []).append(host)
+    for (version, bundle), hosts in (takers or {(situation.version, situation.bundle_path(situation.version)): []}).items():
+        if absent := bundle_checks.absent_directory(situation, bundle, version, hosts):
+            yield absent
+            continue
+        yield from bundle_checks.wrong_architectures(situation, bundle, hosts)
         # Nodes that have everything are given nothing, and what they are given is verified there again.
-        new = [
-            host
-            for host in hosts
-            if situation.version_of(host) == version and (situation.course.steps.get(host.host, "none") != "none" or not _has_kubelet(host, version))
-        ]
-        bundle = situation.bundle_path(version)
+        new = [host for host in hosts if situation.course.steps.get(host.host, "none") != "none" or not _has_kubelet(host, version)]
         found = cluster_bundle.faults(
             bundle,
             version,
@@ -89,6 +93,8 @@ def check_bundle(situation: Situation) -> Iterator[Problem]:
             containerd=situation.containerd_source == "bundle" and not all(host.has_own_runtime for host in situation.with_kubelet),
             contents=bool(new),
         )
+        if not any(isinstance(fault, cluster_bundle.OtherVersion) for fault in found):
+            yield from bundle_checks.lacking_images(situation, bundle, version)
         for fault in found:
             if isinstance(fault, cluster_bundle.OtherVersion):
                 yield Problem(
@@ -96,6 +102,8 @@ def check_bundle(situation: Situation) -> Iterator[Problem]:
                     f"is {version}, but {bundle} holds Kubernetes {fault.there}",
                     f"write {fault.there}, or the path of a bundle of {version} into cluster_bundle_path",
                 )
+            elif bundle_contents.items(bundle):
+                yield Problem("cluster_bundle_path", f"{bundle}: {fault}", bundle_contents.MAKE)
             else:
                 yield Problem("cluster_bundle_path", f"{bundle}: {fault}", "make or copy it again, or write {version} in the path where there is one for each")
 

@@ -9,18 +9,22 @@ import glob
 import os
 import re
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_files import SUMS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import release
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.upgrade import minor
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import package_repository
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import bundle_layout, package_repository
 
 
 def _in_bundles(situation: Situation, number: int) -> set[str]:
-    """The versions of a minor that take the place of {version} in the path of a bundle that exists."""
+    """The versions of a minor that the bundle has, or that take the place of {version} in the path of one."""
     before, placeholder, _after = situation.inputs.bundle_path.partition("{version}")
     named = glob.glob(f"{glob.escape(before)}1.{number}.*") if placeholder else []
     versions = {found[0] for path in named if (found := re.match(rf"1\.{number}\.[0-9]+", path.removeprefix(before)))}
-    return {version for version in versions if os.path.isdir(situation.bundle_path(version))}
+    versions |= {version for version, _architecture in bundle_layout.directories(situation.inputs.bundle_path) if minor(version) == number}
+    there = {version for version in versions if os.path.isdir(bundle_layout.version_directory(situation.inputs.bundle_path, version))}
+    # An unfinished one is taken only to be refused by name.
+    return {version for version in there if os.path.isfile(os.path.join(situation.bundle_path(version), SUMS))} or there
 
 
 def _in_repository(situation: Situation, number: int) -> set[str]:
@@ -50,5 +54,7 @@ def path(situation: Situation, there: str) -> list[str]:
 def advice(situation: Situation) -> str:
     """How a path with a gap becomes complete, other than by writing it."""
     if situation.inputs.install_source == "bundle":
+        if bundle_layout.directories(situation.inputs.bundle_path):
+            return "the bundle lacks a minor version in between, which `ansible-playbook quorum.kubeadm.bundle` fetches once it is in the path"
         return "with a bundle of each minor version, and {version} in cluster_bundle_path, the upgrade finds the path itself"
     return "the upgrade finds the path itself only if the controller can read cluster_repository_url for each minor version"

@@ -6,15 +6,14 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
-from pathlib import Path
 from typing import NamedTuple
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_files import BundleError, read_sums
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_images import component, read_archive
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_images import component
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.upgrade import ETCD, EtcdStep, Upgrade, etcd_release, minor
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.minors import MINORS
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import bundle_contents
 
 
 class Bundled(NamedTuple):
@@ -47,19 +46,15 @@ def is_automatic(situation: Situation, following: Upgrade) -> bool:
     return following["own_etcd"] and set(raised(tags(situation), following["version"])) <= set(following["nodes"])
 
 
-def _images(bundle: str) -> list[str]:
-    """The images of a bundle; none where it cannot be read, which is another check's to say."""
-    try:
-        return [image.name for path in read_sums(bundle) if path.startswith("images/") for image in read_archive(str(Path(bundle) / path))]
-    except BundleError:
-        return []
+def _directories(situation: Situation, version: str, before: str, host: str) -> list[str]:
+    return list(dict.fromkeys(situation.bundle_path(one, situation.hosts[host]) for one in (version, before)))
 
 
-def _from_bundles(situation: Situation, version: str, before: str) -> Bundled | None:
+def _from_bundles(situation: Situation, version: str, before: str, host: str) -> Bundled | None:
     """A suitable image in the bundle of the version, or else in that of the version before it."""
     floor = _floor(version)
-    for bundle in dict.fromkeys(map(situation.bundle_path, (version, before))):
-        images = _images(bundle)
+    for bundle in _directories(situation, version, before, host):
+        images = bundle_contents.images(bundle)
         for image in images:
             found = etcd_release(image.rpartition(":")[2]) if component(image) == ETCD else None
             if found and found[:2] == floor[:2] and found >= floor:
@@ -78,9 +73,16 @@ def step(situation: Situation, following: Upgrade) -> EtcdStep | None:
     done = {host: there[host] for host in situation.left_in_maintenance if host in there}
     if situation.inputs.install_source != "bundle":
         tag = MINORS[minor(version)].etcd_before
-        return EtcdStep(images={**done, **{host: f"{there[host].rpartition(':')[0]}:{tag}" for host in hosts}}, bundle="", others=[])
-    source = _from_bundles(situation, version, following["there"])
-    return EtcdStep(images={**done, **dict.fromkeys(hosts, source.image)}, bundle=source.bundle, others=source.others) if source else None
+        return EtcdStep(images={**done, **{host: f"{there[host].rpartition(':')[0]}:{tag}" for host in hosts}}, bundle="", bundles={}, others=[])
+    sources = {host: source for host in (*hosts, *done) if (source := _from_bundles(situation, version, following["there"], host))}
+    if not set(hosts) <= set(sources):
+        return None
+    return EtcdStep(
+        images={**done, **{host: sources[host].image for host in hosts}},
+        bundle=sources[hosts[0]].bundle,
+        bundles={host: source.bundle for host, source in sources.items()},
+        others=sorted({other for source in sources.values() for other in source.others}),
+    )
 
 
 def check_bundles(situation: Situation) -> Iterator[Problem]:
@@ -89,13 +91,17 @@ def check_bundles(situation: Situation) -> Iterator[Problem]:
     if following is None or situation.inputs.install_source != "bundle" or not is_automatic(situation, following):
         return
     versions = [following["version"], *following["further"]]
-    releases = [found for tag in tags(situation).values() if (found := etcd_release(tag))]
+    releases = {host: found for host, tag in tags(situation).items() if (found := etcd_release(tag))}
     for before, version in zip([following["there"], *versions], versions, strict=False):
         floor = _floor(version)
-        if any(there < floor for there in releases) and _from_bundles(situation, version, before) is None:
+        lacking = [host for host, there in releases.items() if there < floor and _from_bundles(situation, version, before, host) is None]
+        for places in dict.fromkeys(tuple(_directories(situation, version, before, host)) for host in lacking):
+            image = f"registry.k8s.io/etcd:{MINORS[minor(version)].etcd_before}"
             yield Problem(
                 "cluster_bundle_path",
                 f"etcd must be raised to {'.'.join(map(str, floor))} or a later patch release before Kubernetes {version}, and "
-                f"no such image is in {' or '.join(dict.fromkeys(map(situation.bundle_path, (version, before))))}",
-                f"add registry.k8s.io/etcd:{MINORS[minor(version)].etcd_before} to the bundle as images/etcd-later.tar, with its line in SHA256SUMS",
+                f"no such image is in {' or '.join(places)}",
+                f"add {image} to cluster_bundle_images, {bundle_contents.MAKE}"
+                if bundle_contents.items(places[0])
+                else f"add {image} to the bundle as images/etcd-later.tar, with its line in SHA256SUMS",
             )

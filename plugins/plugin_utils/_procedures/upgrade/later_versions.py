@@ -25,7 +25,6 @@ def _check_installations(situation: Situation) -> Iterator[Problem]:
 
 # Not that of Calico: no release of it is tested with all versions of a long path, so it is raised on the way.
 CHECKS: tuple[Check, ...] = (
-    check_bundle,
     check_containerd,
     _check_installations,
     check_removed_flags,
@@ -49,6 +48,9 @@ def check(situation: Situation) -> Iterator[Problem]:
     if following is None or not following["further"]:
         return
     later = [_with_next(situation, {**following, "version": version, "further": []}) for version in following["further"]]
+    # But a bundle is made elsewhere, so all that it lacks is named at once.
+    if situation.inputs.bundle_path:
+        yield from dict.fromkeys(problem for step in later for problem in check_bundle(step))
     for one in CHECKS:
         # Of the next version, it has spoken by itself.
         if not any(one(situation)):

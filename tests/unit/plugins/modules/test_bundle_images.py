@@ -24,6 +24,8 @@ pytestmark = pytest.mark.needs("linux")
 PAUSE, PROXY = "registry.k8s.io/pause:3.10.2", "registry.k8s.io/kube-proxy:v1.37.2"
 ONE, TWO = "sha256:" + "1" * 64, "sha256:" + "2" * 64
 ARCHIVES = {"pause.tar": [[PAUSE, ONE]], "kube-proxy.tar": [[PROXY, TWO]]}
+BY_OTHERS = "io.cri-containerd.pinned=pinned"
+BY_US = f"{BY_OTHERS},quorum.kubeadm/pinned=bundle"
 HELP = {"2.3.7": "--local   Run import locally rather than through transfer API", "1.6.20": "--base-name value"}
 
 
@@ -32,6 +34,7 @@ class Containerd:
 
     def __init__(self, images: dict[str, str], version: str = "2.3.7") -> None:
         self.images = dict(images)
+        self.labels = dict.fromkeys(images, BY_US)
         self.version = version
         self.imports: list[str] = []
         self.refused = ""
@@ -39,10 +42,13 @@ class Containerd:
     def __call__(self, argv: Sequence[str]) -> Result:
         words = list(argv[argv.index("images") + 1 :])
         if words == ["ls"]:
-            rows = "".join(f"{name} type {digest} 1 MiB linux/amd64 -\n" for name, digest in self.images.items())
+            rows = "".join(f"{name} type {digest} 1 MiB linux/amd64 {self.labels.get(name) or '-'}\n" for name, digest in self.images.items())
             return Result(0, f"REF TYPE DIGEST SIZE PLATFORMS LABELS\n{rows}", "a warning that is none of our business")
         if words == ["import", "--help"]:
             return Result(0, HELP[self.version], "")
+        if words[0] == "label":
+            self.labels[words[1]] = ",".join(label for label in words[2:] if not label.endswith("="))
+            return Result(0, "", "")
         self.imports.append(" ".join(words))
         if self.refused in words[-1] and self.refused:
             return Result(1, "", "ctr: unexpected EOF")
@@ -101,6 +107,23 @@ def test_importing(run_module: RunModule, monkeypatch: pytest.MonkeyPatch, addre
     assert (answer["changed"], answer["loaded"]) == (True, [PROXY])
     assert containerd.imports == [f"import{options} {staging}/kube-proxy.tar"]
     assert not Path(staging, "kube-proxy.tar").exists()
+    assert containerd.labels[PROXY] == BY_US
+
+
+def test_images_of_an_earlier_release_are_pinned_once(run_module: RunModule, monkeypatch: pytest.MonkeyPatch, address: str) -> None:
+    containerd = connect(monkeypatch, {PAUSE: ONE, PROXY: TWO, "r.io/pulled:1": ONE})
+    containerd.labels = {PAUSE: BY_OTHERS}
+    answers = [run_module("bundle_images", check, path="/bundle", address=address, _archives=ARCHIVES) for check in (True, False, False)]
+    assert [(one["changed"], one["pinned"], one["_missing"]) for one in answers] == [(True, [PROXY], []), (True, [PROXY], []), (False, [], [])]
+    assert containerd.labels == {PAUSE: BY_OTHERS, PROXY: BY_US}
+
+
+def test_only_our_unused_images_are_unpinned(run_module: RunModule, monkeypatch: pytest.MonkeyPatch, address: str) -> None:
+    containerd = connect(monkeypatch, dict.fromkeys((PAUSE, "old", "used", "owners"), ONE))
+    containerd.labels["owners"] = BY_OTHERS
+    answers = [run_module("bundle_images", check, path="/b", address=address, _archives=ARCHIVES, unpin_except=["used"]) for check in (True, False, False)]
+    assert [(one["unpinned"], one.get("_missing")) for one in answers] == [(["old"], None), (["old"], None), ([], None)]
+    assert containerd.labels == {PAUSE: BY_US, "old": "", "used": BY_US, "owners": BY_OTHERS}
 
 
 def test_refused_archive(run_module: RunModule, monkeypatch: pytest.MonkeyPatch, address: str, staging: str) -> None:

@@ -71,6 +71,8 @@ def test_bundle_files(differences, tmp_path, monkeypatch):
 def test_bundle_images(differences, monkeypatch):
     archives = {"a.tar": [["r/a:1", "sha256:1"]], "b.tar": [["r/b:1", "sha256:2"]]}
     answering(monkeypatch, "REF TYPE DIGEST\nr/a:1 index sha256:1\n")
+    assert differences("bundle_images", _archives=archives) == ["load r/b:1", "pin r/a:1"]
+    answering(monkeypatch, "REF TYPE DIGEST\nr/a:1 index sha256:1 io.cri-containerd.image=managed,io.cri-containerd.pinned=pinned \n")
     assert differences("bundle_images", _archives=archives) == ["load r/b:1"]
     answering(monkeypatch, "", rc=1)
     assert differences("bundle_images", _archives=archives) == ["check the images"]

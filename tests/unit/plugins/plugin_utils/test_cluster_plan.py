@@ -436,9 +436,7 @@ def test_a_new_cluster() -> None:
         "kubelet_configuration": {"cgroupDriver": "systemd"},
         "kube_proxy_configuration": {},
     }
-    assert made["nodes"]["w1"]["join_configuration"] == {
-        "nodeRegistration": {"name": "w1", "kubeletExtraArgs": [{"name": "node-ip", "value": "198.18.64.21"}]}
-    }
+    assert made["nodes"]["w1"]["join_configuration"] == {"nodeRegistration": {"name": "w1", "kubeletExtraArgs": [{"name": "node-ip", "value": "198.18.64.21"}]}}
     assert made["calico_manifest"] == "" and made["warnings"] == []
 
 
@@ -553,9 +551,9 @@ def test_paths_on_the_controller_are_resolved_once(monkeypatch: pytest.MonkeyPat
     monkeypatch.setenv("HOME", str(tmp_path))
     (tmp_path / "podnet.yaml").write_text("{apiVersion: v1, kind: Namespace, metadata: {name: podnet}}\n", encoding="utf-8")
     manifests = ["~/podnet.yaml", "https://example.org/~/podnet.yaml"]
-    inputs = plan(
-        inputs={"cluster_fetch_kubeconfig_to": "~/kubeconfig", "cluster_pod_network": "manifests", "cluster_pod_network_manifests": manifests}
-    )["inputs"]
+    inputs = plan(inputs={"cluster_fetch_kubeconfig_to": "~/kubeconfig", "cluster_pod_network": "manifests", "cluster_pod_network_manifests": manifests})[
+        "inputs"
+    ]
     assert inputs["fetch_kubeconfig_to"] == f"{tmp_path}/kubeconfig"
     assert inputs["pod_network_manifests"] == [f"{tmp_path}/podnet.yaml", "https://example.org/~/podnet.yaml"]
 
@@ -1116,19 +1114,27 @@ REFUSED = [
     ("empty password", {"inputs": {"cluster_statistics_password": ""}}, "cluster_statistics_password", "is not set"),
     ("password of two lines", {"inputs": {"cluster_statistics_password": "not-for\nprint"}}, "cluster_statistics_password", "line break"),
     (
-        "adverts too far apart for the budget", {"inputs": {"cluster_vrrp_advert_interval": 400}}, "cluster_failover_budget",
+        "adverts too far apart for the budget",
+        {"inputs": {"cluster_vrrp_advert_interval": 400}},
+        "cluster_failover_budget",
         "keepalived_killed can cost 1.436 s, and the budget is 1 s; lower cluster_vrrp_advert_interval",
     ),
     (
-        "checks too slow for the budget", {"inputs": {"cluster_proxy_check_timeout": 900}}, "cluster_failover_budget",
+        "checks too slow for the budget",
+        {"inputs": {"cluster_proxy_check_timeout": 900}},
+        "cluster_failover_budget",
         "api_server_hung can cost 1.05 s, and the budget is 1 s; lower cluster_proxy_check_timeout, or raise the budget",
     ),
     (
-        "dead servers found too late for the budget", {"inputs": {"cluster_proxy_dead_fall": 5}}, "cluster_failover_budget",
+        "dead servers found too late for the budget",
+        {"inputs": {"cluster_proxy_dead_fall": 5}},
+        "cluster_failover_budget",
         "api_server_hung_watches can cost 1.4 s, and the budget is 1 s; lower cluster_proxy_dead_fall, or raise the budget",
     ),
     (
-        "a budget smaller than what no input changes", {"inputs": {"cluster_failover_budget": 0.04}}, "cluster_failover_budget",
+        "a budget smaller than what no input changes",
+        {"inputs": {"cluster_failover_budget": 0.04}},
+        "cluster_failover_budget",
         "api_server_killed can cost 0.05 s, and the budget is 0.04 s; raise the budget",
     ),
     ("a budget without an end", {"inputs": {"cluster_failover_budget": float("inf")}}, "cluster_failover_budget", "inf is not a valid duration"),
@@ -1888,7 +1894,7 @@ KUBEADMS_ETCD = ("3.6.8-0",) * 3
 
 def test_etcd_is_raised_before_the_first_node() -> None:
     made = upgrade(with_etcd(*KUBEADMS_ETCD))
-    assert made["upgrade"]["etcd"] == {"images": dict.fromkeys(CONTROL_PLANES, "registry.k8s.io/etcd:3.6.11-0"), "bundle": "", "others": []}
+    assert made["upgrade"]["etcd"] == {"images": dict.fromkeys(CONTROL_PLANES, "registry.k8s.io/etcd:3.6.11-0"), "bundle": "", "bundles": {}, "others": []}
     assert made["summary"][1].startswith("Plan: etcd is first updated to 3.6.11-0,")
     assert made["summary"][1].endswith(", ".join(made["order"]["control_planes"]) + ".")
     assert upgrade(with_etcd("3.6.11-0", "3.6.14-0", "3.6.11-0"))["upgrade"]["etcd"] is None
@@ -1931,6 +1937,7 @@ def test_etcd_is_raised_to_what_a_bundle_has(holder: str | None, tmp_path: Path)
             assert said.startswith("cluster_bundle_path: etcd must be raised to 3.6.11") and "registry.k8s.io/etcd:3.6.11-0" in said
         else:
             step = upgrade(cluster, inputs=inputs)["upgrade"]["etcd"]
+            assert step.pop("bundles") == dict.fromkeys(CONTROL_PLANES, str(tmp_path / holder))
             assert step == {"images": dict.fromkeys(CONTROL_PLANES, "registry.k8s.io/etcd:3.6.14-0"), "bundle": str(tmp_path / holder), "others": ["pause"]}
 
 

@@ -81,7 +81,7 @@ def test_a_later_version_that_the_repository_lacks_is_refused_at_once(repository
 @pytest.mark.parametrize("pattern", ["{version}", "a[1]/bundle-{version}-amd64/{version}"])
 def test_the_path_has_the_newest_bundles(tmp_path, monkeypatch, pattern):
     monkeypatch.setattr(cluster_bundle, "faults", lambda *_arguments, **_options: [])
-    monkeypatch.setattr(etcd_step, "_images", lambda _bundle: ["registry.k8s.io/etcd:3.5.27-0", "registry.k8s.io/etcd:3.6.11-0"])
+    monkeypatch.setattr(etcd_step.bundle_contents, "images", lambda _bundle: ["registry.k8s.io/etcd:3.5.27-0", "registry.k8s.io/etcd:3.6.11-0"])
     inputs = {"cluster_install_source": "bundle", "cluster_bundle_path": f"{tmp_path}/{pattern}"}
 
     def make(*names):
