@@ -24,6 +24,10 @@ drill: ## Inject faults into the demo's cluster, and measure each failover
 audit: ## Run kube-bench and Kubernetes' own tests on the demo's cluster
 	@lab/audit
 
+.PHONY: conformance
+conformance: ## Run Kubernetes' conformance suite on the demo's cluster, or continue it; takes hours (PART=2/6 selects a part)
+	@lab/conformance/run --part "$(or $(PART),1/1)"
+
 clean: ## Remove the lab's containers, virtual machines and networks; keep the cache
 	@lab/clean
 

@@ -27,6 +27,7 @@ ELSEWHERE = {
     "etcdctl": ("of an external etcd", "etcd_defragment/plan.py", "etcd_defragment/procedure.py", "snapshot/procedure.py", "_etcd/external.py"),
     "etcdutl": ("says which format a snapshot has", "etcd_snapshots/README.md"),
     "ethtool": ("the message says to install it", "verify/pods.py"),
+    "hydrophone": ("the page says to install it", "operations/conformance.md"),
     "helm": (
         "run by the user's own Helm, with a kubeconfig",
         "configuration/charts.md",
