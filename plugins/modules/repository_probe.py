@@ -146,7 +146,7 @@ def main() -> None:
     ]
     lacking = apt_cannot_get(given["packages"], proxies, given["exceptions"], given["timeout"], once, ROOT)
     lacking.update(dnf_cannot_get(given["packages"], proxies, run, ROOT))
-    advice = given["bundle_advice"] or "install it there beforehand, or give the host a repository of its distribution that has it"
+    advice = given["bundle_advice"] or "install it there beforehand, give the host a repository that has it, or make a bundle with cluster_bundle_systems"
     blocked += [{"host": name, "target": "(package)", "reason": reason, "advice": advice} for name, reason in lacking.items()]
     module.exit_json(changed=False, blocked=blocked)
 

@@ -67,7 +67,7 @@ class LocalDnf:
     def resolve(self, directory: Path, packages: Sequence[str]) -> list[str]:
         """Return the files that the installation needs, by the index alone."""
         done = self._dnf(directory, f"--setopt=logdir={directory}", f"--setopt=persistdir={directory}", "--assumeno", "install", *packages)
-        # A row of its table continues on the next line after a long column.
+        # A row of its table may continue on the next line after a long column.
         rows = re.findall(rf"^ (\S+)\s+(\w+)\s+(?:\d+:)?(\S+-\S+)\s+{REPOSITORY}\s", done.stdout, re.MULTILINE)
         if harm := re.search(r"^(Downgrading|Removing).*:\n (\S+)", done.stdout, re.MULTILINE):
             raise Unresolvable(f"they require {harm[1].lower()} {harm[2]}")
