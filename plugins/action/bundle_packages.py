@@ -59,7 +59,7 @@ class PackageAction(HostAction):
             raise AnsibleActionFail(str(error)) from error
         absent = lacking(files, packages)
         arguments = {"path": bundle, "packages": [name for name in packages if name not in absent], "system": system}
-        result = self._install(arguments, files, task_vars) if arguments["packages"] else {"changed": False}
+        result: dict[str, Any] = self._install(arguments, files, task_vars) if arguments["packages"] else {"changed": False}
         conflict = result.pop("_conflict", "")
         return {**result, "remaining": packages if conflict else absent, "advice": _advice(bundle, system_name(system), files, absent, conflict)}
 

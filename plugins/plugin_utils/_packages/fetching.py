@@ -60,10 +60,17 @@ def systems(inputs: ClusterInputs) -> list[str]:
     return [name_of(item) for item in inputs.bundle_systems]
 
 
+def _dnf_lacks_download() -> bool:
+    # Even for its help, DNF opens rpm's database, which on Debian it creates in the user's home.
+    with tempfile.TemporaryDirectory() as root:
+        shown = run(["dnf", f"--installroot={root}", "--releasever=9", "download", "--help"], timeout=60)
+    return "No such command" in shown.stderr
+
+
 def _lacking(inputs: ClusterInputs, system: str) -> Iterator[tuple[str, str]]:
     form = package_format(system)
     missing = {program: package for program, package in PROGRAMS[form].items() if not shutil.which(program, path=environment()["PATH"])}
-    if form == "rpm" and "dnf" not in missing and "--alldeps" not in run(["dnf", "download", "--help"], timeout=60).stdout:
+    if form == "rpm" and "dnf" not in missing and _dnf_lacks_download():
         missing["dnf download"] = "dnf-plugins-core"
     for program, package in missing.items():
         yield f"{system} needs `{program}`, which this machine lacks", f"install the package {package}"
