@@ -6,7 +6,7 @@ from ..bundle.compiled import Product
 from ..bundle import versions
 
 HELM = Product("helm", "helm", ("helm",), minutes=2, variables={"helm.sh/helm/v4/internal/version.version": f"v{versions.HELM}"})
-METRICS_SERVER = Product("metrics-server", "metrics-server", ("metrics-server",), minutes=4, variables={"k8s.io/client-go/pkg/version.gitVersion": "v0.8.1"})
+METRICS_SERVER = Product("metrics-server", "metrics-server", ("metrics-server",), minutes=0.5, variables={"k8s.io/client-go/pkg/version.gitVersion": "v0.9.0"})
 FLANNEL = Product("flannel", "flannel", ("flannel",), minutes=1, target=".")
 FLANNEL_INSTALLER = Product("flannel-installer", "flannel", ("install_conf",), minutes=0.1, target="github.com/flannel-io/flannel/cmd/install_conf")
 # The last release in which Flannel's CNI plugin was one of the reference plugins. It knows IPv4 and CNI 0.4.0 only.

@@ -58,7 +58,7 @@ def test_metrics_server_answers_and_flannel_carries_pod_traffic(cluster):
 
     before = tunnelled()
     assert_converged(cluster, NODES)
-    cluster.runs[-2].says("^✓ The Helm releases are deployed and ready: flannel v0.28.11, metrics-server 3.13.0")
+    cluster.runs[-2].says("^✓ The Helm releases are deployed and ready: flannel v0.28.11, metrics-server 3.13.1")
     assert tunnelled() > before
     assert "vxlan id 1 " in W1.run("ip", "-details", "link", "show", "flannel.1")
     wait_for("metrics", lambda: client.kubectl("top", "nodes", "--no-headers"), accept=lambda table: table.count("Mi") == 2, seconds=120)
