@@ -100,6 +100,7 @@ bench: setup ## Run the benchmarks
 	.venv/bin/python bench/waves
 	.venv/bin/python bench/waves --running --boot 60
 	.venv/bin/python bench/repair
+	.venv/bin/python bench/bundle
 
 compat: check-tools ## Run the unit tests with each supported version of ansible-core and Python
 	tests/run_compat
