@@ -11,8 +11,9 @@ from pathlib import Path
 from typing import Callable, NamedTuple, TypedDict
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import yaml_reader
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.installation import lasting_kubelet_flags
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ETCD_DATA, MANIFESTS, text_of
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ETCD_DATA, MANIFESTS
 
 METRIC = "apiserver_requested_deprecated_apis"
 _LABEL = re.compile(r'(\w+)="((?:[^"\\]|\\.)*)"')
