@@ -81,6 +81,9 @@ def by_apt(job: Job) -> Iterator[Package]:
     """APT verifies the signature of each repository, and by it the checksums of all else."""
     selection, work, must, say = job
     _configure_apt(selection, work)
+    # APT keeps a list that it has rejected, and would resume that instead of fetching it again.
+    for rejected in (work / "cache/lists/partial").iterdir():
+        rejected.unlink()
     must("apt-get", "--quiet=2", "--error-on=any", "update")
     install = ("apt-get", "--quiet", "--yes", "--download-only", "install", *selection.packages)
     # With an empty directory for its cache, it also names what was downloaded before.

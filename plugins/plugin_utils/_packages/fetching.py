@@ -41,7 +41,12 @@ CAUSES = (
     (rf"{_STATUS}40[13]\b", False, "the server refuses access", f"correct `username` and `password` in {INPUT}"),
     (rf"{_STATUS}404\b|a Release file", False, "the server lacks a file", f"correct `url` or `suites` in {INPUT}, or run again when the mirror is complete"),
     ("Hash Sum mismatch|unexpected size|checksum doesn't match|Inconsistent server", False, "a checksum is wrong", "run again later, or use another mirror"),
-    ("GPG error|OpenPGP|is not signed|import (read )?failed|not an armored", False, "the signature cannot be verified", f"write the right `key` in {INPUT}"),
+    (
+        "GPG error|OpenPGP|is not signed|import (read )?failed|not an armored",
+        False,
+        "the signature cannot be verified",
+        f"run again, or correct `key` in {INPUT}",
+    ),
     (
         "Unable to locate|no installation candidate|Depends: |was not found|No package|nothing provides",
         False,
