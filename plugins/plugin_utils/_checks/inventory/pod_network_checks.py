@@ -54,6 +54,8 @@ def _check_replacement(situation: Situation, name: str, source: str, documents: 
 
 
 def check_pod_network(situation: Situation) -> Iterator[Problem]:
+    if bundle_checks.is_refused(situation):
+        return
     inputs = situation.inputs
     local: list[tuple[str, str]] = []
     settings = None

@@ -39,6 +39,8 @@ def check_charts(situation: Situation) -> Iterator[Problem]:
         if network and key in network["values"] and situation.inputs.pod_network_values.get(key, network["values"][key]) != network["values"][key]:
             yield Problem("cluster_pod_network_values", f"has a {key} that differs from cluster_pod_subnets", "leave it out")
     items += [("the chart of cluster_pod_network", network)] if network else []
+    if bundle_checks.is_refused(situation):
+        return
     # Those of other architectures have the chart's images only if they were made with it.
     directories = dict.fromkeys([bundle, *bundle_checks.with_list(situation)]) if items else {}
     for subject, item in items:

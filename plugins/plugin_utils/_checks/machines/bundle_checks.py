@@ -60,6 +60,13 @@ def absent_directory(situation: Situation, bundle: str, version: str, hosts: Seq
     return Problem(listed(host.host for host in hosts) or situation.course.primary, wrong, _for_architecture(architecture))
 
 
+def is_refused(situation: Situation) -> bool:
+    """Whether check_bundle names the directory of charts and manifests as absent, so that there is no more to say of them."""
+    bundle, primary = chart_bundle(situation), situation.hosts[situation.course.primary]
+    is_checked = primary.in_run and not situation.left_to_upgrade(primary)
+    return bool(bundle and is_checked and absent_directory(situation, bundle, situation.version, []))
+
+
 def _programs(situation: Situation, host: Host) -> Iterator[str]:
     """One for each part of the bundle that a host takes."""
     keeps = installation.has_existing_programs(host, situation) and host.in_service and not situation.request.procedure.replaces_packages

@@ -119,6 +119,11 @@ def test_all_that_is_lacking_is_named_at_once(whole):
     ]
 
 
+def test_a_missing_directory_is_one_problem(whole):
+    (said,) = refusal(whole.parents[1], arm=["cp1"], charts=[CHART]).splitlines()[1:]
+    assert said.startswith("- cp1: has the architecture arm64")
+
+
 def test_each_architecture_must_be_whole(tmp_path):
     make(tmp_path)
     arm = make(tmp_path, architecture="arm64", without=["images/net.tar", "charts/app-1.0.0.tgz"])
