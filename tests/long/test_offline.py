@@ -86,6 +86,7 @@ def test_bundle_has_two_minors_and_two_architectures(user):
 def test_wrong_architecture_is_refused(lab, user):
     if not lab.running:
         lab.clear()
+        shutil.rmtree(HOME / "snapshots", ignore_errors=True)
         create_bare(*NODES)
     foreign = HOME / "foreign" / PREVIOUS_VERSION
     shutil.rmtree(foreign, ignore_errors=True)
