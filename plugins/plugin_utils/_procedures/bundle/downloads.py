@@ -176,7 +176,7 @@ class Downloads:
                 if digest.hexdigest() != sha256:
                     with self._open(url, {}, output.tell()) as answer:
                         resumed = answer.status == 206
-                        if not resumed:
+                        if output.tell() and not resumed:
                             output.truncate(0)
                             digest = hashlib.sha256()
                         for chunk in _chunks(answer, self.source(url)):
