@@ -60,7 +60,8 @@ def publish_programs(native: Path, programs: Path, arch: str, files: Path) -> No
     signed = f"-----BEGIN PGP SIGNED MESSAGE-----\nHash: SHA256\n\n{listed}-----BEGIN PGP SIGNATURE-----\n\nAAAA\n-----END PGP SIGNATURE-----\n"
     (runc / "runc.sha256sum").write_text(signed)
     # .github/workflows/release.yaml. A compiled plugin has its version only in Go's build information.
-    release = re.findall(rb"\tgithub.com/containernetworking/plugins\tv([\d.]+)", (native / "cni/ptp").read_bytes())[0].decode()
+    said = subprocess.check_output([native / "cni/ptp"], stderr=subprocess.STDOUT, timeout=120) + (native / "cni/ptp").read_bytes()
+    release = re.findall(rb"(?:ptp plugin |\tgithub.com/containernetworking/plugins\t)v([\d.]+)", said)[0].decode()
     publish(github("containernetworking/plugins", release) / f"cni-plugins-linux-{arch}-v{release}.tgz", {".": programs / "cni"}, "{}.sha256")
     # hack/release.sh.
     release = version(native / "crictl", "--version")

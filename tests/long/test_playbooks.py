@@ -17,7 +17,7 @@ import tarfile
 import urllib.request
 
 import pytest
-from harness import by_hand, checks, client, in_use, machines, repair, wording
+from harness import bundles, by_hand, checks, client, in_use, machines, repair, wording
 from harness.commands import STATE
 from harness.inventory import PREVIOUS, PREVIOUS_VERSION, VERSION, load
 from harness.machines import NETWORK, Machine
@@ -128,6 +128,17 @@ def test_adopt_describes_it(cluster, vault, tmp_path):
     assert [list(groups[group]["hosts"]) for group in ("control_planes", "workers")] == [["cp1"], ["w1", "cp1"]]
     for name in ("kubernetes_version", "endpoint_name", "endpoint_port", "endpoint_second_address", "pod_subnets", "service_subnets"):
         assert inputs[f"cluster_{name}"] == BUILT[f"cluster_{name}"]
+
+
+@needs(BUILT, SMALL)
+def test_bundle_has_the_images_that_it_runs(cluster, tmp_path):
+    with bundles.quick_mirror(tmp_path / "mirror") as inputs:
+        cluster.run("bundle", **inputs, cluster_bundle_path=tmp_path / "bundle")
+    (directory,) = tmp_path.glob(f"bundle/{PREVIOUS_VERSION}/*")
+    bundles.assert_whole(directory)
+    running = client.kubectl("get", "pods", "--namespace=kube-system", "--output=jsonpath={.items[*].spec.containers[*].image}").split()
+    assert running
+    assert set(running) - {item["name"] for item in bundles.items(directory)} == set()
 
 
 @needs(BUILT, SMALL)

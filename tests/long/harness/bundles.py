@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import hashlib
 import io
 import json
@@ -12,13 +13,16 @@ import shutil
 import sys
 import sysconfig
 import tarfile
+from pathlib import Path
 
+from lab.bundle import debian
 from lab.mirror import content, files, packages
+from lab.mirror.server import serving
 
 from . import addons
 from .cluster import Cluster
 from .commands import ROOT, command
-from .inventory import PREVIOUS_VERSION, Inventory
+from .inventory import PREVIOUS_VERSION, VERSION, Inventory
 
 USER = pwd.getpwuid(os.getuid()) if os.getuid() else pwd.getpwnam("nobody")
 AS_USER = () if os.getuid() else ("setpriv", f"--reuid={USER.pw_uid}", f"--regid={USER.pw_gid}", "--clear-groups", "--no-new-privs")
@@ -33,6 +37,16 @@ def served(small=False):
     if not (addons.bundle("metrics-server") / "SHA256SUMS").exists():
         addons.make_bundle("metrics-server")
     return content.of_the_lab([addons.bundle(version=PREVIOUS_VERSION), addons.bundle("metrics-server")], small)
+
+
+@contextlib.contextmanager
+def quick_mirror(directory):
+    """The inputs for a mirror without charts and packages, so that nothing is compiled or downloaded for it. `true` stands in for all but kubeadm."""
+    debian.ensure_installed(["docker-registry", "skopeo"])
+    with serving(directory, writable=True) as mirror:
+        for version in (PREVIOUS_VERSION, VERSION):
+            content.add(addons.bundle(version=version), mirror.files, mirror.registry, {content.NATIVE: Path("/bin/true").read_bytes()})
+        yield {"cluster_bundle_mirrors": mirrors(mirror.url), "cluster_bundle_architectures": [content.NATIVE]}
 
 
 def mirrors(url):
