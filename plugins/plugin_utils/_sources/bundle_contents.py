@@ -36,6 +36,11 @@ def images(bundle: str) -> list[str]:
         return []
 
 
+def omitted(bundle: str) -> list[str]:
+    """The images that were left out on purpose: the site has them, or they do not exist for this architecture."""
+    return [item.name for item in items(bundle) if item.path.startswith("omitted/")]
+
+
 def manifest(bundle: str, source: str) -> str:
     """The bundle's copy of a URL if there is one, otherwise the source."""
     name = bundle_layout.manifest_name(source)
@@ -54,8 +59,8 @@ def _always_pulls(container: dict[str, Any]) -> bool:
 
 def image_faults(bundle: str, objects: Any, registries: Collection[str]) -> Iterator[tuple[str, str]]:
     """Why pods of these objects would not start, and what to do. `registries` are those that the nodes reach."""
-    # Istio's webhook replaces the image `auto`.
-    containers, there = [one for one in containers_of(objects) if one["image"] != "auto"], images(bundle)
+    there, left_out = images(bundle), omitted(bundle)
+    containers = [one for one in containers_of(objects) if image_name(one["image"]) not in left_out]
     lacking = sorted({image_name(one["image"]) for one in containers}.difference(there))
     if lacking and there:
         yield f"needs {', '.join(lacking)}, which {bundle} lacks", f"{MAKE} (an image that it does not find goes into cluster_bundle_images)"

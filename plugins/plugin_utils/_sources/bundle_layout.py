@@ -10,6 +10,7 @@ Before 0.17.0, a bundle was a single such directory, without the list.
 from __future__ import annotations
 
 import glob
+import hashlib
 import json
 import os
 import re
@@ -30,7 +31,7 @@ class Item(NamedTuple):
     """A file of a bundle."""
 
     path: str
-    """Below bin/, images/, charts/, manifests/ or packages/, which tells its kind."""
+    """Below bin/, images/, charts/, manifests/, packages/ or omitted/, which tells its kind."""
     name: str
     """What it is asked for by: a program's or package's name, image_name(), chart_name(), or manifest_name()."""
     version: str
@@ -81,8 +82,9 @@ def chart_name(release: Mapping[str, Any]) -> str:
 
 
 def manifest_name(url: str) -> str:
-    """A manifest's URL without its login."""
-    return re.sub("(?<=://)[^/]*@", "", url, count=1)
+    """A manifest's URL without its login, and with a checksum in place of its query, which may have a token."""
+    address, _mark, query = url.partition("?")
+    return re.sub("(?<=://)[^/]*@", "", address, count=1) + (f"?{hashlib.sha256(query.encode()).hexdigest()[:8]}" if query else "")
 
 
 def read(bundle: str) -> list[Item]:

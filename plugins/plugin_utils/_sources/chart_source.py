@@ -81,7 +81,9 @@ def _copied(release: Wanted, bundle: str) -> Wanted:
     fitting = [one for one in there if same_version(one.version, release.version)] or (there if release.keeps_version else [])
     if not fitting:
         others = f" (it has {', '.join(one.version for one in there)})" if there else ""
-        raise RefusedValue(f"{bundle} lacks the chart {release.chart} {release.version}{others}; {bundle_contents.MAKE}")
+        raise RefusedValue(
+            f"{bundle} lacks the chart {release.chart} {release.version}{others}; write the path of a copy as the chart, or {bundle_contents.MAKE}"
+        )
     # It is the repository's chart, so a release that was installed from there does not change.
     return _local(release._replace(chart=str(_verified(bundle, fitting[0].path)), version=""), bundle)._replace(digest=REMOTE)
 

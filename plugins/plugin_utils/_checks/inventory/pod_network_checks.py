@@ -82,7 +82,10 @@ def check_pod_network(situation: Situation) -> Iterator[Problem]:
         if source in absent:
             yield Problem(name, f"there is no {source} on the controller", "write the path of an existing file")
         elif bundles and source.startswith(("http://", "https://")):
-            yield Problem(name, f"{situation.bundle_path(situation.version)} lacks the manifest {bundle_layout.manifest_name(source)}", bundle_contents.MAKE)
+            bundle = situation.bundle_path(situation.version)
+            others = ", ".join(item.path for item in bundle_contents.items(bundle) if item.path.startswith("manifests/"))
+            write = f"write the path of a manifest on the controller{f' (that directory has {others})' if others else ''}, or {bundle_contents.MAKE}"
+            yield Problem(name, f"{bundle} lacks the manifest {bundle_layout.manifest_name(source)}", write)
         elif source and (not manifest_source.is_url(source) or online):
             if manifest_source.is_url(source):
                 situation.request.before_download()

@@ -48,10 +48,11 @@ def _for_architecture(architecture: str) -> str:
 def absent_directory(situation: Situation, bundle: str, version: str, hosts: Sequence[Host]) -> Problem | None:
     """Of a bundle with a directory for each version and architecture."""
     path, architecture = situation.inputs.bundle_path, os.path.basename(bundle)
-    if bundle != bundle_layout.directory(path, version, architecture) or os.path.isfile(os.path.join(bundle, SUMS)):
+    absent = [name for name in (SUMS, bundle_layout.CONTENTS) if not os.path.isfile(os.path.join(bundle, name))]
+    if bundle != bundle_layout.directory(path, version, architecture) or not absent:
         return None
     if os.path.isdir(bundle):
-        return Problem("cluster_bundle_path", f"{bundle} is unfinished: it has no {SUMS}", MAKE)
+        return Problem("cluster_bundle_path", f"{bundle} is unfinished: it has no {absent[0]}", MAKE)
     there = bundle_layout.directories(path)
     others = [other for one, other in there if one == version]
     if not others:
@@ -108,7 +109,8 @@ def lacking_images(situation: Situation, bundle: str, version: str) -> Iterator[
     any_tag = {f"{image.rpartition(':')[0]}:latest" for image in there}
     wanted = [(f"{name}:{tag}", set(there)) if tag else (name, any_tag) for name, tag in _kubeadm_images(situation, version)]
     # A recovery does not wait for the images of applications.
-    wanted += [] if situation.request.restoration else [(name, set(there)) for name in situation.inputs.bundle_images]
+    known = {*there, *bundle_contents.omitted(bundle)}
+    wanted += [] if situation.request.restoration else [(name, known) for name in situation.inputs.bundle_images]
     lacking = [name for name, among in wanted if bundle_layout.image_name(name) not in among]
     if lacking:
         yield Problem("cluster_bundle_path", f"{bundle} lacks the image{'s' if lacking[1:] else ''} {', '.join(lacking)}", MAKE)
@@ -120,7 +122,9 @@ def check_calico_version(situation: Situation) -> Iterator[Problem]:
     is_given = any(values.get("cluster_calico_version") is not None for values in situation.request.variables.values())
     if inputs.pod_network == "calico" and is_given and not inputs.calico_manifest and "cluster_calico_version" not in situation.refused_inputs:
         if with_list(situation) and situation.calico_release not in ("", inputs.calico_version):
-            yield Problem("cluster_calico_version", f"is {inputs.calico_version}, but the bundle has Calico {situation.calico_release}", MAKE)
+            yield Problem(
+                "cluster_calico_version", f"is {inputs.calico_version}, but the bundle has Calico {situation.calico_release}", f"write that, or {MAKE}"
+            )
 
 
 def check_kept_pod_network(situation: Situation) -> Iterator[Problem]:
@@ -132,7 +136,7 @@ def check_kept_pod_network(situation: Situation) -> Iterator[Problem]:
     image = living["addons"].get(POD_NETWORKS[situation.inputs.pod_network].daemon_set, "").partition("@")[0]
     for bundle in bundles if image else ():
         # This run may change the registry.
-        if not any(one.endswith(f"/{image.rpartition('/')[2]}") for one in bundle_contents.images(bundle)):
+        if not any(one.endswith(f"/{image.rpartition('/')[2]}") for one in (*bundle_contents.images(bundle), *bundle_contents.omitted(bundle))):
             wrong = f"is not set, so the cluster keeps {image}, which {bundle} lacks for new nodes"
             yield Problem("cluster_pod_network_version", wrong, f"write the chart's version, {MAKE}")
 

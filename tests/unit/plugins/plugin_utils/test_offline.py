@@ -45,6 +45,7 @@ def make(root, version="1.37.2", architecture="amd64", without=()):
     images = {file: f"registry.k8s.io/{name}" for file, name in images.items()}
     images |= {"net": "docker.io/library/net:1", "latest": "r.io/app:latest", "app": DIGESTED, "calico": "quay.io/calico/agnhost:2.66.1"}
     files |= {f"images/{file}.tar": (name, "", image_archive(name)) for file, name in images.items()}
+    files["omitted/own.txt"] = ("site.example/own:latest", "", b"left out")
     files["manifests/net.yaml"] = (URL, "", json.dumps(pod("net:1")).encode())
     files["manifests/calico.yaml"] = ("https://example.org/calico.yaml", "", (ROOT / "molecule/calico/files/calico.yaml").read_bytes())
     for name, repository in (("app", "https://example.org/charts"), ("flannel", "https://flannel-io.github.io/flannel")):
@@ -106,7 +107,7 @@ def test_all_that_is_lacking_is_named_at_once(whole):
         whole.parents[1],
         arm=["w3"],
         charts=[{**CHART, "version": "2.0.0"}],
-        bundle_images=["net:1", "net:2"],
+        bundle_images=["net:1", "net:2", "site.example/own"],
         pod_network_manifests=[URL, f"{URL}2"],
         kubeadm_config={"dns": {"imageRepository": "r.io"}, "apiServer": {"extraArgs": [PLUGIN]}},
     )
@@ -131,8 +132,10 @@ def test_each_architecture_must_be_whole(tmp_path):
     assert "needs docker.io/library/net:1, which B/1.37.2/arm64 lacks" in said and "B/1.37.2/arm64 lacks the chart app" in said
     (arm / "contents.json").write_text('{"format": 2}')
     assert "format 2, which needs a later release" in refusal(tmp_path, arm=["w1"])
+    (arm / "contents.json").unlink()
+    assert "it has no contents.json" in refusal(tmp_path, arm=["w1"])
     bundle_layout.begin(str(arm))
-    assert "B/1.37.2/arm64 is unfinished" in refusal(tmp_path, arm=["w1"])
+    assert "B/1.37.2/arm64 is unfinished: it has no SHA256SUMS" in refusal(tmp_path, arm=["w1"])
 
 
 def test_the_pod_networks_come_from_the_bundle(whole):
@@ -183,7 +186,8 @@ def test_an_installed_release_does_not_change_with_its_source(whole, monkeypatch
 @pytest.mark.parametrize(
     ("one", "registries", "begins"),
     [
-        (pod("auto"), [], []),
+        *((pod(image), [], []) for image in ("auto", "!*:latest", "$(params.image)", "site.example/own")),
+        (pod("[fd00::1]:5000/a_b:1"), [], ["needs"]),
         (pod("docker.io/net:1"), [], []),
         (pod(DIGESTED.replace("@", ":1@")), [], []),
         (pod("r.io/app", imagePullPolicy="IfNotPresent"), [], []),
@@ -221,3 +225,8 @@ def test_the_images_that_stay_pinned(whole):
 def test_an_archive_of_skopeo_counts_if_it_has_a_full_name():
     index = {"manifests": [{"digest": "d", "annotations": {"org.opencontainers.image.ref.name": name}} for name in ("v1", "app:v1", DIGESTED)]}
     assert oci_images(index) == [(DIGESTED, "d")]
+
+
+def test_the_name_of_a_manifest_has_no_token():
+    names = {bundle_layout.manifest_name(f"{URL}?ref={ref}&private_token=SECRET") for ref in "ab"}
+    assert len(names) == 2 and "SECRET" not in str(names)
