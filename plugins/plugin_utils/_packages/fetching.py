@@ -89,9 +89,13 @@ def _lacking(inputs: ClusterInputs, system: str) -> Iterator[tuple[str, str]]:
                 yield wrong, "copy the distribution's signing key from one of the hosts to this machine, and write its path as `key`"
 
 
-def problems(inputs: ClusterInputs) -> Iterator[Problem]:
-    """What is wrong with the input, or else the programs and keys that this machine lacks. Makes no request."""
-    found = list(faults(inputs.bundle_systems)) or [fault for system in systems(inputs) for fault in _lacking(inputs, system)]
+def problems(inputs: ClusterInputs, cache: Path | None = None) -> Iterator[Problem]:
+    """What is wrong with the input, or else the programs and keys that this machine lacks for what is not in the cache. Makes no request."""
+
+    def is_cached(system: str) -> bool:
+        return cache is not None and all(fetch(inputs, system, architecture, cache, check=True) for architecture in inputs.bundle_architectures)
+
+    found = list(faults(inputs.bundle_systems)) or [fault for system in systems(inputs) if not is_cached(system) for fault in _lacking(inputs, system)]
     yield from (Problem(INPUT, *fault) for fault in dict.fromkeys(found))
 
 
@@ -120,14 +124,14 @@ def _must(argv: Sequence[str], variables: Mapping[str, str], say: Callable[[str]
 
 
 def _identity(selection: Selection) -> str:
-    """Changes when the packages have to be resolved or verified again."""
-    return json.dumps([selection.packages, [[one.url, one.suites, one.components, sha256_of(one.key)] for one in selection.repositories]])
+    """Changes when the packages have to be resolved again. It has no key and no login, which another machine with a copy of the cache may lack."""
+    return json.dumps([selection.packages, [[one.url, one.suites, one.components] for one in selection.repositories]])
 
 
 def _recorded(record: Path) -> tuple[str, Fetched]:
     try:
         identity, rows = json.loads(record.read_bytes())
-        return identity, [(Item(*fields), record.parent / "files" / cached) for cached, *fields in rows]
+        return identity, [(Item(*fields), record.parent / "files" / Path(cached).name) for cached, *fields in rows]
     except (OSError, ValueError, TypeError):
         return "", []
 
@@ -176,8 +180,12 @@ def fetch(
         # Architectures take turns, since they have lists and packages in common. The commands of the holder have a timeout.
         with (cache / "lock").open("ab") as lock:
             fcntl.flock(lock, fcntl.LOCK_EX)
+            earlier = {path for _item, path in fetched}
             fetched = list(_download(selection, _proxies(inputs, selection), cache, lambda text: say(f"{subject}: {text}")))
             record.write_text(json.dumps([_identity(selection), [[path.name, *item[:5]] for item, path in fetched]]), encoding="utf-8")
+            # Not every file without a record: it may be of another architecture's interrupted download.
+            for replaced in earlier - {path for other in cache.glob("*.json") for _item, path in _recorded(other)[1]}:
+                replaced.unlink(missing_ok=True)
     except (Refused, OSError) as error:
         raise Refused(f"{subject}: {error}") from error
     return fetched

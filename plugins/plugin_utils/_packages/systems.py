@@ -27,7 +27,7 @@ EL_SITES = {
     "centos": ("https://mirror.stream.centos.org/$releasever-stream", "centosofficial-SHA256"),
 }
 RPM_KEY = "/etc/pki/rpm-gpg/RPM-GPG-KEY-"
-EPEL, OF_EPEL = "https://dl.fedoraproject.org/pub/epel/$releasever/Everything/$basearch", {"age", "rclone", "containerd"}
+EPEL, OF_EPEL = "https://dl.fedoraproject.org/pub/epel/{}/Everything/$basearch", {"age", "rclone", "containerd"}
 _LINE, _WORD = r"[^\n\r]+", r"[\w./][\w.+~:=/^-]*"
 SYSTEM_KEYS = {"name": _LINE, "key": _LINE, "packages": r"\w[\w.+~:=^-]*", "repositories": ""}
 REPOSITORY_KEYS = {
@@ -111,7 +111,9 @@ def _public_repositories(system: str, architecture: str, packages: Sequence[str]
         return [{"url": site, "suites": [code, f"{code}-updates", f"{code}-security"]}]
     if distribution not in EL_SITES:
         return []
-    epel = [{"url": EPEL, "key": f"{RPM_KEY}EPEL-{version}"}] if OF_EPEL & set(packages) else []
+    # From 10 on, EPEL's plain number is built for CentOS Stream, which is ahead of the others.
+    branch = version if version == "9" or distribution == "centos" else f"{version}z"
+    epel = [{"url": EPEL.format(branch), "key": f"{RPM_KEY}EPEL-{version}"}] if OF_EPEL & set(packages) else []
     return [*({"url": f"{EL_SITES[distribution][0]}/{part}/$basearch/os"} for part in ("BaseOS", "AppStream")), *epel]
 
 

@@ -24,6 +24,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render import encryption
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.pod_network_chart import is_chart
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources.bundle_packages import has_packages
 
 
 def check_variables(situation: Situation) -> Iterator[Problem]:
@@ -63,7 +64,7 @@ OF_OTHERS: dict[str, tuple[Callable[[Situation], bool], str]] = {
         "encryption_resources encryption_provider",
     ),
     "cluster_audit_log: true": (lambda situation: situation.inputs.audit_log, "audit_policy"),
-    "cluster_install_source: bundle": (lambda situation: situation.uses_bundle, "bundle_path"),
+    "cluster_install_source: bundle": (lambda situation: situation.uses_bundle or has_packages(situation.bundle_path(situation.version)), "bundle_path"),
     "cluster_install_source: packages": (lambda situation: situation.inputs.install_source == "packages", "repository_url repository_key_url"),
     "cluster_firewall: nftables": (lambda situation: situation.inputs.firewall == "nftables", "firewall_default"),
     "cluster_containerd_source: repository": (

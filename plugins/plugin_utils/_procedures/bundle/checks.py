@@ -17,6 +17,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inp
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.value_checks import _images
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._packages import fetching as packages
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.store import cache_of
 
 PUSH = "bundle_push"
 REFRESH = "bundle_refresh"
@@ -54,4 +55,4 @@ def check_controller(situation: Situation) -> Iterator[Problem]:
         yield Problem("skopeo", "is not installed on this machine", "install it, such as with `apt install skopeo` or `dnf install skopeo`")
     elif (found := re.search(r"(\d+)\.(\d+)", run(["skopeo", "--version"], timeout=60).stdout)) and tuple(map(int, found.groups())) < OLDEST_SKOPEO:
         yield Problem("skopeo", f"has version {found[0]}", f"install {'.'.join(map(str, OLDEST_SKOPEO))} or later")
-    yield from packages.problems(situation.inputs)
+    yield from packages.problems(situation.inputs, None if situation.said(REFRESH) else cache_of(situation.inputs.bundle_path) / "packages")

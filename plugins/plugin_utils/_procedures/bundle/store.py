@@ -67,14 +67,19 @@ def listed_in(directory: Path) -> list[Item]:
     return [item for item in (*ours.values(), *added) if not os.path.isabs(item.path) and ".." not in Path(item.path).parts]
 
 
+def cache_of(path: str) -> Path:
+    root = os.path.dirname(bundle_layout.version_directory(path, "{version}").partition("{version}")[0])
+    # The root may be a home directory, whose .cache is not ours.
+    return Path(root, ".cache", "quorum-bundle")
+
+
 class Store:
     """The files below cluster_bundle_path."""
 
     def __init__(self, path: str, jobs: Jobs) -> None:
         self._path, self._jobs = path, jobs
-        self.root = Path(os.path.dirname(bundle_layout.version_directory(path, "{version}").partition("{version}")[0]))
-        # The root may be a home directory, whose .cache is not ours.
-        self.cache = self.root / ".cache" / "quorum-bundle"
+        self.cache = cache_of(path)
+        self.root = self.cache.parents[1]
         self.partial = self.cache / "partial"
         self.known: dict[str, list[Held]] = {}
         self.warnings: list[str] = []

@@ -112,6 +112,23 @@ def test_dependencies_are_fetched_once_through_the_proxy_with_the_login(made):
     assert fetching.fetch(replace(made.inputs, firewall="nftables"), "debian-12", "arm64", made.cache, check=True) is None
 
 
+def test_a_copy_of_the_cache_needs_no_key_and_loses_what_a_refresh_replaces(made, tmp_path, monkeypatch):
+    cache = shutil.copytree(made.cache, tmp_path / "cache")
+    inputs = replace(made.inputs, bundle_architectures=["arm64"], bundle_systems=[{**made.inputs.bundle_systems[0], "key": "/nowhere"}])
+    assert list(fetching.problems(inputs)) and not list(fetching.problems(inputs, cache))
+    first, second, *_others = fetching.fetch(inputs, "debian-12", "arm64", cache)
+    monkeypatch.setattr(fetching, "_download", lambda selection, *_more: [first if selection.architecture == "amd64" else second])
+    for architecture in ("amd64", "arm64"):
+        fetching.fetch(inputs, "debian-12", architecture, cache, refresh=True)
+    assert set(cache.rglob("*.deb")) == {first[1], second[1]}
+
+
+@pytest.mark.parametrize(("system", "branch"), [("rocky-9", "9"), ("rocky-10", "10z"), ("centos-10", "10")])
+def test_epel_suits_the_system(system, branch):
+    inputs = ClusterInputs(bundle_systems=[{"name": system}], snapshot_destination="/mnt")
+    assert f"/epel/{branch}/" in systems.select(inputs, system, "amd64").repositories[-1].url
+
+
 def test_an_older_library_is_updated_and_nothing_else_is_copied(install, tmp_path):
     assert install("haproxy", "1:1") == ({"changed": True, "remaining": [], "advice": ""}, ["haproxy_2_all.deb", "library_2_all.deb"])
     assert not install("haproxy")[0]["changed"] and not (tmp_path / module.BUNDLED).exists()
@@ -142,7 +159,7 @@ def test_the_plan_tests_the_bundle_only_on_hosts_that_lack_a_package(made):
     planned = plan(inputs=inputs, found={"w1": node("w1", condition=condition("w1", missing_programs=["nft"]))})
     tests = planned["repository_tests"]
     assert [(tests[host]["packages"], tests[host]["bundle"]) for host in ("w1", "w2")] == [(["nftables"], made.bundle), ([], "")]
-    assert planned["proxies"]["cp1"]["bundle_path"] == made.bundle
+    assert planned["proxies"]["cp1"]["bundle_path"] == made.bundle and "cluster_bundle_path" not in str(planned["warnings"])
 
 
 def test_every_package_that_a_role_names_is_fetched_where_it_is_used():
