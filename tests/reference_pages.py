@@ -21,8 +21,9 @@ NO = "`false`"
 MEANINGS = {
     "abandon_local_volumes": (NO, "Whether to remove or replace a node although [local volumes](operations/nodes.md) are bound to it."),
     "adopt_to": ("required", "A new directory on the controller for [the inventory](operations/adopt.md)."),
+    "bundle_overwrite": (NO, "Whether a push replaces tags that have other content."),
     "bundle_push": ("none", "A registry, as `HOST[:PORT][/PATH]`, to [push the bundle's images](install/bundle.md#push-the-images) to."),
-    "bundle_refresh": (NO, "Whether to ask again for what can change under its name: tags, charts, manifests and packages. A push then replaces tags."),
+    "bundle_refresh": (NO, "Whether to ask again for what can change under its name: tags, charts, manifests and packages."),
     "discard_settings": (NO, "Whether to continue although [settings made by hand](configuration/manual-changes.md) are lost."),
     "encryption_rewrite": (NO, "Whether to rewrite the encrypted objects although the inventory's keys are unchanged, as after a KMS has changed its key."),
     "etcd_defragment_above": (f"`{DEFAULT_ABOVE}`", "MiB of unused space above which a member is defragmented."),

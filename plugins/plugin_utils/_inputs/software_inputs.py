@@ -56,7 +56,8 @@ class SoftwareInputs:
     bundle_images: list[str] = option([], "Further images for the bundle, named as in pods.", check=_images, example="[docker.io/library/nginx:1.29]")
     bundle_mirrors: dict[str, str] = option(
         {},
-        "Mirrors for `bundle`. A key is the beginning of a URL or of an image's name, and its value the URL that replaces it, which may contain a login.",
+        "Mirrors for `bundle`. A key is the beginning of a URL or of an image's name, and its value the URL that replaces it, which may contain a login. "
+        "The value `none` leaves such images out.",
         check=_download_mirrors,
         example="{dl.k8s.io: https://mirror.example.org/k8s}",
     )

@@ -290,7 +290,7 @@ def _download_mirrors(value: dict[str, str]) -> Iterator[Fault]:
     for site, url in value.items():
         if not re.fullmatch(r"(https?://)?(localhost|[\w-]+[.:][\w.:-]+)(/\S*)?", str(site)):
             yield f"has the key {str(site).rpartition('@')[2]!r}", "write the beginning of a URL or of an image's full name, such as dl.k8s.io"
-        elif any(_url(url)) or not re.fullmatch(r"https?://([^/@?#\[\]]*@)?[^@?#]+", url):
+        elif url != "none" and (any(_url(url)) or not re.fullmatch(r"https?://([^/@?#\[\]]*@)?[^@?#]+", url)):
             yield f"the mirror of {site} is not a URL", "write https://[USER:PASSWORD@]HOST[:PORT][/PATH], and percent-encode special characters of the login"
 
 

@@ -10,7 +10,7 @@ import json
 import re
 import tempfile
 from collections.abc import Iterable, Iterator, Mapping
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from dataclasses import replace
 from pathlib import Path
 from typing import Any
@@ -27,7 +27,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.manifests imp
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.chart_checks import normalized
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import ClusterInputs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.downloads import Downloads, login_of, mirrored
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.downloads import Downloads, WrongChecksum, login_of, mirrored
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.jobs import Transient
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.registries import TRANSIENT, at_url
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render import pod_network_chart, release_output
@@ -44,33 +44,40 @@ def releases(situation: Situation) -> list[dict[str, Any]]:
     return list(json.loads(json.dumps(sorted([*own, *given], key=lambda item: not item.get("before_pod_network")))))
 
 
-def entry_of(index: str, chart: str, version: str, source: str) -> Mapping[str, Any]:
-    """A version of a chart in the index of a repository."""
+def entries_of(index: str, chart: str, version: str, source: str) -> list[Mapping[str, Any]]:
+    """A version of a chart in the index of a repository, which may list it more than once."""
     # An index can have tens of megabytes, of which only the chart's part is parsed where it is indented as Helm does.
     part = re.search(rf"(?ms)^  {re.escape(chart)}:\n.*?(?=^(  )?[^\s#-]|\Z)", index)
     try:
         entries = yaml.load(f"entries:\n{part[0]}" if part else index, Loader=getattr(yaml, "CBaseLoader", yaml.BaseLoader))["entries"].get(chart, [])
-        versions: dict[str, Mapping[str, Any]] = {entry["version"]: entry for entry in entries if entry.get("urls")}
+        versions = [entry["version"] for entry in entries if entry.get("urls")]
     except (yaml.YAMLError, KeyError, TypeError, AttributeError):
         raise Refused(f"{source} is not the index of a chart repository; correct the URL") from None
-    for there, entry in versions.items():
-        if same_version(there, version):
-            return entry
-    write = f"write a version that it has, such as {', '.join(list(versions)[:3])}" if versions else "correct the chart's name"
+    if found := [entry for entry in entries if entry.get("urls") and same_version(entry["version"], version)]:
+        return found
+    write = f"write a version that it has, such as {', '.join(versions[:3])}" if versions else "correct the chart's name"
     raise Refused(f"{source} has no {chart} {version}; {write}")
 
 
 def from_repository(release: Mapping[str, Any], downloads: Downloads) -> tuple[str, bytes]:
     """The source and the archive. An index often points to another site, for which `helm pull` would use no mirror."""
     index = f"{release['repository'].rstrip('/')}/index.yaml"
-    entry = entry_of(downloads.read(index, release).decode(errors="replace"), release["chart"], release["version"], downloads.source(index))
+    *others, last = entries_of(downloads.read(index, release).decode(errors="replace"), release["chart"], release["version"], downloads.source(index))
+    for entry in others:
+        with suppress(WrongChecksum):
+            return _archive(entry, index, release, downloads)
+    return _archive(last, index, release, downloads)
+
+
+def _archive(entry: Mapping[str, Any], index: str, release: Mapping[str, Any], downloads: Downloads) -> tuple[str, bytes]:
     url, asked = urljoin(downloads.source(index), entry["urls"][0]), mirrored(index, downloads.mirrors)
     if urlsplit(url).scheme not in ("http", "https"):
         raise Refused(f"{downloads.source(index)} points to {url}; write that without its tag as the chart, and no repository")
     login = {} if urlsplit(url)[:2] != urlsplit(downloads.source(index))[:2] else release if asked == index else login_of(asked)
     content = downloads.read(url, {**login, "ca": release.get("ca", "")})
     if entry.get("digest"):
-        downloads.verify(url, hashlib.sha256(content).hexdigest(), entry["digest"].removeprefix("sha256:"))
+        otherwise = "; if the index is wrong, run `helm pull`, and write the archive's path as the chart"
+        downloads.verify(url, hashlib.sha256(content).hexdigest(), entry["digest"].removeprefix("sha256:"), otherwise)
     return downloads.source(url), content
 
 

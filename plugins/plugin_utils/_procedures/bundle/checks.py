@@ -20,6 +20,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._packages import fe
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.store import cache_of
 
 PUSH = "bundle_push"
+OVERWRITE = "bundle_overwrite"
 REFRESH = "bundle_refresh"
 VERIFY_IMAGE = "verify_image"
 TEST_IMAGE = "registry.k8s.io/e2e-test-images/agnhost:2.66.1"

@@ -32,6 +32,10 @@ CHUNK = 1 << 18
 LARGEST_TEXT = 1 << 27
 
 
+class WrongChecksum(Refused):
+    """A file is not the one that was published."""
+
+
 def without_scheme(url: str) -> str:
     return re.sub("^[a-z]+://([^/]*@)?", "", url)
 
@@ -50,11 +54,21 @@ def basic(access: Mapping[str, Any]) -> str:
     return base64.b64encode(f"{access['username']}:{access['password']}".encode()).decode()
 
 
-def mirrored(address: str, mirrors: Mapping[str, str]) -> str:
-    """A URL, or the repository of an image, at the mirror with the longest key that it begins with."""
+def _replaced(address: str, mirrors: Mapping[str, str]) -> str:
     rest, sites = without_scheme(address), {without_scheme(site).rstrip("/"): url.rstrip("/") for site, url in mirrors.items()}
     site = max((site for site in sites if f"{rest}/".startswith(f"{site}/")), key=len, default="")
     return sites[site] + rest.removeprefix(site) if site else address
+
+
+def is_excluded(repository: str, mirrors: Mapping[str, str]) -> bool:
+    return _replaced(repository, mirrors).partition("/")[0] == "none"
+
+
+def mirrored(address: str, mirrors: Mapping[str, str]) -> str:
+    """A URL, or the repository of an image, at the mirror with the longest key that it begins with."""
+    if is_excluded(address, mirrors):
+        raise Refused(f"cluster_bundle_mirrors has none for {public(address)}, but only images can be left out; write a mirror, or the path of a copy")
+    return _replaced(address, mirrors)
 
 
 def proxy_variables(inputs: ClusterInputs) -> dict[str, str]:
@@ -162,9 +176,9 @@ class Downloads:
 
         return self._jobs.retried(attempt)
 
-    def verify(self, url: str, found: str, published: str) -> None:
+    def verify(self, url: str, found: str, published: str, otherwise: str = "") -> None:
         if found != published:
-            raise Refused(f"{self.source(url)} has the checksum {found}, but {published} is published; run again, or correct the mirror")
+            raise WrongChecksum(f"{self.source(url)} has the checksum {found}, but {published} is published; run again, or correct the mirror{otherwise}")
 
     def save(self, url: str, sha256: str, file: Path) -> None:
         """Complete a file, of which an earlier attempt or run may have written a part."""

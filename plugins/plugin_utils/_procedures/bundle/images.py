@@ -18,11 +18,12 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_images import component
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import ClusterInputs
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.downloads import CHUNK
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.downloads import CHUNK, is_excluded
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.jobs import Jobs, Transient
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.registries import Remote, Skopeo, remotes, split
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.store import Held, Store
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.store import OMITTED, Held, Store, short_hash
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources.bundle_layout import Item
 
 OCI_MANIFEST = "application/vnd.oci.image.manifest.v1+json"
@@ -74,8 +75,13 @@ def unpack(image: tarfile.TarFile, member: str, target: Path) -> None:
             shutil.copyfileobj(content, output, CHUNK)
 
 
-def _lacks(name: str, architecture: str) -> Refused:
-    return Refused(f"{name} has no image for linux/{architecture}; use another image, or make that architecture in a run of its own without this one")
+def is_omitted(held: Held) -> bool:
+    return held.item.path.startswith(OMITTED)
+
+
+def _note(name: str, why: str) -> Item:
+    """In the place of an image, it tells the plan that this is not lacking by mistake."""
+    return Item(f"{OMITTED}{component(name)}-{short_hash(name)}.txt", name, why, name, "")
 
 
 class Images:
@@ -155,27 +161,40 @@ class Images:
                 # A relative path, since skopeo ends it at a colon.
                 self._jobs.retried(lambda: self._skopeo.copy(remote.repository, *options, f"docker://{remote.repository}@{digest}", "oci:.:image", cwd=work))
 
+    def _omit(self, note: Item) -> Held:
+        return self._store.write("", note, [f"{note.name}: {note.version}\n".encode()])
+
+    def _exclude(self, name: str) -> Held:
+        note = _note(name, "excluded by cluster_bundle_mirrors")
+        if held := self._store.find("", note):
+            return held
+        with self._jobs.transfer(f"a note in the place of {name}"):
+            return self._omit(note)
+
     def fetch(self, name: str, architecture: str) -> Held:
-        suffix = split(name)[1]
-        item = Item("images/", name, suffix[1:], "", "")
-        held = self._store.find(architecture, item)
+        """The archive, or a note that says why there is none."""
+        repository, suffix = split(name)
+        if is_excluded(repository, self._inputs.bundle_mirrors):
+            return self._jobs.start(self._exclude, name).result()
+        item, note = Item("images/", name, suffix[1:], "", ""), _note(name, f"no image for linux/{architecture}")
+        held = self._store.find(architecture, item) or self._store.find("", note)
         if held and not (self._refresh and suffix.startswith(":")):
             return held
         with self._jobs.transfer(f"{name} ({architecture})"):
             remote, manifest = self._jobs.start(self.resolve, name).result()
             is_index = "manifests" in json.loads(manifest)
             digest = for_platform(json.loads(manifest), architecture) if is_index else digest_of(manifest)
-            if held and held.item.digest == digest:
+            if held and digest and held.item.digest == digest:
                 return held
             if is_index and digest:
                 manifest = self._jobs.retried(lambda: self._manifest(remote, f"@{digest}"))
             document = json.loads(manifest)
             if "manifests" in document or not document["config"].get("mediaType", "").endswith(("image.v1+json", "image.config.v1+json")):
-                raise _lacks(name, architecture)
+                return self._omit(note)
             blobs = [self._blobs / part["digest"].partition(":")[2] for part in (document["config"], *document["layers"])]
             self._pull(remote, digest, blobs)
             # containerd believes an index, and cross-built images often have the builder's architecture in their configuration.
             if not is_index and json.loads(blobs[0].read_bytes()).get("architecture") != architecture:
-                raise _lacks(name, architecture)
+                return self._omit(note)
             item = item._replace(source=remote.repository + suffix, digest=digest)
             return self._store.write(architecture, item, archive(name, manifest, architecture, blobs))

@@ -23,15 +23,15 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kub
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_images import component
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.encodings import decoded
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import calico_manifest
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.chart_checks import is_remote
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.chart_checks import is_path, is_remote
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import ClusterInputs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.upgrade import minor
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._packages import fetching as packages
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle import charts, programs
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.checks import PUSH, REFRESH, TEST_IMAGE, VERIFY_IMAGE
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.downloads import Downloads, public
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.images import Images
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.checks import OVERWRITE, PUSH, REFRESH, TEST_IMAGE, VERIFY_IMAGE
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.downloads import Downloads, is_excluded, public
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.images import Images, is_omitted
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.jobs import Jobs, Skipped, explained
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.pushing import Pusher, destination
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.registries import Skopeo, split
@@ -146,26 +146,30 @@ class Maker:
                 raise Refused(f"{source} is not the archive of a chart; correct the mirror or the proxy")
             return self.store.write("", item._replace(source=source), [content])
 
-    def _addons(self, version: str) -> tuple[list[Held], set[str]]:
-        """The manifests and charts, and their images."""
+    def _addons(self, version: str) -> tuple[list[Held], set[str], set[str]]:
+        """The manifests and charts, their images, and those of the pod network among them."""
         inputs, start = self.inputs, self.jobs.start
         sources = {"calico": [inputs.calico_manifest], "manifests": inputs.pod_network_manifests}.get(inputs.pod_network, [])
         archives = [start(self._chart, bundle_layout.chart_name(one), one["version"].removeprefix("v")) if is_remote(one) else None for one in self.releases]
         manifests = [job.result() for job in [start(self._manifest, source) for source in sources]]
         files = {held.item.path: held for fetched, _objects in manifests for held in fetched}
         objects = [one for _fetched, some in manifests for one in some]
-        images, apis = _images(objects), set(charts.api_versions(objects))
+        images, of_network, apis = _images(objects), _images(objects), set(charts.api_versions(objects))
         for release, archive in zip(self.releases, archives, strict=True):
             held = archive.result() if archive else None
             with charts.helm_for(release, start(self._helm).result(), self.scratch, self.downloads.proxy) as helm:
-                wanted = chart_source.wanted(release, "" if held else bundle_layout.directory(inputs.bundle_path, version, self.architectures[0]))
+                directory = bundle_layout.directory(inputs.bundle_path, version, self.architectures[0])
+                if not (held or is_path(release["chart"]) or chart_source.bundled(directory, release["chart"])):
+                    raise Refused(f"the chart {release['chart']} has no repository; write the URL of its repository, or the path of its archive as the chart")
+                wanted = chart_source.wanted(release, "" if held else directory)
                 objects = charts.render(wanted, str(held.file) if held else helm.fetch(wanted), helm, version, apis)
             images |= _images(objects)
+            of_network |= _images(objects) if release.get("pod_network") else set()
             apis.update(charts.api_versions(objects))
             if held:
                 path = held.item.path
                 files[path] = held.at(path, {*files.get(path, held).item.images, *_images(objects)})
-        return list(files.values()), images
+        return list(files.values()), images, of_network
 
     def _packages(self, system: str, architecture: str) -> list[Held]:
         fetch = partial(packages.fetch, self.inputs, system, architecture, self.store.cache / "packages", refresh=self.refresh)
@@ -184,11 +188,22 @@ class Maker:
         archives = {name: archive for archive, name in start(self._kubernetes_images, version).result().items()}
         images |= {name: start(self.images.fetch, name, architecture) for name in archives}
         images |= {name: start(self.images.fetch, name, architecture) for name in sorted(addons.result()[1])}
-        return [
-            *(held for part in parts for held in part.result()),
-            *addons.result()[0],
-            *(job.result().at(f"images/{archives.get(name) or f'{component(name)}-{short_hash(name)}'}.tar") for name, job in images.items()),
-        ]
+        files = [*(held for part in parts for held in part.result()), *addons.result()[0]]
+        for name, job in images.items():
+            if is_omitted(held := job.result()):
+                self._check_omission(held.item, name in archives, name in addons.result()[2])
+            files.append(held if is_omitted(held) else held.at(f"images/{archives.get(name) or f'{component(name)}-{short_hash(name)}'}.tar"))
+        return files
+
+    def _check_omission(self, note: Item, of_kubernetes: bool, of_network: bool) -> None:
+        """In a mixed cluster, an application may run on only some of the nodes."""
+        if is_excluded(split(note.name)[0], self.inputs.bundle_mirrors):
+            if of_kubernetes:
+                raise Refused(f"{note.name} is {note.version}, but every bundle needs it; write a mirror for it under a longer key")
+        elif of_kubernetes or of_network or all(is_omitted(self.jobs.start(self.images.fetch, note.name, one).result()) for one in self.architectures):
+            raise Refused(f"{note.name} has {note.version}; use another image, or correct cluster_bundle_architectures")
+        else:
+            self.store.warnings.append(f"{note.name} has {note.version}. Keep its pods off such nodes, with a nodeSelector for kubernetes.io/arch.")
 
     def wait(self) -> None:
         if problems := self.jobs.problems(str(self.store.root)):
@@ -215,8 +230,8 @@ class Maker:
             other = taken.setdefault(remote.repository + split(name)[1], name)
             if [held.item.digest for held in images[other].values()] != [held.item.digest for held in images[name].values()]:
                 raise Refused(f"{other} and {name} would have the same name in the registry; use only one of them")
-        pusher = Pusher(self.skopeo, self.images, self.store, self.jobs, self.refresh)
-        jobs = {there: self.jobs.start(partial(pusher.push, list(images[name].values()), remotes[name])) for there, name in taken.items()}
+        pusher = Pusher(self.skopeo, self.images, self.store, self.jobs, self.situation.said(OVERWRITE))
+        jobs = {there: self.jobs.start(partial(pusher.push, images[name], remotes[name])) for there, name in taken.items()}
         self.wait()
         return sorted(there for there, job in jobs.items() if job.result())
 
@@ -229,6 +244,7 @@ class Maker:
             with nullcontext() if jobs.check else store.locked():
                 contents = self.gather()
                 fetched, changed = sorted(jobs.transfers), store.assemble(contents)
+                store.warn_of_earlier_layout(contents)
                 if not jobs.check:
                     heading = "The bundle is finished, but its images were not all pushed." if target else heading
                     pushed = self.push(contents, target) if target else []

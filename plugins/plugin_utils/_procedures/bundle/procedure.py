@@ -8,15 +8,22 @@ from __future__ import annotations
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.input_warnings import check_variables
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.visits.procedure_checks import check_words
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import Procedure
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.checks import PUSH, REFRESH, VERIFY_IMAGE, check_controller, check_wishes
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.checks import (
+    OVERWRITE,
+    PUSH,
+    REFRESH,
+    VERIFY_IMAGE,
+    check_controller,
+    check_wishes,
+)
 
 BUNDLE = Procedure(
     name="bundle",
     playbook="quorum.kubeadm.bundle",
     aspects=frozenset(),
     needs_hosts=False,
-    words=(PUSH, REFRESH, VERIFY_IMAGE),
-    switches=(REFRESH,),
+    words=(PUSH, OVERWRITE, REFRESH, VERIFY_IMAGE),
+    switches=(OVERWRITE, REFRESH),
     # Inventories have had variables such as bundle_dir before this procedure.
     owns_prefix=False,
     checks=(check_variables, check_words, check_wishes, check_controller),

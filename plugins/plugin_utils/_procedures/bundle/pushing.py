@@ -9,7 +9,7 @@ import json
 import re
 import shutil
 import tarfile
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import NamedTuple
 
@@ -58,27 +58,32 @@ class Pusher(NamedTuple):
     jobs: Jobs
     overwrites: bool
 
-    def _there(self, remote: Remote, suffix: str) -> set[str]:
-        """The digests of the platforms that the registry has under a name."""
+    def _there(self, remote: Remote, suffix: str) -> dict[str, str]:
+        """The digests that the registry has under a name, each with its platform if an index tells it."""
         try:
             content = self.jobs.retried(lambda: self.skopeo.manifest(remote, suffix))
         except Refused as error:
             if ABSENT.search(str(error)):
-                return set()
+                return {}
             raise
-        return {one["digest"] for one in json.loads(content).get("manifests", ())} or {digest_of(content)}
+        platforms = {one["digest"]: one.get("platform", {}) for one in json.loads(content).get("manifests", ())} or {digest_of(content): {}}
+        # Attestations have the system `unknown`.
+        return {digest: "" if one.get("os") in (None, "unknown") else f"{one['os']}/{one.get('architecture')}" for digest, one in platforms.items()}
 
-    def push(self, files: Sequence[Held], remote: Remote) -> bool:
-        """Returns whether the registry has changed."""
+    def push(self, archives: Mapping[str, Held], remote: Remote) -> bool:
+        """Takes the archives by architecture, and returns whether the registry has changed."""
+        files = list(archives.values())
         name, ours, work = files[0].item.name, {held.item.digest for held in files}, self.store.temporary()
         suffix = split(name)[1]
         target = remote.repository + suffix
         with self.jobs.transfer(f"{target} in the registry"):
             there = self._there(remote, suffix)
-            if ours <= there:
+            if ours <= there.keys():
                 return False
-            if there - ours and not self.overwrites:
-                raise Refused(f"{target} exists with other content; run with -e bundle_refresh=yes to replace it")
+            if lost := sorted(set(there.values()) - {"", *(f"linux/{one}" for one in archives)}):
+                raise Refused(f"{target} would lose its image for {', '.join(lost)}; push all architectures in one run, or to another path")
+            if there.keys() - ours and not self.overwrites:
+                raise Refused(f"{target} exists with other content; run with -e bundle_overwrite=yes to replace it")
             if suffix.startswith("@"):
                 # The digest covers all platforms, which only the source has. Registries delete what has no tag.
                 origin = self.images.resolve(name)[0]

@@ -34,7 +34,7 @@ ADVICE = (
     ("HTTP response to HTTPS", "begin the registry's URL with http://"),
     ("unauthorized|denied|authentication required|invalid username", "correct the name, or the registry's login in cluster_registry_mirrors"),
     ("digest did not match|does not match", "the registry sends damaged data: run again, or use another mirror"),
-    ("", "correct the name, or write a registry that has it into cluster_bundle_mirrors"),
+    ("", "correct the name, or write a registry that has it into cluster_bundle_mirrors, or `none` to leave it out"),
 )
 
 

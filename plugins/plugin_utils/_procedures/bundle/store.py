@@ -25,9 +25,10 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_files import SUMS, BundleError, read_sums, sha256_of
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.jobs import Jobs
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import bundle_layout
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import bundle_contents, bundle_layout
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources.bundle_layout import Item
 
+OMITTED = "omitted/"
 LOCK_SECONDS = 3600
 
 
@@ -108,7 +109,9 @@ class Store:
         """Where a tag has moved, the newest download counts, and then what the directories of these versions have."""
         for record in self.cache.glob("files/*.json"):
             with suppress(ValueError, TypeError):
-                self.known[record.stem] = [Held(Item(*json.loads(record.read_bytes())), record.with_suffix(""))]
+                item = Item(*json.loads(record.read_bytes()))
+                # The run may have failed for the lack of that image, and the owner has published it since.
+                self.known[record.stem] = [] if item.path.startswith(OMITTED) else [Held(item, record.with_suffix(""))]
         for version, architecture in sorted(bundle_layout.directories(self._path), key=lambda one: one[0] not in versions):
             directory = Path(bundle_layout.directory(self._path, version, architecture))
             try:
@@ -195,6 +198,18 @@ class Store:
                     self._jobs.say(f"  removed {directory / path}, which the inventory no longer needs")
             bundle_layout.finish(str(directory), *place, wanted.values())
         return [str(change[0]) for change in changes]
+
+    def warn_of_earlier_layout(self, contents: dict[tuple[str, str], list[Held]]) -> None:
+        """The new directories hide a bundle that is a single directory at the same path, to which the owner may have added."""
+        for version, architecture in contents:
+            old, new = Path(self._path.replace("{version}", version)), bundle_layout.directory(self._path, version, architecture)
+            if (old / SUMS).exists():
+                items = [*(held.item for held in contents[version, architecture]), *listed_in(Path(new))]
+                there = {*(text for item in items for text in (item.name, item.path)), *bundle_contents.images(new)}
+                had = {*bundle_contents.images(str(old)), *(f"charts/{file.name}" for file in old.glob("charts/*"))}
+                if unused := sorted(had - there):
+                    advice = "Add those that you need to cluster_bundle_images and cluster_charts."
+                    self.warnings.append(f"Hosts now use {new}, which lacks these of the earlier bundle in {old}: {', '.join(unused)}. {advice}")
 
     def tidy(self, placed: Iterable[Held]) -> None:
         for file in {held.file for held in placed if held.file.parent == self.cache / "files"}:

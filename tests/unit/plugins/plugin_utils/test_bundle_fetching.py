@@ -10,6 +10,7 @@ import json
 import tarfile
 import threading
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 
@@ -23,9 +24,9 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_readi
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Request
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import look
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle import charts, checks, images, jobs, programs, pushing, registries
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.downloads import Downloads, mirrored
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.downloads import Downloads, is_excluded, mirrored
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.procedure import BUNDLE
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.store import Store
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.store import Held, Store
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import bundle_layout
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources.bundle_layout import Item
 
@@ -129,7 +130,8 @@ def test_the_owners_files_stay_also_after_a_run_that_died(mirror, monkeypatch):
 
 @pytest.mark.parametrize(("written", "url"), [("web.tgz", "https://c.test/web.tgz"), ("https://github.com/web.tgz", "https://github.com/web.tgz")])
 def test_a_chart_comes_from_the_mirrors_and_matches_its_index(mirror, written, url):
-    index = f"entries:\n  web:\n  - version: v1.0.0\n    digest: {SHA256}\n    urls:\n    - {written}\n  other: [not parsed\n"
+    entries = "".join(f"  - version: v1.0.0\n    digest: {digest}\n    urls:\n    - {written}\n" for digest in ("stale", SHA256, "stale"))
+    index = f"entries:\n  web:\n{entries}  other: [not parsed\n"
     publish(mirror, "https://c.test/index.yaml", index.encode())
     file, arguments = (
         publish(mirror, url, CONTENT),
@@ -137,7 +139,7 @@ def test_a_chart_comes_from_the_mirrors_and_matches_its_index(mirror, written, u
     )
     assert charts.from_repository(*arguments) == (url.replace("https:/", mirror.url), CONTENT)
     file.write_bytes(b"other")
-    with pytest.raises(Refused, match="is published"):
+    with pytest.raises(Refused, match="is published.*helm pull"):
         charts.from_repository(*arguments)
 
 
@@ -155,6 +157,30 @@ def test_releases_are_known_without_facts_of_hosts(network):
 def test_the_longest_whole_key_names_the_mirror():
     mirrors = {"https://a.test/": "http://one/", "a.test/b": "http://two"}
     assert [mirrored(one, mirrors) for one in ("https://a.test/bc", "a.test/b/c", "a.test.org/b")] == ["http://one/bc", "http://two/c", "a.test.org/b"]
+
+
+def test_only_images_can_be_left_out():
+    mirrors = read_inputs({"cp1": {"cluster_bundle_mirrors": {"a.test": "none", "a.test/b": "http://two"}}}).cluster.bundle_mirrors
+    assert [is_excluded(one, mirrors) for one in ("a.test/x", "a.test/b/x", "b.test/x")] == [True, False, False]
+    with pytest.raises(Refused, match="only images"):
+        mirrored("https://a.test/x.yaml", mirrors)
+
+
+def test_a_push_takes_no_platform_away(tmp_path):
+    index, running = json.dumps({"manifests": [{"digest": "theirs", "platform": {"os": "linux", "architecture": "amd64"}}]}).encode(), jobs.Jobs(print)
+    pusher = pushing.Pusher(SimpleNamespace(manifest=lambda *_where: index), None, Store(str(tmp_path), running), running, overwrites=True)
+    with pytest.raises(Refused, match="would lose its image for linux/amd64"):
+        pusher.push({"arm64": Held(Item("", "r.test/x:1", "", "", "", "ours"), tmp_path)}, registries.Remote("m.test/x", {}))
+
+
+def test_what_only_an_earlier_bundle_has_is_named(tmp_path):
+    (tmp_path / "images").mkdir()
+    for name in "ab":
+        (tmp_path / f"images/{name}.tar").write_bytes(b"".join(images.archive(f"r.test/{name}:1", b"{}", "amd64", [])))
+    (tmp_path / "SHA256SUMS").write_text(f"{SHA256}  images/a.tar\n{SHA256}  images/b.tar\n")
+    store = Store(str(tmp_path), jobs.Jobs(print))
+    store.warn_of_earlier_layout({("1.37.2", "amd64"): [Held(Item("images/x.tar", "r.test/a:1", "", "", ""), tmp_path)]})
+    assert f"{tmp_path}: r.test/b:1. Add" in store.warnings[0]
 
 
 def test_registries_are_asked_in_containerds_order_with_their_own_logins():
