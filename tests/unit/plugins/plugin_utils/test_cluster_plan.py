@@ -974,8 +974,9 @@ def test_who_can_go_on_without_a_node_that_is_lost(procedure: str, certificates:
         assert text in str(refused.value)
 
 
-@pytest.mark.parametrize("name", [row.name for row in PROCEDURES.values() if not row.gives_steps and not row.changes_endpoint])
+@pytest.mark.parametrize("name", [row.name for row in PROCEDURES.values() if not row.gives_steps and not row.changes_endpoint and row.name != "bundle"])
 def test_a_procedure_without_steps_gives_none_and_prints_nothing(name: str) -> None:
+    """`bundle` makes no plan."""
     inputs = {"cluster_metrics_networks": ["nodes"]}
     made = plan(inputs=inputs, found=living("w3"), cluster=CLUSTER, procedure=name, words={"remove": "w2", "reset": "kubernetes"})
     assert set(steps(made).values()) == {"none"} and made["joining"] == [] and made["summary"] == []
