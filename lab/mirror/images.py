@@ -14,7 +14,14 @@ from typing import Any
 
 from .files import sha256
 
-DOCKER = "application/vnd.docker"
+# The media types below application/vnd. of a configuration, a layer, a manifest and an index.
+DOCKER = (
+    "docker.container.image.v1+json",
+    "docker.image.rootfs.diff.tar.gzip",
+    "docker.distribution.manifest.v2+json",
+    "docker.distribution.manifest.list.v2+json",
+)
+OCI = ("oci.image.config.v1+json", "oci.image.layer.v1.tar+gzip", "oci.image.manifest.v1+json", "oci.image.index.v1+json")
 # From the Dockerfiles of Kubernetes (build/pause, build/server-image, test/images/agnhost), CoreDNS and etcd.
 SETTINGS: Mapping[str, Mapping[str, object]] = {
     "pause": {"User": "65535:65535"},
@@ -56,29 +63,31 @@ def read(archive: Path) -> tuple[str, dict[str, Any], Iterator[bytes]]:
     return entry["annotations"]["io.containerd.image.name"], json.loads(member(manifest["config"]["digest"]))["config"], layers
 
 
-def push(registry: str, reference: str, settings: Mapping[str, object], platforms: Mapping[str, Sequence[bytes]]) -> None:
+def push(registry: str, reference: str, settings: Mapping[str, object], platforms: Mapping[str, Sequence[bytes]], kinds: Sequence[str] = DOCKER) -> None:
     """Push the layers of each architecture as REGISTRY/REFERENCE, in a list whose first image is for yet another one."""
+    of_config, of_layer, of_manifest, of_index = kinds
     name, _, tag = reference.rpartition(":")
     repository = f"http://{registry}/v2/{name}"
 
     def put(url: str, kind: str, content: bytes) -> dict[str, object]:
-        urllib.request.urlopen(urllib.request.Request(url, content, {"Content-Type": f"{DOCKER}.{kind}"}, method="PUT"), timeout=600).close()
-        return {"mediaType": f"{DOCKER}.{kind}", "digest": f"sha256:{sha256(content)}", "size": len(content)}
+        urllib.request.urlopen(urllib.request.Request(url, content, {"Content-Type": f"application/vnd.{kind}"}, method="PUT"), timeout=600).close()
+        return {"mediaType": f"application/vnd.{kind}", "digest": f"sha256:{sha256(content)}", "size": len(content)}
 
     def blob(kind: str, content: bytes) -> dict[str, object]:
         with urllib.request.urlopen(f"{repository}/blobs/uploads/", b"", timeout=600) as upload:
             return put(f"{upload.headers['Location']}&digest=sha256:{sha256(content)}", kind, content)
 
     def document(kind: str, tag: str = "", **fields: object) -> dict[str, object]:
-        content = json.dumps({"schemaVersion": 2, "mediaType": f"{DOCKER}.{kind}", **fields}).encode()
+        content = json.dumps({"schemaVersion": 2, "mediaType": f"application/vnd.{kind}", **fields}).encode()
         return put(f"{repository}/manifests/{tag or 'sha256:' + sha256(content)}", kind, content)
 
     settings = {**settings, **SETTINGS.get(name.rpartition("/")[2], {})}
     listed = []
-    for architecture, layers in {"s390x": [bytes(1024)], **platforms}.items():
-        target = {"architecture": architecture, "os": "linux"}
+    for platform, layers in {"s390x": [bytes(1024)], **platforms}.items():
+        architecture, _, variant = platform.partition("/")
+        target = {"architecture": architecture, "os": "unknown" if platform == "unknown" else "linux", **({"variant": variant} if variant else {})}
         described = {**target, "config": settings, "rootfs": {"type": "layers", "diff_ids": [f"sha256:{sha256(layer)}" for layer in layers]}}
-        config = blob("container.image.v1+json", json.dumps(described).encode())
-        compressed = [blob("image.rootfs.diff.tar.gzip", gzip.compress(layer, 0, mtime=0)) for layer in layers]
-        listed.append({**document("distribution.manifest.v2+json", config=config, layers=compressed), "platform": target})
-    document("distribution.manifest.list.v2+json", tag, manifests=listed)
+        config = blob(of_config, json.dumps(described).encode())
+        compressed = [blob(of_layer, gzip.compress(layer, 0, mtime=0)) for layer in layers]
+        listed.append({**document(of_manifest, config=config, layers=compressed), "platform": target})
+    document(of_index, tag, manifests=listed)

@@ -17,8 +17,8 @@ from harness.commands import AS_ROOT, STATE, command, report
 from harness.inventory import PREVIOUS_VERSION, VERSION
 from harness.machines import CP1, W1
 
-from lab.mirror import files
-from lab.mirror.content import FOREIGN, NATIVE
+from lab.mirror import files, images, packages
+from lab.mirror.content import FOREIGN, NATIVE, small_layers
 from lab.mirror.server import Fault, serving
 
 HOSTS = (CP1, W1)
@@ -275,3 +275,25 @@ def test_images_are_pushed_with_both_architectures(user, tmp_path):
         site.requests.clear()
         assert_changed_nothing(user.run("bundle", bundle_push=f"{site.address}/site"))
         assert {request.method for request in site.requests} <= {"GET", "HEAD"}
+
+
+def test_an_oci_index_and_an_image_without_an_index_are_fetched_and_pushed(user, mirror, tmp_path):
+    programs = {platform: packages.small_program(platform[:5], mirror.files) for platform in ("amd64", "arm64/v8")}
+    copy = ("skopeo", "--override-arch=arm64", "copy", "--src-tls-verify=false", "--dest-tls-verify=false")
+    with serving(tmp_path / "source", writable=True) as source, serving(tmp_path / "site", writable=True) as site:
+        # buildx lists its attestations as the platform unknown/unknown.
+        images.push(source.registry, "index:1", {}, {"unknown": [bytes(1024)], **small_layers("index", programs)}, images.OCI)
+        command(*copy, f"docker://{source.address}/index:1", f"docker://{source.address}/single:1")
+        user.describe(
+            mirror,
+            HOSTS,
+            cluster_bundle_architectures=["arm64"],
+            cluster_bundle_images=["own.test/index:1", "own.test/single:1"],
+            cluster_bundle_mirrors={**bundles.mirrors(mirror.url), "own.test": source.url},
+        )
+        user.run("bundle", bundle_push=site.url)
+        directory = user.bundle / VERSION / "arm64"
+        archives = {item["name"]: directory / item["path"] for item in bundles.items(directory)}
+        for name in ("index", "single"):
+            command(*copy, f"docker://{site.address}/{name}:1", f"oci-archive:{tmp_path}/{name}.tar")
+            assert bundles.architecture(archives[f"own.test/{name}:1"]) == bundles.architecture(tmp_path / f"{name}.tar") == "arm64"
