@@ -139,7 +139,7 @@ def test_garbage_collection_leaves_what_every_pod_needs(lab, user):
     # These pods may move to any node.
     movable = {one["image"] for pod in system_pods() if pod["metadata"]["ownerReferences"][0]["kind"] != "Node" for one in pod["spec"]["containers"]}
     for left in in_parallel(collect_images, NODES):
-        assert left & {CONTROL, f"registry.k8s.io/kube-proxy:v{PREVIOUS_VERSION}"} == set()
+        assert left & {CONTROL, f"registry.k8s.io/kube-apiserver:v{PREVIOUS_VERSION}"} == set()
         assert movable - left == set()
     wait_for("new containers", running_containers, accept=lambda now: len(now - before) == len(before), seconds=240, pause=3)
     assert_works(VERSION)
@@ -150,7 +150,8 @@ def test_restore_replaces_the_control_plane_with_a_bare_machine(lab, user):
     (HOME / "password").write_text("not a secret: the lab is only here\n")
     # A run that continues may have lost the control plane already.
     if not (lab.running and list(snapshots.glob("*.tar"))):
-        client.kubectl("create", "configmap", "before")
+        if "before" not in client.names("configmaps"):
+            client.kubectl("create", "configmap", "before")
         user.run("snapshot", vault, cluster_snapshot_directory=snapshots)
         machines.destroy(CP1)
         create_bare(CP1)
