@@ -22,7 +22,7 @@ from .server import running_registry
 ROOT = Path(__file__).resolve().parents[2]
 STATE = ROOT / "lab/.state"
 NATIVE, FOREIGN = ("arm64", "amd64") if platform.machine() == "aarch64" else ("amd64", "arm64")
-TOOLS = ("apache2-utils", "apt-utils", "curl", "debian-archive-keyring", "docker-registry", "gpg", "gpg-agent", "openssl", "skopeo")
+TOOLS = ("apache2-utils", "apt-utils", "curl", "debian-archive-keyring", "gpg", "gpg-agent", "openssl", "skopeo")
 # The machine that makes a bundle runs these, so nothing can stand in for them.
 RUN = ("kubeadm", "helm")
 # Raise it when the same bundles give other content.

@@ -21,8 +21,10 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
+from ..bundle import debian
 from ..bundle.progress import BundleError, run
 
+STATE = Path(__file__).resolve().parents[1] / ".state"
 CHUNK = 1 << 18
 
 
@@ -47,6 +49,18 @@ class Request:
     ended: float = math.inf
 
 
+def registry_program() -> Path:
+    """Unpacked from its package, whose installation would enable a service that listens on all addresses."""
+    program = STATE / "docker-registry"
+    if not program.exists():
+        STATE.mkdir(exist_ok=True)
+        with tempfile.TemporaryDirectory(dir=STATE) as work:
+            debian._apt(["apt-get", "download", "--quiet", "docker-registry"], cwd=Path(work))
+            run(["dpkg-deb", "--extract", *Path(work).glob("*.deb"), work])
+            Path(work, "usr/bin/docker-registry").rename(program)
+    return program
+
+
 @contextlib.contextmanager
 def running_registry(directory: Path, writable: bool = False, login: str = "") -> Iterator[str]:
     with tempfile.TemporaryDirectory() as name:
@@ -58,7 +72,7 @@ def running_registry(directory: Path, writable: bool = False, login: str = "") -
             run(["htpasswd", "-bBc", "-C4", logins, *login.split(":", 1)])
             settings["auth"] = {"htpasswd": {"realm": "mirror", "path": str(logins)}}
         file.write_text(json.dumps(settings))
-        with log.open("w") as output, subprocess.Popen(["docker-registry", "serve", file], stdout=output, stderr=output) as process:
+        with log.open("w") as output, subprocess.Popen([registry_program(), "serve", file], stdout=output, stderr=output) as process:
             try:
                 deadline = time.monotonic() + 120
                 while not (listening := re.search(r"listening on ([\d.:]+)", log.read_text())):

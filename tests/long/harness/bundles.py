@@ -42,7 +42,7 @@ def served(small=False):
 @contextlib.contextmanager
 def quick_mirror(directory):
     """The inputs for a mirror without charts and packages, so that nothing is compiled or downloaded for it. `true` stands in for all but kubeadm."""
-    debian.ensure_installed(["docker-registry", "skopeo"])
+    debian.ensure_installed(["skopeo"])
     with serving(directory, writable=True) as mirror:
         for version in (PREVIOUS_VERSION, VERSION):
             content.add(addons.bundle(version=version), mirror.files, mirror.registry, {content.NATIVE: Path("/bin/true").read_bytes()})
