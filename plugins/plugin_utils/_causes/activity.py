@@ -60,7 +60,7 @@ def _silent(facts: Facts) -> Iterator[Cause]:
         if any(words in said for words in DISK_ERRORS.values()):
             continue
         machine, reason = facts.hosts[host], explain(said)
-        gone = f"; if the machine is gone for good, run `{remove_command([host])}`" if machine.node or machine.etcd else ""
+        gone = f"; if the machine is gone for good, run `{remove_command([host])}`" if facts.cluster and (machine.node or machine.etcd) else ""
         explains = ("Every host is reachable", *_lines(machine), *(PROXY_LINES if machine.proxy else ()))
         yield Cause("silent", [host], "the host could not be reached or read", [reason.wrong], reason.write + gone, rank=Rank.MACHINE, explains=explains)
 

@@ -155,8 +155,8 @@ def check_serving(situation: Situation) -> Iterator[Problem]:
         yield Problem(
             "etcd",
             f"has lost its quorum ({lost}), and without it no member can be removed or added",
-            "start one of these machines again; if their disks are lost, restore the cluster from a snapshot with `ansible-playbook quorum.kubeadm.restore`, "
-            f"or {RUN_REPAIR}, which can continue from the data of a member that is left",
+            f"start one of these machines again; if their disks are lost, {RUN_REPAIR}, which can continue from the data of a member that is left, "
+            "or restore the cluster from a snapshot with `ansible-playbook quorum.kubeadm.restore`",
         )
     elif silent and not situation.course.serving:
         why = "; ".join(f"{host.host}: {host.found['api_problem']}" for host in silent if host.found and host.found["api_problem"])

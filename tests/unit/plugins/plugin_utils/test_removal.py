@@ -334,8 +334,8 @@ def test_without_quorum_it_is_a_restore(name: str | None, procedure: str) -> Non
         problems[-1]
         == "etcd: has lost its quorum (cp2 and cp3 are gone, of 3 members), and without it no member can be removed or added; start one of these machines"
         " again; "
-        "if their disks are lost, restore the cluster from a snapshot with `ansible-playbook quorum.kubeadm.restore`, "
-        "or run `ansible-playbook quorum.kubeadm.repair`, which can continue from the data of a member that is left"
+        "if their disks are lost, run `ansible-playbook quorum.kubeadm.repair`, which can continue from the data of a member that is left, "
+        "or restore the cluster from a snapshot with `ansible-playbook quorum.kubeadm.restore`"
     )
 
 

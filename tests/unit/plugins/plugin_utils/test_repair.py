@@ -278,3 +278,9 @@ def test_verify_shows_each_check_once_below_its_first_cause():
     assert parts[0].endswith("  Command: repair\n  Symptoms:") and parts[2].endswith("Cost: a restart")
     assert [parts[1], *parts[3:]] == [checks[2], "Other checks:", *checks[:2]]
     assert list(arranged([], checks, "")) == checks
+
+
+def test_a_removal_is_advised_only_while_the_cluster_can_do_it():
+    serving = replace(facts(), silent={"w1": "Connection timed out"})
+    remedies = [cause.remedy for given in (serving, replace(serving, cluster=None)) for cause in activity.diagnose(given) if cause.kind == "silent"]
+    assert ["remove=w1" in remedy for remedy in remedies] == [True, False]
