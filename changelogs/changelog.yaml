@@ -565,6 +565,135 @@ releases:
         name: wave_group_sizes
         namespace: null
     release_date: '2026-12-29'
+  0.17.0:
+    changes:
+      bugfixes:
+      - A run that loses a host, or fails outside the visit of a node, now says how
+        to continue.
+      - An alarm CORRUPT that names no member made the modules that read etcd's alarms
+        fail.
+      - Commands on the hosts that had no timeout, such as an import of images into
+        a containerd that hangs, now end after an hour.
+      - If most hosts were slow to answer, the plan could report the correct clock
+        of a quick one as behind, and refuse the run.
+      - Under the alarm NOSPACE, the module ``etcd_defragment`` never compacted, and
+        could succeed while the alarm was still raised. It now compacts, defragments
+        all members, clears the alarm and tests a write, or fails and names the largest
+        resources.
+      - '``upgrade``, ``reconfigure``, ``renew_certificates`` and ``reboot`` with
+        updates could stop a member of etcd although another one had failed since
+        the node''s drain, which cost the quorum. They now check again just before
+        the member stops.'
+      - bundles - a host is refused before any change if the bundle's programs are
+        for another architecture.
+      - bundles - images are pinned, so that the kubelet's garbage collection does
+        not delete what cannot be pulled again. On an existing cluster, the next ``site``
+        pins them without a restart. ``upgrade`` unpins those that are superseded.
+      - node_info - a damaged CA certificate, manifest, kubeconfig or kubelet configuration
+        no longer makes the module fail on a member.
+      - restore - an uploaded archive is decrypted in Ansible's local temporary directory
+        unless ``TMPDIR`` is set, and no longer in ``/tmp``, which may be small or
+        in memory. A full disk is no longer reported as a damaged archive.
+      - site - a member that has lost a manifest or its ``kubelet.conf`` is no longer
+        taken for a worker, or for an unfinished node that has to be reset.
+      minor_changes:
+      - A bundle can contain the distribution's packages with their dependencies (``cluster_bundle_systems``),
+        so that hosts need no repository.
+      - The Lease records the options of a rolling procedure, so that ``verify`` and
+        ``repair`` can print the command that continues it.
+      - The lab's ``make_bundle.py`` downloads with that playbook, and needs ansible-core
+        and skopeo instead of Docker.
+      - The new playbook ``bundle`` fetches the programs, images, manifests and charts
+        of an inventory for amd64 and arm64, without root, Docker or access to the
+        hosts, and can push the images to a registry. See ``cluster_bundle_architectures``,
+        ``cluster_bundle_images`` and ``cluster_bundle_mirrors``.
+      - The new playbook ``quorum.kubeadm.repair`` prints the causes of a broken cluster,
+        each with its evidence, remedy and cost. With ``-e repair=CLUSTER_NAME`` it
+        applies the remedies and verifies the cluster. It needs no API server.
+      - The new playbook ``support_archive`` writes versions, the plan, states and
+        bounded logs of all hosts into one file, and removes secrets from them.
+      - The plan of ``upgrade`` names the workloads that use a feature which a minor
+        version on its path removes, such as ``gitRepo`` volumes.
+      - With ``cluster_firewall`` set to ``nftables``, a host that cannot get that
+        package is named before any change.
+      - '``repair`` moves a control plane, a worker or a dedicated etcd host that
+        came back with another address. Its Node, pods and etcd data stay.'
+      - '``repair`` rebuilds an etcd member that is damaged, corrupt, removed or part
+        of another cluster, clears the alarm NOSPACE, and continues from a survivor
+        if the quorum is lost for good.'
+      - '``site``, ``drill`` and the rolling procedures refuse a damaged cluster at
+        once and name ``repair``, instead of waiting for a timeout.'
+      - '``verify`` prints causes first, each with the failed checks that follow from
+        it. The result file has them as ``causes``.'
+      - bundles - one bundle can hold several versions and architectures. Charts of
+        repositories and manifests of URLs come from it, and what it lacks is named
+        before any change. Bundles of earlier releases work as before.
+      - cluster_info - reports at once if a ready API server forbids the requests
+        of ``admin.conf``, instead of trying again for 90 seconds.
+      - lab - ``make conformance`` runs Kubernetes' conformance suite on the demo's
+        cluster, also without access to an image registry.
+      - repair - creates kube-proxy, CoreDNS, and kubeadm's ConfigMaps, roles and
+        bindings again if they were deleted, and names a full or read-only disk, a
+        wrong clock and a blocked port. If a cluster does without an add-on and has
+        no known replacement, set ``proxy.disabled`` or ``dns.disabled`` in ``cluster_kubeadm_config``.
+      - repair - replaces manifests, certificates, keys and kubeconfigs that are missing,
+        damaged or expired. Shared keys are copied from a peer.
+      - snapshots - all snapshots are read from etcd by gRPC, which needs a fraction
+        of the CPU time of its JSON gateway. The next ``site`` updates the programs
+        of scheduled snapshots and uploads.
+      release_summary: '``repair`` finds the causes of a broken control plane and
+        applies their remedies, and ``support_archive`` collects the evidence for
+        all others. ``bundle`` fetches what an offline site needs.'
+    fragments:
+    - bundle-packages.yml
+    - bundle-playbook.yml
+    - conformance.yml
+    - faults.yml
+    - large-snapshots.yml
+    - offline.yml
+    - removed-features.yml
+    - repair-address.yml
+    - repair-etcd.yml
+    - repair-files.yml
+    - repair-objects.yml
+    - repair.yml
+    - summary.yml
+    - support-archive.yml
+    modules:
+    - description: Install the distribution's packages from a bundle
+      name: bundle_packages
+      namespace: ''
+    - description: Make the bundle of an inventory
+      name: cluster_bundle
+      namespace: ''
+    - description: Diagnose a cluster, and choose what a repair does next
+      name: cluster_repair
+      namespace: ''
+    - description: Apply a remedy to the local etcd member
+      name: etcd_repair
+      namespace: ''
+    - description: Move a node or an etcd host to the address that it has now
+      name: node_address
+      namespace: ''
+    - description: Replace a member's damaged manifests, certificates, keys and kubeconfigs
+      name: repair_files
+      namespace: ''
+    - description: Lock out other runs during a repair, with or without an API server
+      name: repair_lock
+      namespace: ''
+    - description: Create kubeadm's deleted objects again
+      name: repair_objects
+      namespace: ''
+    - description: Prepare or write a support archive
+      name: support_archive
+      namespace: ''
+    - description: Read a host's part of a support archive
+      name: support_info
+      namespace: ''
+    - description: Read which images a cluster's workloads use
+      name: used_images_info
+      namespace: ''
+    release_date: '2026-12-30'
   0.2.0:
     changes:
       breaking_changes:
