@@ -93,7 +93,7 @@ def repair(params: Mapping[str, Any], check_mode: bool, runner: Runner, root: Pa
             remedy.write_described(work["described"], {file["path"]: file["content"] for file in json.loads(base64.b64decode(params["documents"]))})
         remedy.run()
         if remedy.written:
-            notes = [f"replaced {', '.join(remedy.written)}; what was there is in {backups.DIRECTORY / backups.BACKUPS}", *remedy.notes]
+            notes = [f"replaced {', '.join(remedy.written)}; any old content is in {backups.DIRECTORY / backups.BACKUPS}", *remedy.notes]
     # A repaired manifest can name a further damaged file. Until the next round has replaced that, a running process may have the only good copy.
     if not any(fault["needed"] for fault in remedy.faults()):
         if params["state"] == "written":

@@ -100,7 +100,8 @@ def preview(facts: Facts, causes: Sequence[Cause]) -> Decision:
     consents = "".join(f" {as_option(word, value)}" for word, value in facts.words.items() if word != CONFIRM)
     can_apply = any(cause.step and not obstacle(cause, causes, facts) for cause in causes)
     limit = "" if all(machine.in_run for machine in facts.hosts.values()) else " with the same --limit"
-    advice = f"To apply the remedies, run `{facts.command}{consents}`{limit}." if can_apply else "Follow the remedies above, and run this again."
+    confirm = f"To apply the remedies, run `{facts.command}{consents}`{limit}. Add your inventory and vault options."
+    advice = confirm if can_apply else "Follow the remedies above, and run this again."
     return Decision("fail", [*(line for cause in causes for line in _text(cause, causes, facts)), f"Nothing was changed. {advice}"])
 
 

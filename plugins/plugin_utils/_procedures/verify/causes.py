@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator, Sequence
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.cause import Cause
@@ -12,11 +13,18 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.text import
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import Check
 
 
+def _cause_of(check: Check, causes: Sequence[Cause]) -> Cause | None:
+    """Of the causes that can explain the check, the first on a host that it names, or else the first."""
+    named = set(re.findall(r"[\w.-]*\w", check.detail))
+    possible = [cause for cause in causes if check.passed is False and check.name.startswith(tuple(cause.explains))]
+    return min(possible, key=lambda cause: named.isdisjoint(cause.hosts), default=None)
+
+
 def arranged(causes: Sequence[Cause], checks: Sequence[Check], command: str) -> Iterator[str | Check]:
     """Every check appears once."""
     left = list(checks)
     for cause in causes:
-        symptoms = [check for check in left if check.passed is False and check.name.startswith(tuple(cause.explains))]
+        symptoms = [check for check in left if _cause_of(check, causes) is cause]
         left = [check for check in left if check not in symptoms]
         yield "\n".join([*described(cause), *([f"  Command: {command}"] if cause.step else []), *(["  Symptoms:"] if symptoms else [])])
         yield from symptoms

@@ -87,7 +87,8 @@ def test_the_preview():
         "  Evidence: short",
         "  Remedy: rebuild it",
         "  Cost: a restart",
-        "Nothing was changed. To apply the remedies, run `ansible-playbook quorum.kubeadm.repair -e repair=lab -e repair_gone=cp1,cp2`.",
+        "Nothing was changed. To apply the remedies, run `ansible-playbook quorum.kubeadm.repair -e repair=lab -e repair_gone=cp1,cp2`."
+        " Add your inventory and vault options.",
     ]
 
 
@@ -284,3 +285,9 @@ def test_a_removal_is_advised_only_while_the_cluster_can_do_it():
     serving = replace(facts(), silent={"w1": "Connection timed out"})
     remedies = [cause.remedy for given in (serving, replace(serving, cluster=None)) for cause in activity.diagnose(given) if cause.kind == "silent"]
     assert ["remove=w1" in remedy for remedy in remedies] == [True, False]
+
+
+@pytest.mark.parametrize(("first", "second"), [("cp2", "cp3"), ("cp1", "cp10"), ("cp", "cp-b"), ("cp", "cp.b")])
+def test_verify_shows_a_check_below_the_cause_on_its_host(first, second):
+    check = Check("etcd has a voter", False, f"{second} is not healthy")
+    assert list(arranged([replace(TORN, hosts=[first]), replace(TORN, hosts=[second])], [check], ""))[2] == check
