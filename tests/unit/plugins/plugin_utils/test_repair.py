@@ -93,7 +93,7 @@ def test_the_preview():
 
 
 def test_the_preview_keeps_the_limit():
-    assert rounds.preview(facts(excluded="cp2"), [TORN]).lines[-1].endswith("-e repair=lab` with the same --limit.")
+    assert rounds.preview(facts(excluded="cp2"), [TORN]).lines[-1].endswith("-e repair=lab` with the same --limit. Add your inventory and vault options.")
 
 
 def test_a_node_that_was_to_leave_is_not_sent_to_site():
