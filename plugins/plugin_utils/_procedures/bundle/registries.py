@@ -128,8 +128,8 @@ class Skopeo:
                         stdout, stderr = process.communicate(timeout=0.2)
                         break
                     except subprocess.TimeoutExpired:
-                        written = _written(process.pid)
-                    self._jobs.proceed()
+                        self._jobs.proceed()
+                    written = _written(process.pid)
                     # Go's runtime writes a few bytes to wake itself.
                     if written and written > counted + 4096:
                         self._jobs.proceed(written - counted)
