@@ -29,7 +29,7 @@ def main() -> None:
     parser.add_argument("directory", type=Path, help="keeps what is added or pushed; while the server is ready, its files `url` and `mirrors` say where it is")
     parser.add_argument("bundles", type=Path, nargs="*", help="bundles to add")
     parser.add_argument("--lab", choices=("full", "small"), help="serve the long tests' cached content instead, read-only")
-    parser.add_argument("--port", type=int, default=0, help="default: a free one")
+    parser.add_argument("--port", type=int, default=18080, help="0 chooses a free one (default: %(default)s)")
     parser.add_argument("--login", default="", metavar="USER:PASSWORD", help="require it for files and images")
     parser.add_argument("--tls", action="store_true", help="with a new certificate, DIRECTORY/ca.crt")
     parser.add_argument("--rate", type=float, default=math.inf, help="MB/s of all connections together")
