@@ -11,6 +11,7 @@ import os
 import re
 from collections.abc import Iterator, Mapping
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._helm.program import ARCHITECTURES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_kinds import PORT_TEXT, Fault
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import Network, as_address, is_dns_name, is_numeric_name, release
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.calico_manifest import TESTED as CALICO_RELEASES
@@ -270,8 +271,7 @@ def _bundle_path(value: str) -> Iterator[Fault]:
 
 def _architecture_names(value: object) -> object:
     """Also as `uname -m` prints them."""
-    names = {"x86_64": "amd64", "aarch64": "arm64"}
-    return [names.get(one.lower(), one.lower()) if isinstance(one, str) else one for one in value] if isinstance(value, list) else value
+    return [ARCHITECTURES.get(one.lower(), one.lower()) if isinstance(one, str) else one for one in value] if isinstance(value, list) else value
 
 
 def _architectures(value: list[str]) -> Iterator[Fault]:

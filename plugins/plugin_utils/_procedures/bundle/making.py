@@ -154,7 +154,8 @@ class Maker:
         manifests = [job.result() for job in [start(self._manifest, source) for source in sources]]
         files = {held.item.path: held for fetched, _objects in manifests for held in fetched}
         objects = [one for _fetched, some in manifests for one in some]
-        images, of_network, apis = _images(objects), _images(objects), set(charts.api_versions(objects))
+        of_network = _images(objects)
+        images, apis = set(of_network), set(charts.api_versions(objects))
         for release, archive in zip(self.releases, archives, strict=True):
             held = archive.result() if archive else None
             with charts.helm_for(release, start(self._helm).result(), self.scratch, self.downloads.proxy) as helm:
@@ -163,12 +164,13 @@ class Maker:
                     raise Refused(f"the chart {release['chart']} has no repository; write the URL of its repository, or the path of its archive as the chart")
                 wanted = chart_source.wanted(release, "" if held else directory)
                 objects = charts.render(wanted, str(held.file) if held else helm.fetch(wanted), helm, version, apis)
-            images |= _images(objects)
-            of_network |= _images(objects) if release.get("pod_network") else set()
+            of_chart = _images(objects)
+            images |= of_chart
+            of_network |= of_chart if release.get("pod_network") else set()
             apis.update(charts.api_versions(objects))
             if held:
                 path = held.item.path
-                files[path] = held.at(path, {*files.get(path, held).item.images, *_images(objects)})
+                files[path] = held.at(path, {*files.get(path, held).item.images, *of_chart})
         return list(files.values()), images, of_network
 
     def _packages(self, system: str, architecture: str) -> list[Held]:
