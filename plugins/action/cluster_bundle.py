@@ -5,6 +5,8 @@
 
 from __future__ import annotations
 
+import io
+import sys
 import tempfile
 from pathlib import Path
 from typing import Any
@@ -18,6 +20,10 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.check_order i
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import RefusedPlan, _situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.checks import matters
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.making import Maker
+
+# Ansible's main process, which imports this, prints for its workers without flushing. A pipe or a log would get the progress only after the task.
+if isinstance(sys.stdout, io.TextIOWrapper):
+    sys.stdout.reconfigure(line_buffering=True)
 
 
 class ActionModule(cluster_plan.ActionModule):

@@ -194,6 +194,7 @@ def test_a_full_disk_is_named_and_leaves_no_bundle(user, mirror):
         for size in (needed // 10, needed - 5_000_000):
             command(AS_ROOT, "mount", f"--options=remount,size={size}", user.bundle)
             assert_fails(user, "space|is full")
+            assert user.runs[-1].lines("^- (?!.*(space|is full))") == []
         command(AS_ROOT, "mount", f"--options=remount,size={2 * needed}", user.bundle)
         assert_completes(user, mirror)
     finally:
@@ -275,6 +276,30 @@ def test_images_are_pushed_with_both_architectures(user, tmp_path):
         site.requests.clear()
         assert_changed_nothing(user.run("bundle", bundle_push=f"{site.address}/site"))
         assert {request.method for request in site.requests} <= {"GET", "HEAD"}
+
+
+def test_runs_take_turns_and_a_push_replaces_a_tag_only_on_request(user, mirror, tmp_path):
+    user.inventory.update(cluster_bundle_systems=[], cluster_charts=[])
+    mirror.faults = [Fault("/kubeadm$", "stall")]
+    first = user.start("bundle")
+    first.wait_for("a request", lambda: mirror.requests)
+    second = user.start("bundle", bundle_overwrite="yes")
+    second.wait_for("its wait", lambda: second.lines("Waiting for another run"))
+    mirror.faults.clear()
+    first.succeeds()
+    assert_changed_nothing(second.succeeds().says("bundle_overwrite has no effect"))
+    # The mirror is read-only, and has no TLS.
+    user.fails("bundle", bundle_push=f"{mirror.url}/site").says("^- .*/site/pause:.*; correct bundle_push")
+    assert len(user.fails("bundle", bundle_push=mirror.address).lines("^- .*with http://")) == 1
+    pause = next(item for item in bundles.items(user.bundle / OWN) if item["path"] == "images/pause.tar")
+    name = pause["name"].partition("/")[2]
+    with serving(tmp_path, writable=True) as site:
+        tag = f"docker://{site.address}/{name}"
+        command("skopeo", "copy", "--src-tls-verify=false", "--dest-tls-verify=false", f"docker://{mirror.address}/docker.io/library/tini:1", tag)
+        user.fails("bundle", bundle_push=site.url).says(f"{name} exists with other content")
+        assert pause["digest"] not in command("skopeo", "inspect", "--raw", "--tls-verify=false", tag)
+        user.run("bundle", bundle_push=site.url, bundle_overwrite="yes").says("; 1 pushed")
+        assert pause["digest"] in command("skopeo", "inspect", "--raw", "--tls-verify=false", tag)
 
 
 def test_an_oci_index_and_an_image_without_an_index_are_fetched_and_pushed(user, mirror, tmp_path):

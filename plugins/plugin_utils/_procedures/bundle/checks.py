@@ -18,6 +18,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.value_check
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._packages import fetching as packages
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.store import cache_of
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import bundle_layout
 
 PUSH = "bundle_push"
 OVERWRITE = "bundle_overwrite"
@@ -46,6 +47,17 @@ def check_wishes(situation: Situation) -> Iterator[Problem]:
             f"-e {PUSH}", "is not a registry", "write HOST[:PORT][/PATH], such as registry.example.org/k8s, and its login into cluster_registry_mirrors"
         )
     yield from (Problem(VERIFY_IMAGE, *fault) for fault in _images([str(words.get(VERIFY_IMAGE) or TEST_IMAGE)]))
+
+
+def check_path(situation: Situation) -> Iterator[Problem]:
+    """Only of a new bundle: check mode can verify one that is read-only."""
+    path = situation.inputs.bundle_path
+    if path and not bundle_layout.directories(path):
+        nearest = next(filter(os.path.lexists, (cache_of(path) / "files").parents), "/")
+        if not os.path.isdir(nearest):
+            yield Problem("cluster_bundle_path", f"{nearest} is not a directory", "write the directory for the bundle")
+        elif not os.access(nearest, os.W_OK | os.X_OK):
+            yield Problem("cluster_bundle_path", f"you cannot write to {nearest}", "make the bundle's directory yours, or write another, such as ~/bundle")
 
 
 def check_controller(situation: Situation) -> Iterator[Problem]:

@@ -11,6 +11,7 @@ import re
 import shutil
 import tarfile
 import threading
+from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping
 from contextlib import contextmanager, suppress
 from functools import partial
@@ -91,6 +92,8 @@ class Images:
         self._inputs, self._skopeo, self._store, self._jobs, self._refresh = inputs, skopeo, store, jobs, refresh
         self._blobs = store.partial / BLOBS
         self._claimed: set[Path] = set()
+        self._users: Counter[Path] = Counter()
+        self._archived: dict[Path, Path] = {}
         self._lock = threading.Lock()
 
     def _manifest(self, remote: Remote, suffix: str) -> bytes:
@@ -132,6 +135,20 @@ class Images:
         return found
 
     @contextmanager
+    def _using(self, blobs: list[Path]) -> Iterator[None]:
+        """The last job that needs a layer deletes it if an archive has it, so that the disk does not hold every image twice."""
+        with self._lock:
+            self._users.update(blobs)
+        # After a failure, the layers stay for the next run.
+        yield
+        with self._lock:
+            self._users.subtract(blobs)
+            spare = [blob.rename(self._store.temporary()) for blob in set(blobs) if not self._users[blob] and blob in self._archived]
+        # Outside the lock, since it waits for the disk.
+        for file in spare:
+            file.unlink()
+
+    @contextmanager
     def _claim(self, blobs: list[Path]) -> Iterator[set[Path]]:
         """The layers that are lacking, once no other job is fetching one of them."""
         while True:
@@ -152,7 +169,7 @@ class Images:
         work.mkdir()
         with self._claim(blobs) as lacking:
             for blob in lacking:
-                with suppress(KeyError, tarfile.TarError), tarfile.open(earlier[f"{BLOBS}/{blob.name}"]) as image:
+                with suppress(KeyError, tarfile.TarError), tarfile.open(self._archived.get(blob) or earlier[f"{BLOBS}/{blob.name}"]) as image:
                     unpack(image, f"{BLOBS}/{blob.name}", work / blob.name)
                     if self._store.sha256(work / blob.name) == blob.name:
                         (work / blob.name).replace(blob)
@@ -180,7 +197,7 @@ class Images:
         held = self._store.find(architecture, item) or self._store.find("", note)
         if held and not (self._refresh and suffix.startswith(":")):
             return held
-        with self._jobs.transfer(f"{name} ({architecture})"):
+        with self._jobs.transfer(f"{name} ({architecture})") as downloaded:
             remote, manifest = self._jobs.start(self.resolve, name).result()
             is_index = "manifests" in json.loads(manifest)
             digest = for_platform(json.loads(manifest), architecture) if is_index else digest_of(manifest)
@@ -192,9 +209,13 @@ class Images:
             if "manifests" in document or not document["config"].get("mediaType", "").endswith(("image.v1+json", "image.config.v1+json")):
                 return self._omit(note)
             blobs = [self._blobs / part["digest"].partition(":")[2] for part in (document["config"], *document["layers"])]
-            self._pull(remote, digest, blobs)
-            # containerd believes an index, and cross-built images often have the builder's architecture in their configuration.
-            if not is_index and json.loads(blobs[0].read_bytes()).get("architecture") != architecture:
-                return self._omit(note)
-            item = item._replace(source=remote.repository + suffix, digest=digest)
-            return self._store.write(architecture, item, archive(name, manifest, architecture, blobs))
+            with self._using(blobs):
+                self._pull(remote, digest, blobs)
+                downloaded()
+                # containerd believes an index, and cross-built images often have the builder's architecture in their configuration.
+                if not is_index and json.loads(blobs[0].read_bytes()).get("architecture") != architecture:
+                    return self._omit(note)
+                item = item._replace(source=remote.repository + suffix, digest=digest)
+                held = self._store.write(architecture, item, archive(name, manifest, architecture, blobs))
+                self._archived.update(dict.fromkeys(blobs, held.file))
+                return held

@@ -12,7 +12,7 @@ import threading
 import time
 from collections.abc import Callable, Hashable, Iterator
 from concurrent.futures import Future, ThreadPoolExecutor, wait
-from contextlib import contextmanager
+from contextlib import ExitStack, contextmanager
 from typing import Any, TypeVar
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
@@ -72,15 +72,17 @@ class Jobs:
             raise Skipped
 
     @contextmanager
-    def transfer(self, title: str) -> Iterator[None]:
+    def transfer(self, title: str) -> Iterator[Callable[[], None]]:
+        """Yields a function that lets the next transfer begin, for a job that has only local work left."""
         self.transfers.append(title)
         if self.check:
             raise Skipped
-        with self._slots:
+        with ExitStack() as slot:
+            slot.enter_context(self._slots)
             self.proceed()
             self._running.append(title)
             try:
-                yield
+                yield slot.close
             except OSError:  # of the disk, which all jobs share
                 self._stop.set()
                 raise

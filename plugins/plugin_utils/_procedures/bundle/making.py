@@ -9,7 +9,8 @@ import json
 import os
 import shutil
 import uuid
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from concurrent.futures import wait
 from contextlib import nullcontext
 from functools import partial
 from pathlib import Path
@@ -34,13 +35,15 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.images import Images, is_omitted
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.jobs import Jobs, Skipped, explained
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.pushing import Pusher, destination
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.registries import Skopeo, split
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.registries import ELSEWHERE, Skopeo, split
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.store import Held, Store, short_hash
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.minors import MINORS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import bundle_layout, chart_source, manifest_source
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources.bundle_layout import Item, image_name
 
 Contents = dict[tuple[str, str], list[Held]]
+# These keep the link busy while kubeadm names its images and skopeo looks them up.
+AFTER_KUBEADM = ("kubelet", "kubectl")
 
 
 def image_configuration(inputs: ClusterInputs, version: str) -> str:
@@ -59,6 +62,25 @@ def image_configuration(inputs: ClusterInputs, version: str) -> str:
 def _images(objects: list[KubernetesObject]) -> set[str]:
     # Istio's webhook replaces `auto`.
     return {image_name(image) for image in manifest_source.images_of(objects) if image != "auto"}
+
+
+def check_report(lacking: Sequence[str], changed: Sequence[str], target: str) -> list[str]:
+    lines = [*(f"  would fetch {title}" for title in lacking), *(f"  would update {directory}" for directory in changed)]
+    if lacking:
+        lines.append("  Images that only a lacking kubeadm, manifest or chart names are not listed.")
+    if target:
+        lines.append(f"  would push the images that {public(target)} lacks")
+    return lines or ["  It is complete already."]
+
+
+def report(directories: Mapping[str, Sequence[Held]], changed: Sequence[str], target: str, pushed: Sequence[str], has_packages: bool) -> Iterator[str]:
+    yield "Done: the bundle is complete." if changed else "Done: the bundle was complete already."
+    for directory, files in directories.items():
+        yield f"  {directory}: {len(files)} files, {sum(Path(directory, held.item.path).stat().st_size for held in files) >> 20} MiB"
+    if target:
+        yield f"  {public(target)} has all images; {len(pushed)} pushed"
+    if not has_packages:
+        yield "  It has no packages of a distribution, such as HAProxy. For those, set cluster_bundle_systems."
 
 
 class Maker:
@@ -184,9 +206,12 @@ class Maker:
     def _directory(self, version: str, architecture: str) -> list[Held]:
         inputs, start = self.inputs, self.jobs.start
         published = [*([programs.helm(inputs, architecture)] if self.releases else []), *programs.of_nodes(inputs, version, architecture)]
-        parts = [*(start(self._packages, system, architecture) for system in packages.systems(inputs)), *(start(self._programs, one) for one in published)]
+        parts = [start(self._packages, system, architecture) for system in packages.systems(inputs)]
+        parts += [start(self._programs, one) for one in published if one.name not in AFTER_KUBEADM]
         addons = start(self._addons, version)
         images = {name: start(self.images.fetch, name, architecture) for name in map(image_name, inputs.bundle_images)}
+        wait([start(self._programs, programs.kubernetes("kubeadm", version, self.own_architecture))])
+        parts += [start(self._programs, one) for one in published if one.name in AFTER_KUBEADM]
         archives = {name: archive for archive, name in start(self._kubernetes_images, version).result().items()}
         images |= {name: start(self.images.fetch, name, architecture) for name in archives}
         images |= {name: start(self.images.fetch, name, architecture) for name in sorted(addons.result()[1])}
@@ -234,14 +259,19 @@ class Maker:
                 raise Refused(f"{other} and {name} would have the same name in the registry; use only one of them")
         pusher = Pusher(self.skopeo, self.images, self.store, self.jobs, self.situation.said(OVERWRITE))
         jobs = {there: self.jobs.start(partial(pusher.push, images[name], remotes[name])) for there, name in taken.items()}
-        self.wait()
+        try:
+            self.wait()
+        except Refused as error:
+            raise Refused(str(error).replace(ELSEWHERE, f"correct {PUSH}, or let the registry accept the image")) from None
         return sorted(there for there, job in jobs.items() if job.result())
 
     def make(self) -> dict[str, Any]:
         """Returns the task's result; raises Refused with all problems."""
-        jobs, store, target = self.jobs, self.store, self.situation.request.words.get(PUSH)
+        jobs, store, target = self.jobs, self.store, self.situation.request.words.get(PUSH) or ""
         heading, pushed = "The bundle is not finished; the next run continues with what has been fetched.", []
         jobs.say(f"Plan: a bundle of Kubernetes {', '.join(self.versions)} for {' and '.join(self.architectures)} in {store.root}.")
+        if self.situation.said(OVERWRITE) and not target:
+            store.warnings.append(f"{OVERWRITE} has no effect without {PUSH}. To fetch tags, charts, manifests and packages again, use -e {REFRESH}=yes.")
         try:
             with nullcontext() if jobs.check else store.locked():
                 contents = self.gather()
@@ -254,17 +284,6 @@ class Maker:
         except (Refused, OSError) as error:
             raise Refused(f"{heading}\n- {explained(error, str(store.root)) if isinstance(error, OSError) else error}") from None
         directories = {bundle_layout.directory(self.inputs.bundle_path, *place): files for place, files in contents.items()}
-        if jobs.check:
-            lines = [*(f"  would fetch {title}" for title in fetched), *(f"  would update {directory}" for directory in changed)]
-            lines += ["  Images that only a lacking kubeadm, manifest or chart names are not listed."] if fetched else []
-            lines += [f"  would push the images that {public(target)} lacks"] if target else []
-        else:
-            lines = ["Done: the bundle is complete." if changed else "Done: the bundle was complete already."]
-            for directory, files in directories.items():
-                lines.append(f"  {directory}: {len(files)} files, {sum(Path(directory, held.item.path).stat().st_size for held in files) >> 20} MiB")
-            lines += [f"  {public(target)} has all images; {len(pushed)} pushed"] if target else []
-            lines += (
-                [] if packages.systems(self.inputs) else ["  It has no packages of a distribution, such as HAProxy. For those, set cluster_bundle_systems."]
-            )
-        jobs.say("\n".join(lines or ["  It is complete already."]))
+        lines = check_report(fetched, changed, target) if jobs.check else report(directories, changed, target, pushed, bool(packages.systems(self.inputs)))
+        jobs.say("\n".join(lines))
         return {"changed": bool(changed or pushed or (jobs.check and fetched)), "directories": list(directories), "fetched": fetched, "pushed": pushed}

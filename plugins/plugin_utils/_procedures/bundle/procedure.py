@@ -14,6 +14,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.
     REFRESH,
     VERIFY_IMAGE,
     check_controller,
+    check_path,
     check_wishes,
 )
 
@@ -26,5 +27,5 @@ BUNDLE = Procedure(
     switches=(OVERWRITE, REFRESH),
     # Inventories have had variables such as bundle_dir before this procedure.
     owns_prefix=False,
-    checks=(check_variables, check_words, check_wishes, check_controller),
+    checks=(check_variables, check_words, check_wishes, check_path, check_controller),
 )

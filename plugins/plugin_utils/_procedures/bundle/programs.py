@@ -77,12 +77,13 @@ def fetch(published: Published, downloads: Downloads, store: Store, jobs: Jobs) 
     found = [held for item in wanted.values() if (held := store.find(architecture, item))]
     if len(found) == len(wanted):
         return found
-    with jobs.transfer(f"{published.name} {published.version} ({architecture})"):
+    with jobs.transfer(f"{published.name} {published.version} ({architecture})") as downloaded:
         sha256 = published_checksum(jobs.start(downloads.read, published.checksum).result().decode(errors="replace"), os.path.basename(url))
         if not sha256:
             raise Refused(f"{downloads.source(published.checksum)} has no checksum of {os.path.basename(url)}; correct the mirror or the proxy")
         file = store.partial / short_hash(url + sha256)
         downloads.save(url, sha256, file)
+        downloaded()
         if not url.endswith("gz"):
             return [store.keep(architecture, item._replace(sha256=sha256), file) for item in wanted.values()]
         found = []

@@ -29,12 +29,13 @@ TRANSIENT = re.compile(
     r"(?i)too ?many ?requests|(status|code|registry):? (408|429|5\d\d)\b|i/o timeout|handshake timeout|timed out|connection (reset|refused)|\bEOF\b"
     r"|broken pipe|stream error|unreachable|server misbehaving|temporary failure|service unavailable"
 )
+ELSEWHERE = "correct the name, or write a registry that has it into cluster_bundle_mirrors, or `none` to leave out an application's image"
 ADVICE = (
     ("x509|tls: ", "write the registry's `ca` or `client_certificate` into cluster_registry_mirrors"),
     ("HTTP response to HTTPS", "begin the registry's URL with http://"),
     ("unauthorized|denied|authentication required|invalid username", "correct the name, or the registry's login in cluster_registry_mirrors"),
     ("digest did not match|does not match", "the registry sends damaged data: run again, or use another mirror"),
-    ("", "correct the name, or write a registry that has it into cluster_bundle_mirrors, or `none` to leave it out"),
+    ("", ELSEWHERE),
 )
 
 
@@ -85,6 +86,9 @@ def failure(subject: str, stderr: str) -> Exception:
     for number in (errno.ENOSPC, errno.EDQUOT, errno.EFBIG):
         if os.strerror(number).lower() in said:
             return OSError(number, os.strerror(number))
+    if said.startswith("pinging container"):
+        # So that it is one problem, and not one for each image.
+        subject = subject.partition("/")[0]
     if TRANSIENT.search(said):
         return Transient(f"{subject}: {said}")
     return Refused(f"{subject}: {said}; {next(write for pattern, write in ADVICE if re.search(pattern, said, re.IGNORECASE))}")

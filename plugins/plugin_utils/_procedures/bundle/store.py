@@ -184,7 +184,11 @@ class Store:
             if lacking or not is_listed or not (directory / SUMS).exists() or read_sums(str(directory)) != {path: one.sha256 for path, one in wanted.items()}:
                 # Before any directory changes: a source may be a file that goes, and a copy may fill the disk.
                 changes.append((directory, place, before, wanted, {} if self._jobs.check else {held.item.path: self._staged(held.file) for held in lacking}))
-        for directory, place, before, wanted, staged in () if self._jobs.check else changes:
+        for directory, place, before, wanted, staged in changes:
+            if self._jobs.check:
+                for path in sorted(before.keys() - wanted.keys()):
+                    self._jobs.say(f"  would remove {directory / path}, which the inventory no longer needs")
+                continue
             if (directory / SUMS).exists():
                 # So that the owner's lines outlive a run that is killed.
                 bundle_layout.finish(str(directory), *place, before.values())

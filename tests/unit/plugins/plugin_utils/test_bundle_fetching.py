@@ -201,6 +201,74 @@ def test_an_archive_names_its_image_as_the_pod_does(tmp_path):
         assert archive.extractfile(f"blobs/sha256/{SHA256}").read() == CONTENT
 
 
+class Registry:
+    """In the place of skopeo. Each letter of an image's name is a layer."""
+
+    def __init__(self, blobs):
+        self.blobs, self.sent, self.meanwhile = blobs, [], []
+
+    def parts(self, repository):
+        return [b'{"architecture": "amd64"}', *(letter.encode() for letter in repository.partition("/")[2])]
+
+    def options(self, *_where):
+        return []
+
+    def manifest(self, remote, _suffix):
+        config, *layers = ({"digest": images.digest_of(part)} for part in self.parts(remote.repository))
+        return json.dumps({"config": {**config, "mediaType": "application/vnd.oci.image.config.v1+json"}, "layers": layers}).encode()
+
+    def copy(self, repository, *_arguments, cwd):
+        for part in self.parts(repository):
+            if not (file := self.blobs / hashlib.sha256(part).hexdigest()).exists():
+                file.write_bytes(part)
+                self.sent.append(part)
+        if self.meanwhile:
+            self.meanwhile.pop()()
+
+
+def test_a_layer_is_fetched_once_and_kept_only_until_the_archives_have_it(tmp_path):
+    store = Store(str(tmp_path), running := jobs.Jobs(print))
+    registry = Registry(store.partial / images.BLOBS)
+    fetch = images.Images(ClusterInputs(), registry, store, running, False).fetch
+    with store.locked():
+        assert images.is_omitted(fetch("r.test/ad:1", "arm64"))
+        # This one is archived while another still needs their common layer.
+        registry.meanwhile.append(lambda: fetch("r.test/ae:1", "amd64"))
+        for name in ("r.test/abb", "r.test/ad"):
+            with tarfile.open(fetch(f"{name}:1", "amd64").file) as archive:
+                assert {archive.extractfile(member).read() for member in archive} >= set(registry.parts(name))
+    assert registry.sent == registry.parts("r.test/adbe")
+    assert not list(registry.blobs.iterdir())
+
+
+def test_local_work_gives_its_place_to_exactly_one_transfer(monkeypatch):
+    monkeypatch.setattr(jobs, "AT_ONCE", 1)
+    running = jobs.Jobs(print)
+    with running.transfer("first") as downloaded:
+        assert not running._slots.acquire(blocking=False)
+        downloaded()
+        assert running._slots.acquire(blocking=False)
+    assert not running._slots.acquire(blocking=False)
+
+
+def test_check_mode_names_what_would_be_removed(mirror, tmp_path):
+    [directory], said = make(mirror), []
+    assert Store(str(tmp_path / "bundle"), jobs.Jobs(said.append, check=True)).assemble({("1.37.2", "arm64"): []}) == [str(directory)]
+    assert said == [f"  would remove {directory}/bin/kubelet, which the inventory no longer needs"]
+    assert (directory / "bin/kubelet").exists() and read_sums(str(directory)) == {"bin/kubelet": SHA256}
+
+
+def test_a_new_bundle_needs_a_directory_that_can_be_written(tmp_path, monkeypatch):
+    def wrong(path):
+        return [one.wrong for one in checks.check_path(SimpleNamespace(inputs=ClusterInputs(bundle_path=str(tmp_path / path))))]
+
+    (tmp_path / "file").touch()
+    (tmp_path / "made/1.37.2/amd64").mkdir(parents=True)
+    assert (wrong("new/{version}"), wrong("file")) == ([], [f"{tmp_path}/file is not a directory"])
+    monkeypatch.setattr("os.access", lambda *_arguments: False)
+    assert (wrong("made"), wrong("new")) == ([], [f"you cannot write to {tmp_path}"])
+
+
 def test_the_platform_is_linux_in_its_lowest_variant():
     platforms = [{"os": "windows"}, {"os": "linux", "variant": "v3"}, {"os": "linux"}]
     index = {"manifests": [{"digest": str(number), "platform": {"architecture": "amd64", **one}} for number, one in enumerate(platforms)]}
