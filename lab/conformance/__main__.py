@@ -20,7 +20,7 @@ from ..bundle.progress import BundleError, Progress
 from . import images
 from .cluster import GATEWAY, Cluster, confined, write_kubeconfig
 from .registry import serving
-from .results import FAILED, NOT_RUN, PASSED, SKIPPED, Results, batches, finished, is_serial, outcome, select
+from .results import FAILED, NOT_RUN, PASSED, SKIPPED, Results, at_a_time, batches, finished, outcome, select
 from .suite import RELEASE, Suite, compiled
 
 STATE = Path(__file__).resolve().parents[1] / ".state"
@@ -46,7 +46,7 @@ def arguments(words: Sequence[str]) -> argparse.Namespace:
     chosen.add_argument("--sample", dest="focus", action="store_const", const="|".join(SAMPLE), help="a few specs that together start every image")
     parser.add_argument("--part", default="1/1", metavar="K/N", help="only the Kth of N equal parts")
     parser.add_argument("--retry", action="store_true", help="also repeat the specs that have failed or were skipped")
-    parser.add_argument("--processes", type=int, default=4, metavar="N", help="specs at a time, except for the serial ones (default: %(default)s)")
+    parser.add_argument("--processes", type=int, default=4, metavar="N", help="specs at a time; N*N if they mostly wait, 1 if serial (default: %(default)s)")
     parser.add_argument("--images", choices=("rebuilt", "upstream"), help="default: upstream if the lab's bundle was downloaded")
     parser.add_argument("--list", action="store_true", help="make the suite and the images, print the selected specs, and use no cluster")
     options = parser.parse_args(words)
@@ -115,7 +115,7 @@ def run_specs(suite: Suite, selected: Sequence[str], archives: Mapping[str, Path
         if todo:
             with serving(served, GATEWAY) as registry, confined(cluster, registry, [f"{images.REPOSITORY}/{image}" for image in archives], progress):
                 for number, batch in enumerate(todo, 1):
-                    processes = 1 if is_serial(batch[0]) else min(options.processes, len(batch))
+                    processes = at_a_time(batch, options.processes)
                     progress.say(f"      batch {number} of {len(todo)}: {len(batch)} specs, {processes} at a time")
                     run_batch(suite, batch, processes, cluster, output, results, progress)
                     for line in (*results.remarks(batch), results.total()):

@@ -66,7 +66,9 @@ def recipes(programs: Mapping[str, Path], sources: Path, cache: Path) -> dict[st
     agnhost: list[Tree] = [base, tools, {"agnhost": File(programs["agnhost"]), "agnhost-2": Link("agnhost"), "uploads": Directory(), **keys}]
     return {
         "agnhost": Recipe(agnhost, ["/agnhost"], ["pause"]),
-        "busybox": Recipe([base], arguments=["sh"]),
+        # The shell of Debian's busybox drops variables with names such as data-1, which specs expect from `sh -c env`.
+        # /bin/sh stays, since another spec compares its error message.
+        "busybox": Recipe([base, {**packages("bash"), "usr/local/bin/sh": Link("/usr/bin/bash")}], arguments=["sh"]),
         "glibc-dns-testing": Recipe([base, tools], arguments=["bash"]),
         "kitten": Recipe([*agnhost, {**files_below(sources / "kitten/html"), **KITTEN}], ["/agnhost"], ["test-webserver"]),
         "nautilus": Recipe([*agnhost, files_below(sources / "nautilus/html")], ["/agnhost"], ["test-webserver"]),

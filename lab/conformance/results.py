@@ -12,11 +12,17 @@ PASSED, FAILED, SKIPPED, NOT_RUN = "passed", "failed", "skipped by the suite", "
 SUITE = "Kubernetes e2e suite"
 SPEC = "[It] "
 # Ginkgo reports only when it ends, so a killed run loses its batch.
-PARALLEL_BATCH, SERIAL_BATCH = 60, 10
+PARALLEL_BATCH, SERIAL_BATCH = 140, 10
+# Parts of the names of specs that mostly wait, up to minutes: for etcd's compaction, a schedule, probes, or the kubelet's next update of a volume.
+WAITING = ("[Slow]", "CronJob should", "Probing container", "updates should be reflected in volume", "rolling updates", "issue 500 podspec updates")
 
 
 def is_serial(spec: str) -> bool:
     return "[Serial]" in spec
+
+
+def is_waiting(spec: str) -> bool:
+    return not is_serial(spec) and any(words in spec for words in WAITING)
 
 
 def select(specs: Sequence[str], pattern: re.Pattern[str], part: tuple[int, int]) -> list[str]:
@@ -25,10 +31,20 @@ def select(specs: Sequence[str], pattern: re.Pattern[str], part: tuple[int, int]
 
 
 def batches(specs: Sequence[str]) -> list[list[str]]:
-    # The slow ones share a batch, so that not every batch ends by waiting for one.
-    parallel = sorted((spec for spec in specs if not is_serial(spec)), key=lambda spec: "[Slow]" not in spec)
-    serial = [spec for spec in specs if is_serial(spec)]
-    return [group[start : start + size] for group, size in ((parallel, PARALLEL_BATCH), (serial, SERIAL_BATCH)) for start in range(0, len(group), size)]
+    # The waiting ones share a batch, so that not every batch ends by waiting for one.
+    groups = (
+        ([spec for spec in specs if not is_serial(spec) and not is_waiting(spec)], PARALLEL_BATCH),
+        ([spec for spec in specs if is_waiting(spec)], PARALLEL_BATCH),
+        ([spec for spec in specs if is_serial(spec)], SERIAL_BATCH),
+    )
+    return [group[start : start + size] for group, size in groups for start in range(0, len(group), size)]
+
+
+def at_a_time(batch: Sequence[str], processes: int) -> int:
+    if is_serial(batch[0]):
+        return 1
+    # Waiting takes no processor time. The square keeps a run with one process in series.
+    return min(processes**2 if is_waiting(batch[0]) else processes, len(batch))
 
 
 def focus(specs: Iterable[str]) -> str:

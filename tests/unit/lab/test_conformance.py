@@ -47,9 +47,16 @@ def test_a_second_attempt_and_a_skip_are_named() -> None:
 
 def test_parts_and_batches_have_each_spec_once_and_the_serial_ones_last() -> None:
     specs = [f"{number}{'' if number % 7 else ' [Serial]'}" for number in range(462)]
-    parts = [results.batches(results.select(specs, re.compile(""), (number, 5))) for number in range(1, 6)]
+    parts = [results.batches(results.select(specs, re.compile(""), (number, 2))) for number in (1, 2)]
     assert sorted(spec for part in parts for batch in part for spec in batch) == sorted(specs)
-    assert [set(map(results.is_serial, batch)) for batch in parts[0]] == [{False}, {False}, {True}, {True}]
+    assert [set(map(results.is_serial, batch)) for batch in parts[0]] == [{False}, {False}, {True}, {True}, {True}, {True}]
+
+
+def test_waiting_specs_share_a_batch_with_more_processes() -> None:
+    waiting, quick, serial = ["a [Slow]", *(f"Probing container {number}" for number in range(9))], list("bcdef"), ["g [Slow] [Serial]", "h [Serial]"]
+    todo = results.batches([*serial, *waiting, *quick])
+    assert todo == [quick, waiting, serial]
+    assert [[results.at_a_time(batch, processes) for batch in todo] for processes in (1, 3, 8)] == [[1, 1, 1], [3, 9, 1], [5, 10, 1]]
 
 
 def test_the_focus_matches_whole_names() -> None:
