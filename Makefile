@@ -25,7 +25,7 @@ audit: ## Run kube-bench and Kubernetes' own tests on the demo's cluster
 	@lab/audit
 
 .PHONY: conformance
-conformance: ## Run Kubernetes' conformance suite on the demo's cluster, or continue it; takes hours (PART=2/6 selects a part)
+conformance: ## Run Kubernetes' conformance suite on the demo's cluster, or continue it; takes about an hour (PART=2/6 selects a part)
 	@lab/conformance/run --part "$(or $(PART),1/1)"
 
 clean: ## Remove the lab's containers, virtual machines and networks; keep the cache
@@ -92,7 +92,7 @@ adoption: setup ## Test the adoption of a control plane that was built by hand
 molecule: setup ## Run the Molecule scenarios in containers
 	tests/run_molecule
 
-bench: setup ## Run the benchmarks
+bench: setup-upgrade ## Run the benchmarks
 	.venv/bin/python bench/run
 	.venv/bin/python bench/run workers
 	.venv/bin/python bench/run reconfigure
@@ -100,6 +100,7 @@ bench: setup ## Run the benchmarks
 	.venv/bin/python bench/waves
 	.venv/bin/python bench/waves --running --boot 60
 	.venv/bin/python bench/repair
+	.venv/bin/python bench/rollback
 	.venv/bin/python bench/bundle
 
 compat: check-tools ## Run the unit tests with each supported version of ansible-core and Python

@@ -1,7 +1,7 @@
 ---
 namespace: quorum
 name: kubeadm
-version: 0.17.0
+version: 0.19.0
 readme: README.md
 authors:
   - Quorum contributors

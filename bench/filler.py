@@ -26,6 +26,7 @@ WRITERS = 8
 class Member:
     def __init__(self) -> None:
         context = ssl.create_default_context(cafile=f"{PKI}/ca.crt")
+        context.verify_flags |= ssl.VERIFY_X509_PARTIAL_CHAIN
         context.load_cert_chain(f"{PKI}/healthcheck-client.crt", f"{PKI}/healthcheck-client.key")
         self._connection = http.client.HTTPSConnection("127.0.0.1", 2379, timeout=120, context=context)
 

@@ -694,6 +694,117 @@ releases:
       name: used_images_info
       namespace: ''
     release_date: '2026-12-30'
+  0.18.0:
+    changes:
+      bugfixes:
+      - bundle - a ``cluster_bundle_path`` at which no bundle can be created is refused
+        at once, also in check mode.
+      - bundle - a registry that cannot be contacted is named once instead of once
+        for each image, and a refused push no longer advises a mirror.
+      - bundle - with Ansible's default output, the progress reached a pipe or a log
+        file only at the end.
+      - kubeadm_upgrade - if a node had been upgraded to the same version before,
+        a failure could put back the manifests from before that earlier upgrade.
+      major_changes:
+      - rollback - the new playbook takes back an upgrade on trial, also if no API
+        server serves, and patch releases.
+      - upgrade - ``-e upgrade_trial=yes`` runs the control plane of the next minor
+        version in emulation of the present one. A plain ``upgrade`` finishes it.
+      minor_changes:
+      - bundle - check mode names the files that would be deleted, and ``bundle_overwrite``
+        without ``bundle_push`` causes a warning.
+      - bundle - unpacking and archiving no longer hold up other downloads, and an
+        image's layers are deleted as soon as its archive has them.
+      release_summary: An upgrade can be tried, and taken back without losing a write.
+    fragments:
+    - bundle-review.yml
+    - rollback.yml
+    modules:
+    - description: Put a control plane on trial of the next minor version, or take
+        it back
+      name: control_plane_trial
+      namespace: ''
+    release_date: '2026-12-30'
+  0.19.0:
+    changes:
+      bugfixes:
+      - HAProxy's health checks and the collection's TLS clients accept an intermediate
+        CA without its root. The next ``site`` restarts the services that report API
+        server health and approve kubelet certificates.
+      minor_changes:
+      - The playbook ``rotate_ca`` replaces the cluster's CA, etcd's, the front proxy's
+        and the service-account key, alone or together. A rotation can be taken back
+        until its last stage. The playbook also revives a cluster whose CA has expired.
+      - '``cluster_renewal_schedule`` (role ``renewal_timer``) installs a timer that
+        renews certificates without a controller, on one control plane at a time.
+        ``verify``, the metric ``quorum_renewal_failed`` and the alert ``QuorumRenewalFailed``
+        show a failure.'
+      - adopt - warns if a CA's file also contains its issuer, which gives sibling
+        CAs access to the cluster.
+      - haproxy role - the health reporter lets the renewal timer move traffic away
+        from its API server. The next run of ``site`` restarts the reporter.
+      - restore - archives from before a rotation of a CA or of the service-account
+        key are found and restored, with a warning of what they bring back. Workers
+        get the restored CA, and pods that hold the replaced CA or tokens are restarted.
+        An archive whose CA has expired is refused before anything stops.
+      - rotate_ca - lists the pods, tokens, kubeconfigs and CA bundles that still
+        depend on an old authority. ``-e restart_pods=yes`` replaces those pods at
+        the pace of a drain.
+      - site - ``cluster_certificate_authorities`` builds a cluster under your own
+        root or intermediate CAs, for the cluster, etcd and the front proxy. The role
+        and the module ``kubeadm_init`` take them too.
+      release_summary: Clusters can run under your company's CAs, ``rotate_ca`` replaces
+        every CA and the service-account key, and a timer renews certificates without
+        a controller. Read the security fixes if control planes have local users.
+      security_fixes:
+      - 'A local user of a control plane could become the cluster''s administrator:
+        procedures that renew ``admin.conf`` wrote it over every ``/home/*/.kube/config``
+        that differed from it only in its credentials. A copy now needs the administrator''s
+        certificate from the cluster''s CA, and its key. Check those files; if one
+        has credentials that its owner should not have, remove it and run ``rotate_ca``.'
+      - Updating such a copy followed a symbolic link at ``.kube/.config.quorum``
+        as root, so a local user could overwrite and own any file. That link is no
+        longer followed, and a ``.kube`` that is a link is skipped.
+    fragments:
+    - ca-dependents.yml
+    - kubeconfig-copies.yml
+    - own-ca.yml
+    - renewal-timer.yml
+    - restore-across-rotation.yml
+    - rotate-ca.yml
+    - summary.yml
+    modules:
+    - description: List the pods and objects that depend on an old CA or service\-account
+        key
+      name: authority_dependents
+      namespace: ''
+    - description: Replace pods at a pace that keeps their workloads serving
+      name: pod_restart
+      namespace: ''
+    - description: Make nodes and pods work with the CAs and keys of a restored cluster
+      name: restored_trust
+      namespace: ''
+    - description: Provide the keys for a rotation of CAs
+      name: rotation_keys
+      namespace: ''
+    - description: Bring a host to a stage of a rotation of CAs
+      name: rotation_stage
+      namespace: ''
+    objects:
+      role:
+      - description: Renew a host's certificates on a schedule
+        name: renewal_timer
+        namespace: null
+    plugins:
+      filter:
+      - description: Let OpenSSL trust intermediate CAs without their root
+        name: trust_anchors
+        namespace: null
+      lookup:
+      - description: Read the CAs of :literal:`cluster\_certificate\_authorities`
+        name: own_authorities
+        namespace: null
+    release_date: '2026-12-30'
   0.2.0:
     changes:
       breaking_changes:

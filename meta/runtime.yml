@@ -12,11 +12,13 @@ plugin_routing:
     apply_manifests: *on_host
     apt_packages: *on_host
     apt_source: *on_host
+    authority_dependents: *on_host
     balancer_probe: *on_host
     calico_info: *on_host
     closed_ports: *on_host
     config_files: *on_host
     containerd_registries: *on_host
+    control_plane_trial: *on_host
     dead_machine: *on_host
     dns_spread: *on_host
     drill_access: *on_host
@@ -70,6 +72,7 @@ plugin_routing:
     package_proxy: *on_host
     pending_hook: *on_host
     pod_probe: *on_host
+    pod_restart: *on_host
     procedure_lease: *on_host
     proxy_info: *on_host
     proxy_server: *on_host
@@ -78,6 +81,8 @@ plugin_routing:
     replaced_control_plane: *on_host
     repair_lock: *on_host
     repository_probe: *on_host
+    restored_trust: *on_host
+    rotation_stage: *on_host
     run_processes: *on_host
     shared_keys: *on_host
     static_pods: *on_host

@@ -19,6 +19,12 @@
         state: absent
       when: plan.restore is none
 
+    - name: Record the retired CAs on the control planes that have joined
+      quorum.kubeadm.restored_trust:
+        step: record
+        trust: "{{ hostvars[plan.primary].__restore_read.trust }}"
+      when: hostvars[plan.primary].__restore_read.trust.retired | default('') | length > 0
+
     - name: Put back what was set aside, and release the Lease
       quorum.kubeadm.recovery_exemptions:
         state: absent

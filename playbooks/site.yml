@@ -242,6 +242,17 @@
         rolespec_validate: false
       when: plan.kubelet_certificates.requested
 
+- name: Connect the workers to the restored control plane
+  hosts: "{{ hostvars | default({}) | quorum.kubeadm.planned_hosts('restore_staying') if procedure | default('') == 'restore' else [] }}"
+  gather_facts: false
+  any_errors_fatal: true
+  vars:
+    plan: "{{ planned.plan }}"
+  tasks:
+    - name: Give nodes and pods the restored CA and keys
+      ansible.builtin.include_tasks: tasks/restore/trust.yml
+      when: not ansible_check_mode
+
 - name: Check that every host can continue
   hosts: "{{ hostvars | default({}) | quorum.kubeadm.with_etcd_hosts }}"
   gather_facts: false

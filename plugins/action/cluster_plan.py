@@ -28,6 +28,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_end
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import read_inputs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import PREFIX
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.other_variables import unread
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.own_authorities import with_files
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.etcd.topology import ETCD_TOPOLOGIES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import TAKEOVER, ControllerFiles, Procedure
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure_run import judge, this_run
@@ -96,7 +97,7 @@ class ActionModule(ControllerAction):
             groups=groups,
             etcd_hosts=etcd_hosts,
             run=frozenset(run if arguments["run_hosts"] is None else arguments["run_hosts"]),
-            variables=self._variables(raw, task_vars, others),
+            variables=with_files(self._variables(raw, task_vars, others), lambda text: vault.decrypt(self._loader, text)),
             unread=others,
             found={host: result["node"] for host, result in looked.items() if result.get("node")},
             # Ansible's own message is that of a task which could not even begin.

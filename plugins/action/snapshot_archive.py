@@ -16,6 +16,7 @@ from ansible.utils.display import Display
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.file_parts import PART
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.archive import Contents, describe, part_count, taken_at
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.shared_keys import history
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import vault
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.ansible_values import plain
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.secret_modules import SecretAction
@@ -57,7 +58,7 @@ class ActionModule(SecretAction):
 
         try:
             archive.write(path, description, contents, parts(), (lambda text: vault.encrypt(self._loader, text)) if given["encrypt"] else None)
-            removed = archive.surplus(directory, description["cluster"], given["keep"], path)
+            removed = archive.surplus(directory, description["cluster"], given["keep"], path, history(contents["files"])["certificates"])
             for old in removed:
                 old.unlink()
         except (RefusedValue, OSError) as error:

@@ -48,6 +48,8 @@ options:
       - monitoring
       - support_archive
       - bundle
+      - rollback
+      - rotate_ca
     default: site
   control_planes:
     description: The hosts of the inventory that are to be control planes. When not given, the group of that name.

@@ -101,6 +101,11 @@ credentials:
     certificate_key:
       description: The key of the stored certificates, for control planes; secret.
       type: str
+    ca_files:
+      description: The C(chain) of an intermediate CA and the C(retired) CAs, which kubeadm does not upload.
+      returned: for control planes, if this host has any
+      type: dict
+      version_added: 0.19.0
     control_plane:
       description: Whether control planes can join with these.
       type: bool
@@ -125,6 +130,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import bootstrap_tokens as tokens
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_config as config
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.given_authorities import read_public
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import CertificateError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner, run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl, read_control_plane
@@ -142,7 +148,7 @@ class Outcome(TypedDict, total=False):
     """What the module returns."""
 
     changed: bool
-    credentials: JoinFacts
+    credentials: Mapping[str, Any]
     deleted_tokens: list[str]
     deleted_certificates: bool
 
@@ -222,7 +228,8 @@ def mint(params: Mapping[str, Any], check_mode: bool, runner: Runner, kubectl: K
         done.result()
     facts["token"] = token
     facts["certificate_key"] = key if params["control_plane"] else None
-    return Outcome(changed=True, credentials=facts, deleted_tokens=purged.result(), deleted_certificates=False)
+    public = read_public(root) if params["control_plane"] else {}
+    return Outcome(changed=True, credentials={**facts, "ca_files": public} if public else facts, deleted_tokens=purged.result(), deleted_certificates=False)
 
 
 def mint_patiently(params: Mapping[str, Any], check_mode: bool, runner: Runner, kubectl: Kubectl, root: Path = ROOT) -> Outcome:

@@ -55,6 +55,32 @@ options:
     description: Fields of KubeProxyConfiguration (C(kubeproxy.config.k8s.io/v1alpha1)).
     type: dict
     default: {}
+  authorities:
+    description:
+      - CAs to use instead of those that kubeadm would create. Ignored on a node that is a member already. Another CA on the node is not overwritten.
+    type: list
+    elements: dict
+    default: []
+    version_added: 0.19.0
+    suboptions:
+      name:
+        description: What it is the CA of.
+        type: str
+        required: true
+        choices: [cluster, etcd, front_proxy]
+      certificate:
+        description: Its certificate alone, PEM.
+        type: str
+        required: true
+      key:
+        description: Its key, PEM.
+        type: str
+        required: true
+      issuers:
+        description:
+          - The certificates above it, PEM. For V(cluster), the whole chain is written to C(ca-chain.crt), for the controller manager's C(root-ca-file).
+        type: str
+        default: ""
   certificate_key:
     description: The key that encrypts the uploaded certificates, 64 hexadecimal digits; kubeadm generates one if it is not given.
     type: str
@@ -158,6 +184,7 @@ from typing import Any, Callable, Mapping, TypedDict
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._compat import kubeadm_options
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import given_authorities
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_config as config
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import wait_ready
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import RESTART
@@ -168,6 +195,8 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._software.config_fi
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_output import JoinFacts, join_facts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import answer, command, install_kubeconfig, kubeadm, reset, unfinished
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.membership import PATIENCE, actual_membership, clear_stale_mark, what_lives_here
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state import shared_keys
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.authorities import CLUSTER, ETCD
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import (
     CA_CERTIFICATE,
     CA_KEY,
@@ -271,11 +300,15 @@ def make_authority(
     if foreign:
         permit_reset(params, state, root)
     missing = found is None or foreign
+    # A dedicated etcd starts before `init`. Any further file would count as a trace of kubeadm.
+    early = [] if state in MEMBER_STATES else [CLUSTER, *([ETCD] if "external" in (wanted[1].get("etcd") or {}) else [])]
+    missing = missing or bool(given_authorities.lacking(params, early, root))
     if missing and not check_mode:
         with unfinished("init", root) if foreign else contextlib.nullcontext():
             if foreign:
                 reset(runner, wanted[0]["nodeRegistration"]["criSocket"], keep_authority=False, root=root, keep_data=keep_unfinished(root, warn))
             set_orphaned_key_aside(root)
+            shared_keys.write(given_authorities.lacking(params, early, root), root)
             result = kubeadm(runner, AUTHORITY, wanted[:2])
         stdout, stderr = result.stdout, result.stderr
     certificate, pin = (None if missing and check_mode else read_authority(root)) or (None, None)
@@ -330,6 +363,7 @@ def initialise(params: Mapping[str, Any], check_mode: bool, runner: Runner, root
                 socket, kept = wanted[0]["nodeRegistration"]["criSocket"], keep_unfinished(root, warn)
                 reset(runner, socket, keep_authority=traces.ca_key, root=root, keep_data=kept, keep_etcd_authority=dedicated)
             set_orphaned_key_aside(root)
+            given_authorities.install(params, root)
             etcd_authority.issue_client(wanted[:2], runner, root)
             if dedicated:
                 # Only now is there a certificate to ask with.
@@ -361,6 +395,7 @@ def main() -> None:
             "init_configuration": {"type": "dict", "default": {}},
             "kubelet_configuration": {"type": "dict", "default": {}},
             "kube_proxy_configuration": {"type": "dict", "default": {}},
+            "authorities": given_authorities.ARGUMENT,
             "certificate_key": {"type": "str", "no_log": True},
             "upload_certificates": {"type": "bool", "default": True},
             "reset": {"type": "bool", "default": False},

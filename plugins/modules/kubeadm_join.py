@@ -41,6 +41,10 @@ options:
         type: list
         elements: str
         required: true
+      ca_files:
+        description: Certificates that control planes share and kubeadm does not upload, the C(chain) of an intermediate CA and the C(retired) CAs.
+        type: dict
+        version_added: 0.19.0
       certificate_key:
         description: The key of the uploaded certificates, for a control plane.
         type: str
@@ -143,6 +147,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import
 from ansible_collections.quorum.kubeadm.plugins.module_utils._compat import kubeadm_options
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_config as config
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import wait_ready
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.given_authorities import write_public
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.replaced_node import keep_unfinished
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import CertificateError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
@@ -242,6 +247,8 @@ def join(
                     removed = forget_own_member(root, config.advertise_address(params["configuration"]), kubectl)
                 kept = keep_unfinished(root, warn) if state == "initialising" else None
                 reset(runner, config.registration(params["configuration"])["criSocket"], keep_authority=False, root=root, keep_data=kept)
+            if params["control_plane"]:
+                write_public(params["credentials"].get("ca_files") or {}, document, root)
             result = kubeadm(runner, ["join"], [document])
         stdout, stderr = result.stdout, result.stderr
     server = read_api_server(root) if not (needed and check_mode) else None
@@ -278,6 +285,7 @@ def main() -> None:
         "endpoint": {"type": "str", "required": True},
         "token": {"type": "str", "no_log": True},
         "ca_cert_hashes": {"type": "list", "elements": "str", "required": True},
+        "ca_files": {"type": "dict"},
         "certificate_key": {"type": "str", "no_log": True},
         "control_plane": {"type": "bool", "default": False},
     }

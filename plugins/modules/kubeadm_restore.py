@@ -113,7 +113,7 @@ from typing import Any, Callable, Mapping, Sequence
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster import procedure_lease
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import authority, etcd_snapshot, etcdutl
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node import restored_node, static_pods
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node import restored_node, restored_trust, static_pods
 from ansible_collections.quorum.kubeadm.plugins.module_utils._recovery import exemptions
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_config as config
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import wait_ready
@@ -215,7 +215,9 @@ def exempt(root: Path) -> list[str]:
     # As long as kubeadm waits for the kubelet and then the API server. The rights of admin.conf depend on the data.
     kubectl = Kubectl(str(root / SUPER_ADMIN_KUBECONFIG), Deadline(2 * RESTART), server=read_control_plane(root).api_server.url)
     try:
-        return exemptions.warnings(exemptions.exempt(kubectl))
+        warnings = exemptions.warnings(exemptions.exempt(kubectl))
+        restored_trust.note_stale_data(kubectl.within(), root)
+        return warnings
     except KubectlError as error:
         logged = static_pods.last_words(static_pods.KUBE_APISERVER, root)
         raise KubectlError(f"the restored API server does not answer: {error}. See `journalctl -u kubelet`. Its last log lines: {logged}") from None

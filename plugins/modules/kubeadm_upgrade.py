@@ -114,7 +114,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._edits import addon
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import authority, etcd, last_check, raft_log
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import ADDONS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet_server
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import kept_files, old_manifests
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state import emulation, kept_files, old_manifests
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.installation import PAUSE_FLAG
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_config as config
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import wait_ready
@@ -135,12 +135,11 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state i
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import last_words
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certificates import ETCD_CLIENT
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import read_external
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.old_manifests import OLD_MANIFESTS
 
 ROOT = Path("/")
 # The components whose images have Kubernetes' own version.
 COMPONENTS = ("kube-apiserver", "kube-controller-manager", "kube-scheduler")
-# In it, one directory for each version that the node was upgraded to.
-OLD_MANIFESTS = f"{KUBERNETES}/quorum.kubeadm/manifests-before-upgrade"
 # What kubeadm leaves on success (phases/upgrade/staticpods.go): every upgrade another copy of the whole of etcd's data.
 ETCD_COPIES = "tmp/kubeadm-backup-etcd-*"
 
@@ -187,8 +186,15 @@ def installed(runner: Runner, *argv: str) -> str | None:
 def keep_old_manifests(root: Path, version: str) -> dict[str, str]:
     """Return the manifests from before the upgrade to this version: what an earlier run kept of those that kubeadm has changed since, etcd's first of all."""
     directory = root / OLD_MANIFESTS / version
-    there = old_manifests.read_manifests(root)
-    changed = {name: text for name, text in old_manifests.kept(directory).items() if image(text) != image(there.get(name, ""))}
+    there, kept = old_manifests.read_manifests(root), old_manifests.kept(directory)
+    # The node has had this version before a rollback or a restore, and then came from another one.
+    if emulation.version(there.get(COMPONENTS[0], "")) not in (version, emulation.version(kept.get(COMPONENTS[0], ""))):
+        kept = {}
+
+    def program(manifest: str) -> str | None:
+        return image(emulation.reverted(manifest))
+
+    changed = {name: text for name, text in kept.items() if program(text) != program(there.get(name, ""))}
     old = {**there, **changed}
     old_manifests.keep(directory, old)
     return old

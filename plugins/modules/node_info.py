@@ -242,6 +242,11 @@ node:
       description: The images of kubeadm's static pods, as the manifests on this node name them; none on others than control planes.
       type: dict
       sample: {etcd: "registry.k8s.io/etcd:3.7.0-0", kube-apiserver: "registry.k8s.io/kube-apiserver:v1.37.2"}
+    trial:
+      description: The components that M(quorum.kubeadm.control_plane_trial) has put on trial.
+      type: dict
+      sample: {kube-apiserver: {old: 1.36.5, new: 1.37.2, healthy: true}}
+      version_added: 0.18.0
     state:
       description:
         - C(clean), C(control_plane) and C(worker) are what they say.
@@ -320,6 +325,18 @@ node:
       type: list
       elements: str
       sample: []
+    authorities:
+      description: >-
+        The public files of the CAs and the service-account key, as PEM: what is C(trusted) for each, the C(chain) that pods get, the C(retired) CAs, and
+        the C(rotation) that is in progress.
+      type: dict
+      version_added: 0.19.0
+    rotation:
+      description: >-
+        The stage of a rotation that the host has C(reached), the authorities for which it is C(keyless),
+        and its C(own_flags) that name other files of them than kubeadm's.
+      type: dict
+      version_added: 0.19.0
     ca_hash:
       description: The pin of the cluster's CA, or None.
       type: str
@@ -388,6 +405,10 @@ node:
       description: Whether the service of the role P(quorum.kubeadm.metrics#role) is installed.
       type: bool
       version_added: 0.12.0
+    renewal:
+      description: Whether the timer of the role P(quorum.kubeadm.renewal_timer#role) is C(installed), its C(problem) if any, and its kubeadm C(configuration).
+      type: dict
+      version_added: 0.19.0
     uploads:
       description:
         - Whether the timer of the role P(quorum.kubeadm.snapshot_uploads#role) is C(installed) and C(scheduled), and which of its C(programs) the host has.
@@ -414,6 +435,14 @@ node:
         member, which are None until it has a manifest.
       type: dict
       version_added: 0.6.0
+    key_histories:
+      description: >-
+        For the host's certificates, and then for those that restores have set aside, the hashes of the C(signing) authorities, and the C(certificates) of
+        current and retired CAs.
+      returned: with O(etcd_revision)
+      type: list
+      elements: dict
+      version_added: 0.19.0
     restorable:
       description: >-
         The C(ca_hash), C(ca_certificate) and C(etcd_ca_hash) of the cluster whose keys the host has, also in the staging directory of a restore; None if it
@@ -453,6 +482,7 @@ node:
           they are not known.
         - C(kubelet_flags), the names of the running kubelet's flags that an upgrade leaves as they are.
         - C(referring_pods), the manifests of static pods that refer to API objects.
+        - C(previous), for each version that this control plane was upgraded to, the one before; and C(snapshots), the paths of those that upgrades took first.
       type: dict
       sample:
         etcd_mb: 133
@@ -477,6 +507,8 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.facts import read_endpoint_use
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import firewall, hosts_file, machine, node_settings, registries
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.upgrade_trial import read_trial
+from ansible_collections.quorum.kubeadm.plugins.module_utils._rotation.progress import read_progress
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software import daemons, package_proxy, repository_keys
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state import encryption_at_rest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import metrics, wait_ready
@@ -489,6 +521,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_ru
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.hosts_change import template_edit
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.kubelet_server import left_elsewhere
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.kubelet_serving import read_serving
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.authorities import read_authorities
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.machine_condition import read_condition
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.membership import actual_membership
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.neighbour import who_has
@@ -505,13 +538,14 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state i
     read_images,
 )
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.pod_interfaces import is_pod_interface
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node.restored_node import BEGUN, data_revision, find, keys_to_restore
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.restored_node import BEGUN, data_revision, find, key_histories, keys_to_restore
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.scheduled_snapshots import read_scheduled
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import STARTING, is_starting, outdated, why_unhealthy
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.settings_files import METRICS_UNIT
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.upgrade_facts import read_upgrade_facts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import read_etcd_facts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.readers import read_damage
+from ansible_collections.quorum.kubeadm.plugins.module_utils._renewal.status import read_renewal
 from ansible_collections.quorum.kubeadm.plugins.module_utils._uploads.status import read_uploads
 
 ROOT = Path("/")
@@ -779,12 +813,15 @@ def node(
         "kubelet": {"version": versions["kubelet"].result(), **read_kubelet_setup(root)},
         "kubeadm": {"version": versions["kubeadm"].result(), "package": debian_package("kubeadm", "kubeadm", root=root)},
         "images": read_images(root),
+        "trial": read_trial(root),
         **membership,
         "busy": busy,
         **({"absent_sysctls": node_settings.absent_sysctls(sysctls, root)} if sysctls else {}),
         **({"absent_files": [path for path in files if not (root / path.lstrip("/")).exists()]} if files else {}),
         "unfinished": (root / UNFINISHED_MARK).exists(),
         "patches": patches(root),
+        "authorities": read_authorities(root),
+        "rotation": read_progress(root),
         "certificates": read_certificates(root),
         "kubelet_elsewhere": left_elsewhere(root),
         "kubelet_serving": read_serving(runner, root),
@@ -804,12 +841,13 @@ def node(
         "reboot_required": reboot.result() or (reboot_hint and bool(replaced.result())),
         "resolved": meant.result() if meant else None,
         "snapshots": read_scheduled(runner, root),
+        "renewal": read_renewal(runner, root),
         "uploads": read_uploads(runner, root),
         "exposes_metrics": (root / METRICS_UNIT.lstrip("/")).exists(),
         "snapshot": find(root, snapshot) if snapshot else None,
         "etcd": read_etcd_facts(root),
         "etcd_revision": data_revision(root) if etcd_revision else None,
-        **({"restorable": keys_to_restore(root)} if etcd_revision else {}),
+        **({"restorable": keys_to_restore(root), "key_histories": key_histories(root)} if etcd_revision else {}),
         "restoring": restoring,
         "upgrade": facts,
         "damage": damage.result(),

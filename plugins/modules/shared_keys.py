@@ -14,6 +14,7 @@ author: Quorum contributors (@quorum)
 description:
   - Returns the cluster's CAs with their keys, the service account keys, and the file of the API server's flag C(--encryption-provider-config). An etcd
     snapshot is useless without them.
+  - Also returns C(ca-chain.crt) and C(retired-cas.crt). During a rotation, each file is reduced to the authority that signs.
   - The result is secret. M(quorum.kubeadm.snapshot_archive) runs this module and hides its output.
 extends_documentation_fragment:
   - quorum.kubeadm.attributes.reads

@@ -50,50 +50,12 @@ started:
   sample: [etcd, kube-apiserver]
 """
 
-from pathlib import Path
-from typing import Sequence
-
 from ansible.module_utils.basic import AnsibleModule
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import last_check
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet_server
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner, run
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import (
-    COMPONENTS,
-    ETCD,
-    NotUp,
-    has,
-    outdated,
-    start_anew,
-    wait_up,
-    why_not_served,
-)
-
-ROOT = Path("/")
-
-
-def bring_up(timeout: int, check_mode: bool, runner: Runner, root: Path = ROOT, keep_quorum: bool = False) -> list[str]:
-    """Start anew what is outdated, and return it; raise NotUp where a component is not well at the end, whether it was started anew or not."""
-    old = outdated(root)
-    if check_mode:
-        return old
-    with kubelet_server.elsewhere(runner, root, when=ETCD in old):
-        if keep_quorum and ETCD in old:
-            last_check.wait_until_spare(root)
-        _bring_up(old, timeout, root)
-    return old
-
-
-def _bring_up(old: Sequence[str], timeout: int, root: Path) -> None:
-    for component in (one for one in COMPONENTS if has(one, root)):
-        if component in old:
-            start_anew(component, timeout, root)
-        else:
-            wait_up(component, [], timeout, root)
-        stale = why_not_served(component, root)
-        if stale:
-            raise NotUp(f"{component} runs, but {stale}")
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.component_restarts import bring_up
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import NotUp
 
 
 def main() -> None:

@@ -17,7 +17,7 @@ import tarfile
 import urllib.request
 
 import pytest
-from harness import bundles, by_hand, checks, client, in_use, machines, repair, wording
+from harness import bundles, by_hand, checks, client, in_use, machines, repair, trial, wording
 from harness.commands import STATE
 from harness.inventory import PREVIOUS, PREVIOUS_VERSION, VERSION, load
 from harness.machines import NETWORK, Machine
@@ -188,6 +188,20 @@ def test_rotate_encryption_key_rewrites_the_secrets(cluster):
 
 
 @needs(ROTATED, SMALL)
+def test_rotate_ca_replaces_the_front_proxys(cluster):
+    def published():
+        return client.get("configmap/extension-apiserver-authentication", "--namespace=kube-system")["data"]["requestheader-client-ca-file"]
+
+    old = published()
+    cluster.run("rotate_ca", rotate="front_proxy", cluster_measure=False)
+    both = published()
+    cluster.run("rotate_ca", rotate_finish="yes", cluster_measure=False)
+    new = CP1.read("/etc/kubernetes/pki/front-proxy-ca.crt").strip()
+    assert (both.strip(), published().strip()) == (old + new, new)
+    assert_works(SMALL)
+
+
+@needs(ROTATED, SMALL)
 def test_etcd_defragment_frees_space(cluster):
     def size():
         return int(CP1.run("stat", "--format=%s", "/var/lib/etcd/member/snap/db"))
@@ -211,6 +225,19 @@ def test_reconfigure_applies_a_flag_and_a_name(cluster):
     cluster.run("reconfigure")
     assert has_flag(CP1)
     assert "DNS:k8s.lab.test" in CP1.run("openssl", "x509", "-noout", "-text", stdin=served_certificate(CP1))
+    assert_works(SMALL)
+
+
+@needs(RECONFIGURED, SMALL)
+def test_rollback_takes_a_trial_back(cluster):
+    with trial.no_container_restarted(SMALL):
+        trial.provide(cluster, SMALL)
+        trial.assert_on_trial(SMALL)
+        client.kubectl("create", "configmap", "on-trial")
+        cluster.inventory.describe(RECONFIGURED)
+        cluster.run("rollback")
+        trial.assert_rolled_back(SMALL)
+    assert "on-trial" in client.names("configmaps")
     assert_works(SMALL)
 
 

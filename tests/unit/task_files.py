@@ -48,6 +48,12 @@ def passed(variable: str, to: str) -> list[str]:
     return sorted({task["vars"][variable] for task in every if str(arguments(task, "import_playbook", "include_tasks", "import_tasks")).endswith(to)})
 
 
+def work_files() -> list[str]:
+    """Some depend on whether the plan is that of a trial."""
+    templates = [trust_as_template(value) for file in ("visits.yml", "visit.yml", "preparation.yml") for value in passed("work", file)]
+    return sorted({Templar(loader=DataLoader(), variables={"plan": plan}).template(one) for one in templates for plan in ({}, {"trial": {}})})
+
+
 @cache
 def choices() -> dict[str, list[Any]]:
     """The variables from which paths are computed, with every value that each can have."""
@@ -66,7 +72,8 @@ def choices() -> dict[str, list[Any]]:
         "__round": [{"next": action, "step": {"tasks": name}} for action in ("apply", "verify") for name in ["apply.yml", *remedies]],
         "etcd_work": passed("etcd_work", "visits.yml"),
         "node": [{"control_plane": True}, {"control_plane": False}],
-        "work": [*passed("work", "visits.yml"), *passed("work", "visit.yml"), *passed("work", "preparation.yml")],
+        "part": passed("part", "all_hosts.yml"),
+        "work": work_files(),
         # The user's own.
         "__hook_file": [],
         "stage": passed("stage", "stage.yml"),

@@ -160,7 +160,7 @@ def test_a_stopped_upgrade_neither_raises_etcd_nor_queues_the_next_minor(tmp_pat
     hosts = planned_by_hand.inventory([0])
     planned = hosts["all"]["vars"]["planned"]
     planned["rules"] = {"deadline": 1}
-    planned["plan"].update(todo=["n0"], upgrade={"etcd": {"images": {"n0": "etcd"}}, "further": ["1.38.0"]})
+    planned["plan"].update(todo=["n0"], closing=["Done."], upgrade={"etcd": {"images": {"n0": "etcd"}}, "further": ["1.38.0"]})
     start = {
         "hosts": "workers",
         "gather_facts": False,

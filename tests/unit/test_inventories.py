@@ -32,6 +32,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.site.pr
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import make_plan
 
+from .company import ROOT as ROOT_CA, Issued
 from .samples import clean_machine
 
 ROOT = Path(__file__).parents[2]
@@ -229,6 +230,9 @@ SHOWN = [block for block in BLOCKS if isinstance(block, dict) and "scrape_config
 @pytest.mark.parametrize("block", SHOWN, ids=lambda block: next(iter(block)))
 def test_the_examples_of_the_pages_are_accepted(block: dict[str, Any]) -> None:
     (given,) = block["workers"]["hosts"].values() if "workers" in block else [block]
+    if own := given.get("cluster_certificate_authorities"):
+        # The action reads the files before the plan.
+        given = {**given, "cluster_certificate_authorities": {name: {**entry, **Issued(name, ROOT_CA).entry} for name, entry in own.items()}}
     secrets = {"cluster_statistics_password": "s3cret", "cluster_encryption_keys": [{"name": "key", "secret": KEY}]}
     asked = request("onprem", **(secrets | {name: value for name, value in given.items() if name.startswith(PREFIX)}))
     if given.get("cluster_etcd_topology") == "dedicated":
@@ -237,7 +241,7 @@ def test_the_examples_of_the_pages_are_accepted(block: dict[str, Any]) -> None:
 
 
 def test_the_pages_have_examples() -> None:
-    assert len(SHOWN) == 37
+    assert len(SHOWN) == 39
 
 
 def test_the_cloud_controller_fits_the_cluster_and_starts_before_the_pod_network() -> None:

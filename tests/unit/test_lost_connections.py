@@ -184,7 +184,7 @@ def test_nothing_follows_a_lost_connection_in_the_work_or_its_roles(tmp_path: Pa
 @pytest.mark.parametrize(
     ("playbook", "name", "module"),
     [
-        ("tasks/upgrade/one_version.yml", "Prepare the workers for the upgrade", "apt_source"),
+        ("tasks/upgrade/one_version.yml", "Prepare the workers", "apt_source"),
         ("reboot.yml", "Download the updates before any node is drained", "apt_packages:updated"),
         ("rotate_encryption_key.yml", "Rotate the encryption key", "encryption_in_force"),
     ],
@@ -212,7 +212,7 @@ def test_a_failed_download_names_the_node_that_an_earlier_run_left_cordoned(tmp_
 def test_an_upgrade_downloads_every_package_while_the_node_is_in_service(tmp_path: Path) -> None:
     shutil.copytree(ROOT / "playbooks", tmp_path, dirs_exist_ok=True)
     playbook = "tasks/upgrade/one_version.yml"
-    (play,) = [play for play in read(ROOT / "playbooks" / playbook) if play["name"] == "Prepare the workers for the upgrade"]
+    (play,) = [play for play in read(ROOT / "playbooks" / playbook) if play["name"] == "Prepare the workers"]
     done = run(tmp_path, [{**play, "hosts": "workers"}], inventory([0]), playbook)
     of_packages = [module for module in done.calls["0"] if module.startswith(("apt_", "systemd"))]
     assert of_packages == ["apt_source", "apt_packages", "apt_packages", "apt_packages:latest", "apt_source", "apt_packages"], done.output

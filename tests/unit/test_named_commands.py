@@ -43,7 +43,7 @@ ELSEWHERE = {
     "jq": ("run on the controller", "operations/report.md"),
     "lsattr": ("part of every system whose files can be immutable", "machine_checks.py", "member_checks.py"),
     "needs-restarting": ("run only where it is installed", ".md"),
-    "openssl": ("run on the controller", "value_checks.py"),
+    "openssl": ("run on the controller", "value_checks.py", "_formats/authority.py", "own-ca.md"),
     "rsync": ("run on the controller", "install/bundle.md"),
     "ufw": ("named only where it is the firewall", ""),
 }

@@ -40,7 +40,7 @@ def test_a_role_knows_no_input_of_the_cluster(path: Path) -> None:
 
 def test_nothing_reads_inputs_beside_the_plan_but_what_it_must_not_hold() -> None:
     """And the topology, which decides before the plan whether the hosts of the group etcd are connected to."""
-    of_actions = {"cluster_gates", "cluster_bundle_mirrors", "cluster_bundle_systems"}
+    of_actions = {"cluster_gates", "cluster_bundle_mirrors", "cluster_bundle_systems", "cluster_certificate_authorities"}
     assert of_actions | {name for path in WIRING for name in read_in(path)} == {PREFIX + name for name in (*SECRETS, "etcd_topology")}
 
 

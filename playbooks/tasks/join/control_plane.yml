@@ -14,3 +14,7 @@
     endpoint_name: "{{ plan.inputs.endpoint_name }}"
     endpoint_address: "{{ node.endpoint_address_joined }}"
   when: node.endpoint_address != node.endpoint_address_joined
+
+- name: Put the control plane on trial like the others
+  ansible.builtin.include_tasks: ../trial/join.yml
+  when: "'trial' in plan and not ansible_check_mode"

@@ -14,6 +14,7 @@
     kubeadm_init_keep_kubeconfig: "{{ plan.inputs.kubeadm_defaults and not plan.initialise }}"
     # Those who join get them with their credentials.
     kubeadm_init_upload_certificates: false
+    kubeadm_init_authorities: "{{ query('quorum.kubeadm.own_authorities') if plan.initialise and plan.restore is none else [] }}"
     kubeadm_init_reset: "{{ node.reset }}"
   # A check of a restore has left what is there as it is.
   when: not (ansible_check_mode and plan.restore is not none)

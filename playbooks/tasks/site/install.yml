@@ -46,3 +46,12 @@
       HTTPS_PROXY: "{{ cluster_https_proxy | default('', true) }}"
       NO_PROXY: "{{ plan.http_proxy.given | ternary(plan.http_proxy.exceptions | join(','), '') }}"
   when: node.control_plane and (plan.inputs.snapshot_destination | length > 0 or found.node.uploads.installed | default(false))
+
+- name: Schedule the renewal of certificates
+  ansible.builtin.include_role:
+    name: quorum.kubeadm.renewal_timer
+    rolespec_validate: false
+  vars:
+    renewal_timer_schedule: "{{ plan.inputs.renewal_schedule }}"
+    renewal_timer_cluster_configuration: "{{ plan.kubeadm.cluster_configuration }}"
+  when: plan.inputs.renewal_schedule | length > 0 or found.node.renewal.installed | default(false)

@@ -12,7 +12,8 @@
   vars:
     components: ["{{ component }}"]
   # Apart, so that a kubelet that fails does not take back an etcd whose data have the new format.
-  loop: [etcd, kubelet]
+  # Like kubeadm, a rollback does not downgrade etcd.
+  loop: "{{ ['kubelet'] if procedure == 'rollback' else ['etcd', 'kubelet'] }}"
   loop_control:
     loop_var: component
   # In check mode the new kubeadm is not there.

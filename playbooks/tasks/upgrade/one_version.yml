@@ -1,4 +1,5 @@
 ---
+# Also for `rollback`. A plan with the key `trial` only changes the control planes' static pods.
 - name: Check that no setting is lost
   ansible.builtin.import_playbook: ../drift/preserve.yml
   vars:
@@ -8,9 +9,10 @@
   ansible.builtin.import_playbook: ../../begin.yml
   vars:
     procedure: upgrade
-    written_objects: [static-pods, kubeadm-config, kubelet-config, bootstrap-token, coredns, kube-proxy]
+    written_objects: >-
+      {{ ['static-pods'] + ([] if 'trial' in planned.plan else ['kubeadm-config', 'kubelet-config', 'bootstrap-token', 'coredns', 'kube-proxy']) }}
 
-- name: Prepare the control planes for the upgrade
+- name: Prepare the control planes
   hosts: "{{ groups['visited_control_planes' ~ round | default('')] | default([]) }}"
   gather_facts: false
   # Images are unpacked beside API servers and etcd, which all at once would make wait for their disks.
@@ -23,9 +25,9 @@
     - name: Install the new kubeadm and its images
       ansible.builtin.include_tasks: ../maintenance/preparation.yml
       vars:
-        work: ../upgrade/prepare.yml
+        work: ../{{ 'trial' if 'trial' in plan else 'upgrade' }}/prepare.yml
 
-- name: Prepare the workers for the upgrade
+- name: Prepare the workers
   hosts: "{{ groups['visited_workers' ~ round | default('')] | default([]) }}"
   gather_facts: false
   serial: "{{ hostvars | default({}) | quorum.kubeadm.visited_at_once }}"
@@ -69,11 +71,11 @@
   ansible.builtin.import_playbook: ../../visits.yml
   vars:
     procedure: upgrade
-    work: ../upgrade/work.yml
+    work: ../{{ 'trial' if 'trial' in plan else 'upgrade' }}/work.yml
     etcd_work: ../upgrade/etcd_host.yml
     visit_keeps_probes: true
     # A node on which nothing was done, or that is again what it was, goes back into service with the kubelet that it has.
-    node_maintenance_version: "{{ (visit_stage == 'work' and visit_failed is not defined) | ternary(node.version, '') }}"
+    node_maintenance_version: "{{ (visit_stage == 'work' and visit_failed is not defined and 'trial' not in plan) | ternary(node.version, '') }}"
 
 - name: Unpin superseded images
   hosts: "{{ everybody if everybody is defined else hostvars | default({}) | quorum.kubeadm.with_etcd_hosts }}"
@@ -99,6 +101,12 @@
   hosts: "{{ everybody if everybody is defined else hostvars | default({}) | quorum.kubeadm.with_etcd_hosts }}"
   gather_facts: false
   tasks:
+    - name: Print the next steps
+      quorum.kubeadm.cluster_summary:
+        plan: "{{ planned.plan }}"
+      when: planned.plan.closing | length > 0 and not hostvars.localhost.__progress.is_clean | default(false)
+      run_once: true
+
     - name: Queue the hosts for the next version
       ansible.builtin.add_host:
         name: "{{ item }}"

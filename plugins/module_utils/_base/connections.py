@@ -14,6 +14,8 @@ from typing import Iterator, Mapping, NamedTuple
 
 # What a request raises when it gets no complete answer.
 FAILURES = (OSError, http.client.HTTPException)
+# Lets an intermediate CA be trusted without its root. The module ssl has a name for it from Python 3.10 on.
+PARTIAL_CHAIN = 0x80000
 
 
 class Answer(NamedTuple):
@@ -26,6 +28,7 @@ class Answer(NamedTuple):
 def client_context(ca: Path, certificate: Path | None = None, key: Path | None = None) -> ssl.SSLContext:
     """Trust one CA alone. Not create_default_context: its strict X.509 rules refuse CAs made by other tools."""
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    context.verify_flags |= PARTIAL_CHAIN
     context.load_verify_locations(cafile=str(ca))
     if certificate and certificate.exists():
         context.load_cert_chain(str(certificate), str(key) if key else None)
@@ -36,6 +39,7 @@ def chain_context(authority: str) -> ssl.SSLContext:
     """Verify by one CA, given as PEM, and accept any name; raise ssl.SSLError or ValueError if that is no certificate."""
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     context.check_hostname = False
+    context.verify_flags |= PARTIAL_CHAIN
     context.load_verify_locations(cadata=authority)
     return context
 

@@ -16,6 +16,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl impor
 NAMESPACE = "--namespace=kube-system"
 # Each visit has a few; the last ones tell where a run was. Those that complete a host are all kept.
 KEPT_STEPS = 20
+RUNNING = "is already running on this cluster"
 
 
 def lease(run: str, procedure: str, step: str, failed: str, before: KubernetesObject | None, now: datetime, options: str | None = None) -> KubernetesObject:
@@ -52,7 +53,14 @@ def refusal(before: KubernetesObject | None, run: str, takes_over: str) -> str:
     if holder in ("", run, takes_over):
         return ""
     procedure = before["metadata"].get("annotations", {}).get(PROCEDURE, "a procedure") if before else ""
-    return f"{procedure} is already running on this cluster, started by {holder}: wait until it has ended"
+    return f"{procedure} {RUNNING}, started by {holder}: wait until it has ended"
+
+
+def left_by_another(before: KubernetesObject | None, run: str) -> str:
+    """Say which other run has failed. Only a person may pass over that. An unattended run begins its own reason with its name."""
+    annotations = before["metadata"].get("annotations", {}) if before else {}
+    failed = annotations.get(FAILED, "")
+    return f"{annotations.get(PROCEDURE)} did not finish ({failed}): run that playbook" if failed and not failed.startswith(f"{run}: ") else ""
 
 
 def work(kubectl: Kubectl, given: dict[str, Any], check_mode: bool, now: datetime) -> bool:
@@ -69,7 +77,7 @@ def work(kubectl: Kubectl, given: dict[str, Any], check_mode: bool, now: datetim
 def _work(kubectl: Kubectl, given: dict[str, Any], check_mode: bool, now: datetime) -> bool:
     found = kubectl.objects(NAMESPACE, "get", "lease", LEASE, "--ignore-not-found")
     before = found[0] if found else None
-    why = refusal(before, given["run"], given["takes_over"])
+    why = refusal(before, given["run"], given["takes_over"]) or (left_by_another(before, given["run"]) if given.get("unattended") else "")
     if given["state"] == "free":
         if before is None or why:
             return False

@@ -13,7 +13,6 @@ from typing import Any, Callable, NamedTuple
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._admission.drain_guard import DrainGuard
 from ansible_collections.quorum.kubeadm.plugins.module_utils._admission.dry_run import Api, Transport, path_of
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import Answer
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import attempts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import MAINTENANCE, parse_node
@@ -31,7 +30,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.pending_dr
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drain import replace_first
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.drain import Drain
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.pacer import Pacer, Scene
-from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.reader import Reader
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.reader import Reader, patient
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.recovery import (
     UNSCHEDULABLE,
     Baseline,
@@ -41,7 +40,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.recovery imp
     baseline_of,
     read_baselines,
 )
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import STARTUP, Kubectl, KubernetesObject
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubernetesObject
 from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads.model import Owner, may_replace_first, owner_of, serves
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.placement import Placement, occupies
 
@@ -80,7 +79,7 @@ class PacedDrain(Drain):
     ) -> None:
         super().__init__(node, run, kubectl, sleep, guard)
         self._transport, self._settings, self._now, self._deadline = transport, settings, now, kubectl.deadline
-        self._reader = Reader(Api(self._send))
+        self._reader = Reader(Api(patient(transport, self._deadline.anew, sleep)))
         self._peers = set(settings.wave) - {node}
         self._absent, self._draining = set(self._peers), {node}
         self._baselines: dict[Owner, Baseline] = {}
@@ -91,14 +90,6 @@ class PacedDrain(Drain):
         self._jobs = self._deadline.anew(0)
         self._pacer = self._new_pacer()
         self.warnings: dict[object, str] = {}
-
-    def _send(self, method: str, path: str, body: str | None, headers: Mapping[str, str]) -> Answer:
-        """An API server that has just started refuses reads until it knows the roles."""
-        for _attempt in attempts(self._deadline.anew(STARTUP), PAUSE, self._sleep):
-            answer = self._transport(method, path, body, headers)
-            if method != "GET" or answer.status not in (401, 403):
-                break
-        return answer
 
     def _new_pacer(self) -> Pacer:
         return Pacer(Scene(self.node, self._baselines, self._is_bound, self._settings.interrupted, self._shared), self._reader, self._deadline)

@@ -153,6 +153,7 @@ class Client:
         self._epoch = time.time() - time.monotonic()
         self._context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
         self._context.load_verify_locations(cadata=job["ca_certificate"])
+        self._context.verify_flags |= 0x80000  # VERIFY_X509_PARTIAL_CHAIN of Python 3.10: the CA may be an intermediate
         self._objects = f"/api/v1/namespaces/{job['namespace']}/configmaps"
         self._own = "labelSelector=" + urllib.parse.quote(f"{LABEL}={job['object']}", safe="")
         self._number = int(job["after"])

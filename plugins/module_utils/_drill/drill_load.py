@@ -49,6 +49,7 @@ class Load:
         self._opened = threading.Semaphore(0)
         self._context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
         self._context.load_verify_locations(cadata=job["ca_certificate"])
+        self._context.verify_flags |= 0x80000  # VERIFY_X509_PARTIAL_CHAIN of Python 3.10: the CA may be an intermediate
         self._objects = f"/api/v1/namespaces/{job['namespace']}/configmaps"
         self._headers = {"Authorization": f"Bearer {job['token']}", "Content-Type": "application/json"}
 

@@ -5,15 +5,20 @@
 
 from __future__ import annotations
 
+import re
+from base64 import b64encode
 from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import Any, Iterable, Mapping
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import yaml_reader
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_config
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import kubeadm, own_version
+from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.key_pairs import decoded, public_blocks
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state import backups, kept_files
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import KUBERNETES, certificates_dir
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import CERTIFICATE_DATA, KEY_DATA, KUBERNETES, certificates_dir
 
 
 def authority_of(name: str) -> str:
@@ -40,7 +45,20 @@ def issue(names: Iterable[str], cluster: Mapping[str, Any], init: Mapping[str, A
                 phase, directory, files = ["certs", name], pki, [f"{stem}.key", f"{stem}.crt"]
             kubeadm(runner, ["init", "phase", *phase], [own, kubeadm_config.cluster_configuration({**fields, "certificatesDir": work})])
             made.update({directory / file: Path(work, file).read_text(encoding="utf-8") for file in files})
-    return made
+    return {path: _with_all_authorities(text, pki) if path.suffix == ".conf" else text for path, text in made.items()}
+
+
+def _with_all_authorities(kubeconfig: str, pki: Path) -> str:
+    """During a rotation, API servers may serve with the second CA of ca.crt, and kubeadm embeds only the first."""
+    trusted = public_blocks(text_of(pki / "ca.crt"))
+    return re.sub(r"(?<=certificate-authority-data: )\S+", b64encode("".join(trusted).encode()).decode(), kubeconfig) if trusted[1:] else kubeconfig
+
+
+def kubelet_client(node: str, cluster: Mapping[str, Any], init: Mapping[str, Any], runner: Runner, root: Path) -> str:
+    """Return a certificate and its key for the kubelet of a Node, signed on this control plane."""
+    named = {**init, "nodeRegistration": {**init.get("nodeRegistration", {}), "name": node}}
+    (kubeconfig,) = issue(["kubelet.conf"], cluster, named, runner, root).values()
+    return "".join(map(decoded, yaml_reader.values(kubeconfig, CERTIFICATE_DATA, KEY_DATA)))
 
 
 def install(files: Mapping[Path, str]) -> None:

@@ -22,6 +22,8 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command impor
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_config import Document
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import KubeadmError, kubeadm
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.machine import parse_version
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state import emulation
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.authorities import with_signer
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ETCD_MANIFEST, KUBELET_FILES, KUBERNETES, PKI
 
 COMPONENTS = ("kube-apiserver", "kube-controller-manager", "kube-scheduler", "etcd")
@@ -145,6 +147,12 @@ def keeping_birth(wanted: str, there: str | None) -> str:
     return yaml_reader.replace(wanted, changes)
 
 
+def keeping_trial(wanted: str, there: str | None) -> str:
+    """Return a manifest with the upgrade on trial that it has on this node, unless a patch now chooses its image."""
+    trial = emulation.read(there or "")
+    return emulation.applied(wanted, trial) if trial and emulation.image(wanted) else wanted
+
+
 def _as_written(manifest: str, entry: yaml_reader.Entry) -> str:
     """Return a flag on one line, where possible with its quotes and its comment, so that the manifest does not differ by them."""
     written = manifest[entry.node.start : yaml_reader.with_comment(manifest, entry.node.end)]
@@ -232,7 +240,7 @@ def compare(rendered: Mapping[str, str], root: Path) -> list[Difference]:
     differences = []
     for place, wanted in sorted(rendered.items()):
         there = text(root / place)
-        wanted = keeping_birth(wanted, there) if place == ETCD_MANIFEST else wanted
+        wanted = keeping_birth(wanted, there) if place == ETCD_MANIFEST else keeping_trial(with_signer(wanted, root), there)
         if there != wanted:
             differences.append(Difference(path=f"/{place}", there=there, wanted=wanted))
     return differences

@@ -11,9 +11,7 @@ import functools
 import os
 import shutil
 from pathlib import Path
-from typing import Any, Callable, Iterator, Mapping, Sequence, Tuple, Type
-
-from ansible.module_utils.basic import AnsibleModule
+from typing import TYPE_CHECKING, Any, Callable, Iterator, Mapping, Sequence, Tuple, Type
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result, Runner, run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_config import Document, render, reset_configuration
@@ -38,6 +36,10 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state i
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.registries import with_advice
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.run_processes import having_open, take_lock
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import replace
+
+# Services on the hosts use this file without Ansible.
+if TYPE_CHECKING:
+    from ansible.module_utils.basic import AnsibleModule
 
 LOCK = "run/quorum.kubeadm.lock"
 # For how many seconds a kubeadm is waited for that an earlier run has left at work. Each of its phases has a bound of its own, of five minutes at most.

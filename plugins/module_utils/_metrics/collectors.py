@@ -23,6 +23,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server im
 from ansible_collections.quorum.kubeadm.plugins.module_utils._metrics.exposition import Sample
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.kubelet_serving import SELF_SIGNED
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certificates import read_certificates
+from ansible_collections.quorum.kubeadm.plugins.module_utils._renewal.status import read_renewal
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import read_external
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ADMIN_KUBECONFIG, kubeconfig_server, read_api_server
 from ansible_collections.quorum.kubeadm.plugins.module_utils._uploads import status
@@ -135,6 +136,12 @@ def certificates(root: Path) -> Iterator[Sample]:
             yield Sample("certificate_not_after_timestamp_seconds", _seconds(one["not_after"]), {"certificate": one["name"]})
 
 
+def renewal(root: Path, runner: Runner = _run) -> Iterator[Sample]:
+    found = read_renewal(runner, root)
+    if found["installed"]:
+        yield Sample("renewal_failed", bool(found["problem"]))
+
+
 def _snapshot_samples(kind: str, last: str | None, due: str | None, failed: bool) -> Iterator[Sample]:
     times = {"snapshot_last_success_timestamp_seconds": last, "snapshot_due_timestamp_seconds": due}
     yield from (Sample(name, _seconds(time), {"kind": kind}) for name, time in times.items() if time)
@@ -168,7 +175,7 @@ def procedure(root: Path) -> Iterator[Sample]:
         yield from lease_samples(json.loads(answer.text)) if answer.status == 200 else ()
 
 
-COLLECTORS: tuple[Collector, ...] = (keepalived, haproxy, api_server, endpoint, etcd_members, certificates, snapshots, procedure)
+COLLECTORS: tuple[Collector, ...] = (keepalived, haproxy, api_server, endpoint, etcd_members, certificates, renewal, snapshots, procedure)
 
 
 class Collection:

@@ -20,6 +20,7 @@ METRICS = {
     "etcd_alarm": "Whether etcd has raised the alarm.",
     "certificate_not_before_timestamp_seconds": "When the certificate became valid.",
     "certificate_not_after_timestamp_seconds": "When the certificate expires; 0 if it cannot be read.",
+    "renewal_failed": "Whether this host's renewal timer does not run, or its last attempt failed.",
     "snapshot_last_success_timestamp_seconds": "When the last scheduled snapshot was taken.",
     "snapshot_due_timestamp_seconds": "When the snapshot after that one is due.",
     "snapshot_failed": "Whether this host's last attempt failed.",

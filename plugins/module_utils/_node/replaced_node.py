@@ -12,12 +12,12 @@ from typing import Callable, Sequence
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import empty, reset, unfinished
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node import restored_node
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_cleaning import Cleaning
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ETCD_DATA, KUBERNETES, PKI, classify, read_traces
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import is_dedicated
 
-# Each time what was there goes into a directory of its own, so that nothing that was kept is ever overwritten.
-KEPT = "/var/lib/quorum.kubeadm/replaced"
+KEPT = restored_node.KEPT
 
 
 def has_anything(root: Path) -> bool:

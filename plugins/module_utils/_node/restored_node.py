@@ -22,13 +22,15 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import c
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.node_drain import CORDONED_BY, MAINTENANCE_ANNOTATIONS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.pending_drains import PENDING, is_pending
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ETCD_DATA, ETCD_MANIFEST, UNFINISHED_MARK, read_authority
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ETCD_DATA, ETCD_MANIFEST, PKI, UNFINISHED_MARK, read_authority
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import is_dedicated, read_ca_hash
 
 # All that the control plane begins with is made ready here, before anything is stopped ...
 STAGED = "/var/lib/quorum.kubeadm/restore"
 # ... and is here while it begins. With the mark of an unfinished `init` it says that a cluster which lives already is one that is just being restored.
 BEGUN = "/var/lib/quorum.kubeadm/restoring"
+# Each time what was there goes into a directory of its own, so that nothing that was kept is ever overwritten.
+KEPT = "/var/lib/quorum.kubeadm/replaced"
 # What a member of etcd has.
 DATABASE = f"{ETCD_DATA}/member/snap/db"
 SNAPSHOT, DATA, FILES = "etcd.db", "data", "files"
@@ -82,6 +84,12 @@ def keys_to_restore(root: Path) -> RestorableKeys | None:
     except CertificateError:
         return None
     return RestorableKeys(ca_hash=authority[1], ca_certificate=authority[0], etcd_ca_hash=read_ca_hash(place)) if place and authority else None
+
+
+def key_histories(root: Path) -> list[shared_keys.KeyHistory]:
+    """Read the host's authorities, and then those that restores have set aside, newest first: after a killed one, nothing else may show a rotation."""
+    kept = sorted((root / KEPT.lstrip("/")).glob("*/kubernetes/pki"), reverse=True)
+    return [shared_keys.history(shared_keys.public_files(pki)) for pki in (root / PKI, *kept)]
 
 
 def stage_own_keys(root: Path) -> None:
@@ -189,7 +197,11 @@ def stage_files(root: Path, files: Mapping[str, str]) -> None:
     staged = root / STAGED.lstrip("/")
     staged.mkdir(mode=0o700, parents=True, exist_ok=True)
     (staged / ORIGIN).unlink(missing_ok=True)
-    shared_keys.write({path: text for path, text in files.items() if path.lstrip("/") in shared_keys.SHARED}, staged / FILES)
+    # A killed run may have staged another archive.
+    for path in shared_keys.RESTORED:
+        if f"/{path}" not in files:
+            (staged / FILES / path).unlink(missing_ok=True)
+    shared_keys.write({path: text for path, text in files.items() if path.lstrip("/") in shared_keys.RESTORED}, staged / FILES)
 
 
 def _move_data(place: Path, root: Path) -> None:

@@ -101,16 +101,24 @@ def public_key_pin(pem: str) -> str:
     return "sha256:" + hashlib.sha256(der[spki.start : spki.end]).hexdigest()
 
 
-def common_name(pem: str) -> str | None:
-    """Return the subject's common name, or None when it has none."""
+def _subject_values(pem: str, wanted: bytes) -> Iterator[str]:
     der = der_certificate(pem)
     subject = _to_be_signed(der)[4]
     for relative_name in _children(der, subject):
         for attribute in _children(der, relative_name):
             kind, value = list(_children(der, attribute))[:2]
-            if der[kind.start : kind.end] == _COMMON_NAME:
-                return der[value.content : value.end].decode("utf-8", "replace")
-    return None
+            if der[kind.start : kind.end] == wanted:
+                yield der[value.content : value.end].decode("utf-8", "replace")
+
+
+def common_name(pem: str) -> str | None:
+    """Return the subject's common name, or None when it has none."""
+    return next(_subject_values(pem, _COMMON_NAME), None)
+
+
+def organizations(pem: str) -> set[str]:
+    """Return the subject's organisations, which Kubernetes takes for its groups."""
+    return set(_subject_values(pem, _ORGANIZATION))
 
 
 class Validity(NamedTuple):

@@ -12,7 +12,7 @@ import os
 import re
 import ssl
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import _element, _to_be_signed, der_certificate, validity
+from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import _element, _to_be_signed, der_certificate, first_certificate, validity
 
 _BLOCK = re.compile(r"-----BEGIN ([A-Z ]+)-----([A-Za-z0-9+/=\s]+)-----END \1-----")
 # The extension subjectKeyIdentifier, RFC 5280, section 4.2.1.2.
@@ -41,6 +41,12 @@ def blocks(pem: str, kind: str) -> list[bytes]:
     return found
 
 
+def public_blocks(pem: str) -> list[str]:
+    """Return the certificates and public keys of a text, formatted as kubeadm does, so that they can be compared."""
+    found = [(label, "".join(data.split())) for label, data in _BLOCK.findall(pem) if label.endswith(("CERTIFICATE", "PUBLIC KEY"))]
+    return ["\n".join([f"-----BEGIN {label}-----", *re.findall(".{1,64}", data), f"-----END {label}-----\n"]) for label, data in found]
+
+
 def is_certificate(pem: str) -> bool:
     """Tell whether the first certificate of a text can be read."""
     try:
@@ -59,6 +65,18 @@ def names_issuer(certificate: str, authority: str) -> bool:
     """Tell whether a certificate has the key identifier of a CA in it. The CAs of all kubeadm clusters have the same names."""
     identifiers = [found for der in blocks(authority, "CERTIFICATE") for found in _KEY_IDENTIFIER.findall(der)]
     return any(identifier in der for der in blocks(certificate, "CERTIFICATE") for identifier in identifiers)
+
+
+def has_issuer(certificate: str, authority: str) -> bool:
+    """Tell whether a certificate's issuer has the subject of a CA."""
+    lower, upper = der_certificate(certificate), der_certificate(authority)
+    issuer, subject = _to_be_signed(lower)[2], _to_be_signed(upper)[4]
+    return lower[issuer.start : issuer.end] == upper[subject.start : subject.end]
+
+
+def is_root(certificate: str) -> bool:
+    """Tell whether a certificate names itself as its issuer."""
+    return has_issuer(certificate, certificate)
 
 
 def _context(certificate: str, key: str, server: bool) -> ssl.SSLContext:
@@ -86,6 +104,28 @@ def is_mismatched(certificate: str, key: str) -> bool:
     return False
 
 
+def _handshake(certificate: str, key: str, authority: str, verifier: int) -> bool:
+    """The client (0) or the server (1) verifies the other. Return whether it has finished."""
+    contexts = [_context(certificate, key, server) for server in (False, True)]
+    contexts[verifier].load_verify_locations(cadata=b"".join(blocks(authority, "CERTIFICATE")))
+    contexts[verifier].verify_mode = ssl.CERT_REQUIRED
+    contexts[verifier].verify_flags |= _ANY_ANCHOR_ANY_TIME
+    up, down = ssl.MemoryBIO(), ssl.MemoryBIO()
+    sides = [contexts[0].wrap_bio(down, up), contexts[1].wrap_bio(up, down, server_side=True)]
+    for side in sides * 3:
+        with contextlib.suppress(ssl.SSLWantReadError):
+            side.do_handshake()
+    return bool(sides[verifier].getpeercert())
+
+
+def is_client_of(certificate: str, key: str, authority: str) -> bool:
+    """Tell whether a CA has certainly signed a client certificate, expired or not, and the key is certainly its own."""
+    try:
+        return _handshake(first_certificate(certificate), key, authority, 1)
+    except (ssl.SSLError, ValueError):
+        return False
+
+
 @functools.lru_cache(maxsize=64)
 def is_foreign(certificate: str, key: str, authority: str, thorough: bool) -> bool:
     """Tell whether a certificate is certainly not signed by a CA. ssl verifies only in a handshake, so there is one in memory for each purpose."""
@@ -93,14 +133,7 @@ def is_foreign(certificate: str, key: str, authority: str, thorough: bool) -> bo
         return False
     for verifier in (0, 1):
         try:
-            contexts = [_context(certificate, key, server) for server in (False, True)]
-            contexts[verifier].load_verify_locations(cadata=b"".join(blocks(authority, "CERTIFICATE")))
-            contexts[verifier].verify_mode = ssl.CERT_REQUIRED
-            contexts[verifier].verify_flags |= _ANY_ANCHOR_ANY_TIME
-            up, down = ssl.MemoryBIO(), ssl.MemoryBIO()
-            for side in [contexts[0].wrap_bio(down, up), contexts[1].wrap_bio(up, down, server_side=True)] * 3:
-                with contextlib.suppress(ssl.SSLWantReadError):
-                    side.do_handshake()
+            _handshake(certificate, key, authority, verifier)
             return False
         except (ssl.SSLError, ValueError) as error:
             if getattr(error, "verify_code", None) in _NOT_SIGNED:

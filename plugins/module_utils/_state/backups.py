@@ -14,12 +14,14 @@ import os
 import shutil
 import socket
 from pathlib import Path
-from typing import Iterable, Iterator
-
-from ansible.module_utils.basic import AnsibleModule
+from typing import TYPE_CHECKING, Iterable, Iterator
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import FILE as ENCRYPTION_FILE
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import TextFile, replace
+
+# Services on the hosts use this file without Ansible.
+if TYPE_CHECKING:
+    from ansible.module_utils.basic import AnsibleModule
 
 # Far from the originals: many daemons read every file of their directory.
 DIRECTORY = Path("/var/lib/quorum.kubeadm")

@@ -5,15 +5,22 @@
 
 from __future__ import annotations
 
+import contextlib
 import os
+import stat
 from pathlib import Path
+from typing import Callable
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import yaml_reader
+from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import common_name, organizations
+from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.key_pairs import decoded, is_client_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ADMIN_KUBECONFIG, CERTIFICATE_DATA, KEY_DATA
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import replace
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_of
 
 # Where kubeadm's own words tell an administrator to put it.
 PLACES = ("root/.kube/config", "home/*/.kube/config")
+# Characters. Any user can put a file there.
+_LONGEST = 2**18
 
 
 def _without_credentials(kubeconfig: str) -> str:
@@ -21,39 +28,77 @@ def _without_credentials(kubeconfig: str) -> str:
     return yaml_reader.replace(kubeconfig, [(node.start, yaml_reader.with_comment(kubeconfig, node.end), "") for node in found])
 
 
-def update_copies(root: Path, check_mode: bool = False, renewed: bool = False) -> list[Path]:
+def _embedded(kubeconfig: str, name: str) -> str:
+    return decoded(yaml_reader.first(kubeconfig, name) or "")
+
+
+def _is_copy(text: str, admin: str, former_ca: str = "") -> bool:
+    """All but the credentials is public, so they have to prove that the file's owner is, or was, the administrator."""
+    try:
+        own, wanted = (_embedded(one, CERTIFICATE_DATA) for one in (text, admin))
+        return (
+            _without_credentials(text) == _without_credentials(admin)
+            and is_client_of(own, _embedded(text, KEY_DATA), _embedded(admin, "certificate-authority-data") + former_ca)
+            and common_name(own) == common_name(wanted)
+            # The latter is the group of admin.conf before kubeadm 1.29.
+            and (organizations(own) >= organizations(wanted) or "system:masters" in organizations(own))
+        )
+    except (ValueError, RecursionError):
+        return False
+
+
+def update_copies(root: Path, check_mode: bool = False, renewed: bool = False, former_ca: str = "") -> list[Path]:
     """Write the administrator's kubeconfig over older copies of it, and return these: they differ from it in the certificate and its key alone.
 
-    Where it is `renewed`, which check mode only foresees, these are all copies.
+    Where it is `renewed`, which check mode only foresees, these are all copies. `former_ca` is the one that a rotation is replacing.
     """
-    copies = find_copies(root, renewed)
-    for copy in [] if check_mode else copies:
-        _update(copy, root)
-    return copies
+    admin = text_of(root / ADMIN_KUBECONFIG)
+    return _visit(root, lambda text: renewed if text == admin else _is_copy(text, admin, former_ca), check_mode) if admin else []
 
 
 def find_copies(root: Path, every: bool) -> list[Path]:
     """Return the copies of the administrator's kubeconfig that are older than it, or every one."""
-    source = root / ADMIN_KUBECONFIG
-    if not source.exists():
-        return []
-    text = source.read_text(encoding="utf-8", errors="replace")
+    return update_copies(root, check_mode=True, renewed=every)
+
+
+def replace_copies_of(former: str, root: Path) -> list[Path]:
+    """Write the administrator's kubeconfig over the copies of a former one, and return them."""
+    admin = text_of(root / ADMIN_KUBECONFIG)
+    return _visit(root, lambda text: text != admin and _is_copy(text, former), False) if admin else []
+
+
+def _visit(root: Path, is_wanted: Callable[[str], bool], check_mode: bool) -> list[Path]:
+    """A user can replace the file or its directory by a link at any moment, so each is opened once, and no link is followed."""
     copies = []
     for path in (path for place in PLACES for path in sorted(root.glob(place))):
-        # A link to the real one is always the newest.
-        there = path.read_text(encoding="utf-8", errors="replace") if path.is_file() and not path.is_symlink() else ""
-        if (there != text or every) and _without_credentials(there) == _without_credentials(text):
-            copies.append(path)
+        with contextlib.ExitStack() as opened:
+            try:
+                directory = os.open(path.parent, os.O_RDONLY | os.O_DIRECTORY | os.O_NOFOLLOW)
+                opened.callback(os.close, directory)
+                descriptor = os.open(path.name, os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK, dir_fd=directory)
+                opened.callback(os.close, descriptor)
+                status = os.fstat(descriptor)
+                with open(descriptor, encoding="utf-8", errors="replace", closefd=False) as file:
+                    text = file.read(_LONGEST) if stat.S_ISREG(status.st_mode) else ""
+            except OSError:
+                continue
+            if is_wanted(text):
+                copies.append(path)
+                if not check_mode:
+                    _update(directory, path.name, status, (root / ADMIN_KUBECONFIG).read_bytes())
     return copies
 
 
-def _update(path: Path, root: Path) -> None:
+def _update(directory: int, name: str, status: os.stat_result, content: bytes) -> None:
     """Write the file in one step; owner and mode stay."""
-    status = path.stat()
-    beside = path.with_name(f".{path.name}.quorum")
-    descriptor = os.open(beside, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600)
+    beside = f".{name}.quorum"
+    with contextlib.suppress(FileNotFoundError):
+        os.unlink(beside, dir_fd=directory)
+    descriptor = os.open(beside, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600, dir_fd=directory)
     with os.fdopen(descriptor, "wb") as file:
-        os.fchown(file.fileno(), status.st_uid, status.st_gid)
-        os.fchmod(file.fileno(), status.st_mode & 0o777)
-        file.write((root / ADMIN_KUBECONFIG).read_bytes())
-    replace(beside, path)
+        os.fchown(descriptor, status.st_uid, status.st_gid)
+        os.fchmod(descriptor, status.st_mode & 0o777)
+        file.write(content)
+        file.flush()
+        os.fsync(descriptor)
+    os.replace(beside, name, src_dir_fd=directory, dst_dir_fd=directory)

@@ -13,7 +13,7 @@ from typing import Literal, NamedTuple, TypedDict
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import yaml_reader
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import CertificateError, common_name, first_certificate, public_key_pin
-from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.key_pairs import decoded, is_certificate, names_issuer
+from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.key_pairs import decoded, is_certificate, names_issuer, public_blocks
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import API_SERVER
 
 State = Literal["clean", "initialising", "control_plane", "worker", "half_joined"]
@@ -24,6 +24,8 @@ PKI = f"{KUBERNETES}/pki"
 CA_CERTIFICATE = f"{PKI}/ca.crt"
 CA_KEY = f"{PKI}/ca.key"
 ETCD_CA, ETCD_CA_KEY = f"{PKI}/etcd/ca.crt", f"{PKI}/etcd/ca.key"
+# Exists while CAs are rotated, and ca.crt may have two.
+ROTATION = f"{PKI}/rotation"
 ADMIN_KUBECONFIG = f"{KUBERNETES}/admin.conf"
 SUPER_ADMIN_KUBECONFIG = f"{KUBERNETES}/super-admin.conf"
 KUBELET_KUBECONFIG = f"{KUBERNETES}/kubelet.conf"
@@ -232,6 +234,8 @@ def _members_authority(root: Path) -> tuple[str, str] | None:
     if not names_issuer(client, copies[0]):
         copies += [decoded(yaml_reader.first(text_of(root / path), "certificate-authority-data") or "") for path in (KUBELET_KUBECONFIG, ADMIN_KUBECONFIG)]
     best = max(filter(is_certificate, copies), key=lambda copy: names_issuer(client, copy), default=None)
+    if best and located(root, ROTATION).exists():
+        return "".join(public_blocks(best)), public_key_pin(best)
     return (first_certificate(best), public_key_pin(best)) if best else None
 
 

@@ -9,8 +9,11 @@ import os
 from pathlib import Path
 from typing import Iterable, Mapping
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import MANIFESTS, STATIC_PODS
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import KUBERNETES, MANIFESTS, STATIC_PODS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import replace
+
+# In it, one directory for each version that the node was upgraded to.
+OLD_MANIFESTS = f"{KUBERNETES}/quorum.kubeadm/manifests-before-upgrade"
 
 
 def read_manifests(root: Path) -> dict[str, str]:

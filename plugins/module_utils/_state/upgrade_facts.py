@@ -12,9 +12,12 @@ from typing import Callable, NamedTuple, TypedDict
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import yaml_reader
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_of
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state import emulation
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.installation import lasting_kubelet_flags
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ETCD_DATA, MANIFESTS
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.old_manifests import OLD_MANIFESTS
 
+SNAPSHOTS = "var/lib/quorum.kubeadm/snapshots"
 METRIC = "apiserver_requested_deprecated_apis"
 _LABEL = re.compile(r'(\w+)="((?:[^"\\]|\\.)*)"')
 # The fields of a pod that name an API object (HasAPIObjectReference in pkg/api/pod/util.go of Kubernetes).
@@ -41,6 +44,8 @@ class UpgradeFacts(TypedDict):
     metrics_problem: str | None
     kubelet_flags: list[str]
     referring_pods: list[str]
+    previous: dict[str, str]
+    snapshots: list[str]
 
 
 def parse_deprecated_apis(metrics: str) -> list[DeprecatedApi]:
@@ -92,4 +97,6 @@ def read_upgrade_facts(root: Path, metrics: Callable[[], str] | None) -> Upgrade
         metrics_problem=problem,
         kubelet_flags=lasting_kubelet_flags(root),
         referring_pods=referring_pods(root),
+        previous={file.parent.name: emulation.version(text_of(file)) for file in (root / OLD_MANIFESTS).glob("*/kube-apiserver.yaml")},
+        snapshots=[f"/{SNAPSHOTS}/{file.name}" for file in sorted((root / SNAPSHOTS).glob("before-*.db"))],
     )

@@ -11,7 +11,7 @@ from __future__ import annotations
 
 import re
 from datetime import datetime, timezone
-from typing import Iterable, NamedTuple
+from typing import Collection, Iterable, NamedTuple
 
 SUFFIX = ".tar.age"
 TIME = "%Y%m%dT%H%M%SZ"
@@ -46,7 +46,11 @@ def archives(files: Iterable[str]) -> list[ArchiveName]:
     return sorted(found)
 
 
-def surplus(earlier: Iterable[ArchiveName], uploaded: ArchiveName, keep: int) -> list[ArchiveName]:
-    """Return what is deleted after an upload; nothing if `keep` is 0. Archives with a later time, as after a wrong clock, stay and do not count."""
-    older = sorted((one for one in earlier if one._replace(taken=uploaded.taken) == uploaded and one < uploaded), reverse=True)
+def surplus(earlier: Iterable[ArchiveName], uploaded: ArchiveName, keep: int, former: Collection[str] = ()) -> list[ArchiveName]:
+    """Return what is deleted after an upload; nothing if `keep` is 0. Archives with a later time, as after a wrong clock, stay and do not count.
+
+    former: the hashes of the CAs that the cluster had before.
+    """
+    ours = {uploaded._replace(ca=ca) for ca in (uploaded.ca, *map(short_hash, former))}
+    older = sorted((one for one in earlier if one._replace(taken=uploaded.taken) in ours and one < uploaded), reverse=True)
     return older[keep - 1 :] if keep else []

@@ -19,7 +19,7 @@ import ssl
 import subprocess
 from datetime import datetime, timedelta, timezone
 from pathlib import Path
-from typing import IO, Any, Callable, Iterator, Mapping, Sequence, cast
+from typing import IO, Any, Callable, Collection, Iterator, Mapping, Sequence, cast
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import SEARCH_PATH
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import FAILURES
@@ -98,7 +98,13 @@ def _write_archive(path: Path, recipients: Sequence[str], ca_hash: str, root: Pa
 
 
 def store(
-    destination: Destination, ids: tuple[str, str], began: datetime, keep: int, file: Path, write: Callable[[], archive.Description]
+    destination: Destination,
+    ids: tuple[str, str],
+    began: datetime,
+    keep: int,
+    file: Path,
+    write: Callable[[], archive.Description],
+    former: Collection[str] = (),
 ) -> tuple[ArchiveName, str]:
     """Upload the file that `write` makes, unless another control plane has uploaded since `began`. Return the archive, and why old ones were not deleted.
 
@@ -114,7 +120,7 @@ def store(
     destination.put(file, str(name))
     logging.info("uploaded %s, %.1f MiB", name, file.stat().st_size / 2**20)
     try:
-        for old in surplus(earlier, name, keep):
+        for old in surplus(earlier, name, keep, former):
             destination.delete(str(old))
             logging.info("deleted %s", old)
     except OSError as error:
@@ -134,8 +140,9 @@ def upload(settings: Mapping[str, Any], root: Path) -> dict[str, str]:
     shutil.rmtree(file.parent, ignore_errors=True)
     ask = etcd_lock.asker(*_healthy_member(root))
     ids = short_hash(own.ca_hash), short_id(ask("/v3/maintenance/status", {}, ETCD_ANSWER)["header"]["cluster_id"])
+    former = shared_keys.history(shared_keys.read(root))["certificates"]
     with etcd_lock.turn(ask, LOCK, etcd_lock.PATIENCE + TRANSFER):
-        name, problem = store(destination, ids, began, settings["keep"], file, lambda: _write_archive(file, settings["recipients"], own.ca_hash, root))
+        name, problem = store(destination, ids, began, settings["keep"], file, lambda: _write_archive(file, settings["recipients"], own.ca_hash, root), former)
     return {"last": name.taken.strftime(archive.TIME), "url": f"{settings['destination'].rstrip('/')}/{name}", "problem": problem}
 
 

@@ -13,6 +13,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.issuing im
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.files.formats import MISSING
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.files.reader import (
     AUTHORITIES,
+    CHAIN_NAME,
     EXPIRED,
     FOREIGN,
     KUBELET_CONF,
@@ -27,6 +28,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases impor
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.cause import ETCD_LINES, NODE_LINES, Cause, Rank, Step
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import Facts, Machine
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.machine import diagnose as machine_causes
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.authorities import rotation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.api_server_fields import PATHS
 
 LINES = ("No certificate", "The cluster is what", "The endpoint answers")
@@ -87,9 +89,11 @@ def _faults(facts: Facts, read: Mapping[str, Files], host: str) -> list[Fault]:
 
 def _without_copy(facts: Facts, fault: Fault) -> str:
     if fault["problem"].startswith(EXPIRED):
-        return "check the clock; no playbook replaces a CA that has expired: rotate it by hand"
+        return f"check the clock; if it is right, run `{rotation.COMMAND} -e rotate=all -e restart_pods=yes`"
     if silent := [host for host in facts.silent if host in facts.hosts and (facts.hosts[host].control_plane or facts.hosts[host].etcd)]:
         return f"bring back {listed(silent)}, which may have {fault['path']}"
+    if fault["name"] == CHAIN_NAME:
+        return f"no host has an intact {fault['path']}: on one control plane, write ca.crt into it, followed by the certificates of its issuers"
     if fault["path"].startswith(f"/{API_SERVER_FILES}/"):
         return f"no host has an intact {fault['path']}: copy it from its source in cluster_files, or from a backup, to one control plane"
     return (
@@ -235,7 +239,7 @@ def diagnose(facts: Facts) -> Iterator[Cause]:
         shared = _step(facts, {host: work for host, work in chosen.items() if work.faults or wakes})
         for host in (host for host in group if works[host].faults):
             yield _cause(facts, read[host], facts.hosts[host], works[host], shared if host in chosen else _step(facts, {host: works[host]}))
-    yield from _different_keys(read)
+    yield from () if rotation.current(facts.found) else _different_keys(read)
     for host in (host for host in read if read[host]["pending"] and not works[host].faults):
         yield Cause(
             kind="files not loaded",

@@ -30,6 +30,7 @@ def _step(facts: Facts, hosts: Sequence[str], objects: Sequence[str]) -> Step:
     """At the oldest API server's version, which kube-proxy must not be ahead of; if possible by the kubeadm of that version, which chooses CoreDNS's."""
     images = (found.get("images", {}).get("kube-apiserver", "") for found in facts.found.values())
     versions = [version for image in images if (version := parse_version(split_image(image)[1]))]
+    versions += [trial["old"] for found in facts.found.values() for trial in found.get("trial", {}).values()]
     version = min(versions, key=lambda one: [int(part) for part in one.split(".")], default=facts.inputs["kubernetes_version"])
     held = facts.damage("machine")
     host = min(hosts, key=lambda host: (not facts.hosts[host].in_run, host in held, facts.found[host]["kubeadm"]["version"] != version))

@@ -12,7 +12,6 @@ from __future__ import annotations
 import ipaddress
 import json
 import os
-import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any, Literal, NamedTuple
 
@@ -25,6 +24,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.installation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import aligned
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import as_address
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift import addon_settings, wording
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.versions import control_plane_version
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.wording import SERVED_NAME
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import kubeadm_patches
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.node_marks import CONTROL_PLANE_TAINT, is_passing
@@ -147,13 +147,6 @@ def compare(seen: Seen) -> Drift:
 
 
 # Versions.
-
-
-def control_plane_version(answer: Mapping[str, Any]) -> str | None:
-    """The version of the API server in its manifest, which is kubeadm's unless the manifest differs."""
-    manifest = next((file["there"] for file in answer["files"] if file["path"] == f"{MANIFESTS}kube-apiserver.yaml"), None)
-    tag = re.search(r"^\s+image: \S+:v(\d+\.\d+\.\d+)\S*$", manifest or "", re.MULTILINE)
-    return tag.group(1) if tag else answer.get("kubeadm")
 
 
 def _versions(seen: Seen) -> Iterator[Difference]:

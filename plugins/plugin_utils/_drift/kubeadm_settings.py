@@ -18,6 +18,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._software.container
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift import drift
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.inventory_lines import Findings, Template, from_vault
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.kubeadm_edits import KUBELET, OWN_FILES, SECTIONS, Edit, edits
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.versions import control_plane_version
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.containerd_config import leaves
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import DISCARD_SETTINGS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas import kubeadm_fields
@@ -149,7 +150,7 @@ def _edits_of(host: str, seen: drift.Seen) -> Iterator[tuple[Edit, bool]]:
     for file in answer["files"]:
         # Of a primary outside --limit, only the files are known.
         of_kubelet = host in seen.found and (not file["path"].startswith(drift.MANIFESTS) or host in seen.plan.get("etcd_hosts", ()))
-        version = seen.found[host]["kubelet"]["version"] if of_kubelet else drift.control_plane_version(answer)
+        version = seen.found[host]["kubelet"]["version"] if of_kubelet else control_plane_version(answer)
         yield from ((edit, version != answer["kubeadm"]) for edit in edits(file))
 
 

@@ -29,7 +29,7 @@ import secrets
 import tarfile
 import weakref
 import zlib
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from datetime import datetime
 from pathlib import Path
 from typing import IO, Any, cast
@@ -230,17 +230,18 @@ def _ca_hash(path: Path) -> str | None:
         return None
 
 
-def surplus(directory: Path, cluster: str, keep: int, newest: Path | None = None) -> list[Path]:
+def surplus(directory: Path, cluster: str, keep: int, newest: Path | None = None, former: Collection[str] = ()) -> list[Path]:
     """The archives of a cluster beyond the newest ones, and the parts of older ones that were cut short.
 
     newest: the one that was just written. Only earlier ones with its CA count: many clusters are named `kubernetes`, and clocks can be wrong.
+    former: the hashes of the CAs that the cluster had before, which count too.
     """
     # The times alone differ, so another cluster whose name begins with this one's is not meant.
     name = f"{cluster}-{'[0-9]' * 8}T{'[0-9]' * 6}Z.tar"
     whole = sorted(directory.glob(name), reverse=True)
     if newest:
         own = _ca_hash(newest)
-        whole = [path for path in whole if own and path.name <= newest.name and _ca_hash(path) == own]
+        whole = [path for path in whole if own and path.name <= newest.name and _ca_hash(path) in (own, *former)]
     # A newer one may be written just now: Ansible's worker goes on when its run is killed, beside the next run.
     return [*whole[keep:], *(part for part in directory.glob(f".{name}.partial") if whole and part.name < f".{whole[0].name}")]
 

@@ -15,6 +15,7 @@ from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import IDENTITY, KEY_SIZES, KMS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_conversion import from_pairs, without_v
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import own_authorities
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.containerd_config import faults as containerd_faults
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.node_marks import canonical_taints, label_faults, taint_faults
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs import security_profile, upload_checks
@@ -75,7 +76,7 @@ SWITCHES = ("measure",)
 # No message shows their values, and no plan holds them. Playbooks pass them to roles as they are written, so they are never converted.
 SECRETS = tuple(
     "statistics_password statistics_certificate proxy_check_certificate files registry_mirrors http_proxy https_proxy encryption_keys "
-    "bundle_mirrors bundle_systems charts pod_network_values pod_network_chart snapshot_s3 measure_urls gates".split()
+    "bundle_mirrors bundle_systems charts pod_network_values pod_network_chart snapshot_s3 measure_urls gates certificate_authorities".split()
 )
 
 
@@ -143,6 +144,13 @@ class ClusterInputs(MaintenanceInputs, ProxyInputs, ChartInputs, NetworkInputs, 
         example="/srv/snapshots",
     )
     snapshot_keep: int = option(7, "Number of snapshots to keep: archives on the controller, and scheduled snapshots on each control plane.", check=_positive)
+    renewal_schedule: str = option(
+        "",
+        "When a timer on each host renews the certificates that are due, as a systemd calendar expression such as `daily`; see "
+        "`docs/operations/unattended-renewal.md`. Not set: only playbooks renew them.",
+        check=_calendar,
+        example="daily",
+    )
     snapshot_schedule: str = option(
         "",
         "Schedule of etcd snapshots, as a systemd calendar expression such as `hourly`. The control planes take them one at a time and store them locally, "
@@ -244,6 +252,14 @@ class ClusterInputs(MaintenanceInputs, ProxyInputs, ChartInputs, NetworkInputs, 
         "written before a control plane joins. Later, `reconfigure` writes them and restarts the components whose flags refer to them.",
         check=_files,
         example="[{path: /etc/kubernetes/audit/policy.yaml, source: /srv/policy.yaml}]",
+    )
+    certificate_authorities: dict[str, Any] = option(
+        {},
+        "[Your own CAs](../configuration/own-ca.md), root or intermediate: `cluster`, `etcd` and `front_proxy`, each with `certificate` and `key`. Both are "
+        "PEM text or a path on the controller; keep the key in a vault. kubeadm creates those that are not set.",
+        check=own_authorities.form_faults,
+        example="{cluster: {certificate: /srv/pki/cluster.crt, key: /srv/pki/cluster.key}}",
+        effective="when the cluster is created; on an existing one, by `rotate_ca`",
     )
     encryption_keys: list[dict[str, str]] = option(
         [],

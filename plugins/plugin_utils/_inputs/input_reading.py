@@ -212,6 +212,7 @@ OTHER_WORDS = {
     "snapshot_directory": "backup_dir backup_directory backup_path",
     "metrics_networks": "metrics monitoring monitoring_networks metrics_from metrics_sources prometheus",
     "snapshot_destination": "snapshot_bucket snapshot_url backup_bucket backup_destination",
+    "renewal_schedule": "auto_renew_certificates auto_renew_certificates_systemd_calendar",
     "snapshot_schedule": "backup_schedule etcd_backup_schedule",
     "swap": "swap_off disable_swap swap_enabled",
     "node_address": "node_ip host_ip host_address ip address advertise_address",

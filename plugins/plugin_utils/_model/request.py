@@ -18,12 +18,17 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._host.machine impor
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.kubelet_serving import KubeletServing
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certificates import Certificate
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.restored_node import FoundSnapshot, RestorableKeys
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.upgrade_trial import ComponentTrial
+from ansible_collections.quorum.kubeadm.plugins.module_utils._rotation.progress import Progress
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.repository_keys import ExpiringKey
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.authorities import Authorities
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import EncryptionAtRest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import EtcdFacts
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.shared_keys import KeyHistory
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.machine_condition import Condition
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import Membership
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.upgrade_facts import UpgradeFacts
+from ansible_collections.quorum.kubeadm.plugins.module_utils._renewal.status import Renewal
 from ansible_collections.quorum.kubeadm.plugins.module_utils._uploads.status import Uploads
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import Groups
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import Procedure
@@ -100,12 +105,15 @@ class Node(Membership):
     programs: NotRequired[dict[str, str | None]]
     cri_socket: NotRequired[str | None]
     certificates_dir: NotRequired[str]
+    authorities: NotRequired[Authorities]
+    rotation: NotRequired[Progress]
     certificates: list[Certificate]
     kubelet_elsewhere: list[str]
     kubelet_serving: KubeletServing
     outdated_components: list[str]
     encryption: EncryptionAtRest
     images: dict[str, str]
+    trial: NotRequired[dict[str, ComponentTrial]]
     own_proxies: list[str]
     api_ready: bool
     api_problem: str | None
@@ -120,11 +128,13 @@ class Node(Membership):
     absent_files: NotRequired[list[str]]
     resolved: Resolved | None
     snapshots: ScheduledSnapshots
+    renewal: NotRequired[Renewal]
     uploads: NotRequired[Uploads]
     exposes_metrics: NotRequired[bool]
     snapshot: FoundSnapshot | None
     etcd: NotRequired[EtcdFacts]
     etcd_revision: int | None
+    key_histories: NotRequired[list[KeyHistory]]
     restorable: NotRequired[RestorableKeys | None]
     restoring: bool
     upgrade: UpgradeFacts | None

@@ -10,6 +10,7 @@ from dataclasses import dataclass
 from typing import NotRequired, TypedDict
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import Cluster
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.shared_keys import KeyHistory
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import Membership
 from ansible_collections.quorum.kubeadm.plugins.module_utils._uploads.names import SUFFIX
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
@@ -26,6 +27,10 @@ class Snapshot(TypedDict):
     keys_host: NotRequired[str]
     """The control plane that has the cluster's keys, for a file on a dedicated etcd host."""
     etcd_ca_hash: NotRequired[str | None]
+    history: NotRequired[KeyHistory]
+    """The authorities in an archive."""
+    chain: NotRequired[str | None]
+    """The ca-chain.crt that is restored."""
     taken: str
     """ISO 8601, with the zone."""
     revision: int | None

@@ -32,6 +32,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.network.fami
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.network.proxy_timings import ProxyTimings, proxy_timings
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import YES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Request
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.trial.state import effective_inputs, effective_tags
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.visits import Order, walking_order
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import bundle_contents, bundle_layout, cluster_bundle
 
@@ -273,7 +274,7 @@ class Situation:
                 control_plane=host.control_plane,
                 kubelet=host.found["kubelet"]["version"] if host.found else None,
                 running=running.get(host.name),
-                components={name: image.rpartition(":")[2].removeprefix("v") for name, image in host.found["images"].items()} if host.found else {},
+                components=effective_tags(host.found) if host.found else {},
             )
             for host in self.with_kubelet
             if host.in_service or (host.found is None and host.name in running)
@@ -479,7 +480,7 @@ def look(request: Request, inputs: Inputs) -> Situation:
         request = replace(request, etcd_hosts=[host for host in request.etcd_hosts if host not in gone])
     return Situation(
         request=request,
-        inputs=inputs.cluster,
+        inputs=effective_inputs(inputs.cluster, request),
         refused_inputs=inputs.refused,
         hosts={host.host: host for host in hosts},
         course=set_course(hosts, request.procedure, request.cluster, request.restoration.snapshot if request.restoration else None),

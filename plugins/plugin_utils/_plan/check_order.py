@@ -28,6 +28,8 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.mem
     check_there,
     check_unfinished,
 )
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.own_authorities import check_own_authorities, warn_of_authorities
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.rotation_checks import check_no_rotation, check_none_missed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory import encryption_checks, endpoint_checks
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.address_checks import check_addresses, check_families, check_networks, check_room
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.control_plane_checks import (
@@ -144,10 +146,13 @@ CHECKS: tuple[tuple[Aspect, Check], ...] = (
     ("building", check_kubelet_certificates),
     ("building", check_kubeadm_patches),
     ("building", check_files),
+    ("building", check_own_authorities),
     ("building", machine_checks.check_named_files),
     ("building", etcd_checks.check_client_files),
     ("one cluster", check_clusters),
     ("one cluster", etcd_checks.check_hosts),
+    ("one cluster", check_no_rotation),
+    ("registered", check_none_missed),
     ("registered", check_registered),
     ("registered", check_outside_etcd),
     ("building", check_first_init),
@@ -285,6 +290,7 @@ def warnings_of(situation: Situation) -> list[str]:
     warnings += warn_of_metrics(situation) if situation.request.procedure.gives_steps else []
     warnings += package_checks.warn_of_upload_packages(situation) if situation.request.procedure.gives_steps else []
     warnings += warn_of_files(situation)
+    warnings += warn_of_authorities(situation)
     warnings += warn_of_manifests(situation)
     warnings += machine_checks.warnings_of_machines(situation)
     for host in situation.control_planes:

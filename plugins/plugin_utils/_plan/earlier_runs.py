@@ -9,6 +9,7 @@ import shlex
 from collections.abc import Iterator
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import MAINTENANCE
+from ansible_collections.quorum.kubeadm.plugins.module_utils._renewal.status import TIMER
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import as_option, listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.visits.procedure_checks import _only_forgets
@@ -38,6 +39,9 @@ def check_lease(situation: Situation) -> Iterator[Problem]:
     earlier = PROCEDURES.get(lease["procedure"])
     if situation.request.lease_verdict == "alive":
         yield Problem("this cluster", f"{what}, {by}", "wait until it has ended")
+    elif lease["run"].startswith(f"{TIMER} on ") and "registered" in procedure.aspects and TAKEOVER not in procedure.words:
+        lost = f"if that host is lost, run `ansible-playbook quorum.kubeadm.remove_node` for it with -e {TAKEOVER}=yes"
+        yield Problem("this cluster", f"{what}, {by}", f"wait until it has ended; {lost}")
     elif situation.said(TAKEOVER) or TAKEOVER not in procedure.words:
         return
     elif situation.request.lease_verdict == "unknown" and lease["run"]:

@@ -27,7 +27,7 @@ NODE = (
     "bundle_path control_plane endpoint_address existing_programs existing_runtime files inputs.containerd_config inputs.swap keeps_containerd "
     "left_to_upgrade modules_to_load packages patches runs_etcd sandbox_image step sysctls version"
 ).split()
-FACTS = "condition.missing_programs containerd etcd.address kubeadm kubelet.version patches programs snapshots.scheduled state system".split()
+FACTS = "condition.missing_programs containerd etcd.address kubeadm kubelet.version patches programs renewal.installed snapshots.scheduled state system".split()
 # Tasks only pass these on.
 IDENTITY = ("hosts_entries", "init_configuration")
 

@@ -27,6 +27,8 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.renew_c
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.repair.procedure import REPAIR
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.reset.procedure import RESET
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore.procedure import RESTORE
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.rollback.procedure import ROLLBACK
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.rotate_ca.procedure import ROTATE_CA
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.rotate_encryption_key.procedure import ROTATE_ENCRYPTION_KEY
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.site.procedure import SITE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.snapshot.procedure import SNAPSHOT
@@ -56,6 +58,8 @@ PROCEDURES = {
         MONITORING,
         SUPPORT_ARCHIVE,
         BUNDLE,
+        ROLLBACK,
+        ROTATE_CA,
     )
 }
 
@@ -82,7 +86,7 @@ def refused_words(procedure: Procedure, said: Iterable[str]) -> Iterator[Problem
             continue
         elif word in STOP_WORDS:
             yield Problem(f"-e {word}", f"{procedure.name} cannot stop halfway", "leave it out")
-        elif procedure in owners:
+        elif procedure.playbook in [owner.playbook for owner in owners]:
             nearest = difflib.get_close_matches(word, procedure.words, n=1, cutoff=0.75)
             yield Problem(
                 f"-e {word}",

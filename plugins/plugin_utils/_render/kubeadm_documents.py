@@ -12,6 +12,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_co
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import PKI
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import kubeadm_patches, node_marks
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model import installation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.authorities.chain import root_ca_file
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import ETCD_PREFLIGHT, Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render import api_server_files, etcd_documents
@@ -55,6 +56,7 @@ def with_local_etcd(situation: Situation) -> Document:
     # kubeadm adds the endpoint's name by itself.
     names = (inputs.endpoint_name, inputs.endpoint_address, inputs.endpoint_second_address)
     endpoint = [san for san in names if san and not (inputs.kubeadm_defaults and san == inputs.endpoint_name)]
+    chain = _arguments(root_ca_file=root_ca_file(situation))
     ours = {
         "kubernetesVersion": f"v{inputs.kubernetes_version}",
         "clusterName": inputs.name,
@@ -69,6 +71,7 @@ def with_local_etcd(situation: Situation) -> Document:
             "certSANs": list(dict.fromkeys([*endpoint, *inputs.extra_sans])),
             **merged({"extraArgs": flags}, api_server_files.kubeadms_fields(inputs)),
         },
+        **({"controllerManager": {"extraArgs": chain}} if chain else {}),
         **({"etcd": {"local": {"dataDir": ETCD_DATA, **({"extraArgs": etcd} if etcd else {})}}} if etcd or "etcd" in inputs.kubeadm_config else {}),
     }
     return merged(ours, inputs.kubeadm_config)
@@ -117,6 +120,13 @@ def _local_endpoint(host: Host) -> Document:
     return {"localAPIEndpoint": {"advertiseAddress": str(host.address or ""), "bindPort": ports.API_SERVER}}
 
 
+def _precedes_trial(host: Host, situation: Situation) -> bool:
+    """Whether a control plane is upgraded before another one that is on trial."""
+    order = situation.order["control_planes"] if situation.upgrade else []
+    later = order[order.index(host.host) + 1 :] if host.host in order else []
+    return any(found.get("trial") for other in later if (found := situation.hosts[other].found))
+
+
 def upgrade_configuration(host: Host, situation: Situation, patched: bool) -> Document:
     """What `kubeadm upgrade` is told on a host: the fields that its two commands share, and timeouts."""
     joined = _configuration(host, situation, patched, {})
@@ -125,6 +135,9 @@ def upgrade_configuration(host: Host, situation: Situation, patched: bool) -> Do
     # kubeadm goes by kube-proxy's ConfigMap, which is often left behind when the DaemonSet is deleted.
     skips = situation.inputs.kubeadm_defaults and situation.lacks_kube_proxy and situation.kubernetes_minor >= ADDON_PHASES_SINCE
     skipped = {"skipPhases": ["addon/kube-proxy"]} if skips else {}
+    # kubeadm upgrades the add-ons once all API servers have its image, and does not see that some still emulate the old version.
+    if _precedes_trial(host, situation):
+        skipped = {"skipPhases": ["addon"]}
     return {**shared, **skipped, **{name: joined[name] for name in ("patches", "timeouts") if name in joined}}
 
 

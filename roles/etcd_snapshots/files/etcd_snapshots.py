@@ -61,6 +61,7 @@ def main(directory: Path, keep: int, metrics_file: Path) -> None:
     """Take one snapshot."""
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     context.load_verify_locations(f"{PKI}/ca.crt")
+    context.verify_flags |= 0x80000  # VERIFY_X509_PARTIAL_CHAIN of Python 3.10: the CA may be an intermediate
     context.load_cert_chain(f"{PKI}/healthcheck-client.crt", f"{PKI}/healthcheck-client.key")
     endpoint = endpoint_of(MANIFEST.read_text(encoding="utf-8"))
     with turn(asker(context, endpoint)):

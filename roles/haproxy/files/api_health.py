@@ -54,6 +54,8 @@ ETCD_ROUNDS = 3
 AFTER_START = "?exclude=informer-sync&exclude=etcd"
 # etcd answers an unknown path with 404 while it waits for its disk. Its health checks and metrics need a lock that it holds while it compacts.
 PING = "/ping"
+# The renewal timer cannot reach the proxies' sockets. By this file it has them move traffic away, as from a server that is not ready.
+OUT_OF_SERVICE = "/run/quorum-renewal/out-of-service"
 BACKLOG = 4096
 # Further requests get the last result: select() takes no file descriptor above 1023.
 HELD = 900
@@ -407,6 +409,8 @@ class Health:
                 reply(client, self._last)
 
     def _report(self, path: bytes) -> Report:
+        if path in (b"/", b"/usable") and os.access(OUT_OF_SERVICE, os.F_OK):
+            return Report(500, "its certificates are being renewed")
         api, ping = self._api.state(), self._ping.state()._replace(idle=self._etcd_process.idle)
         if path == b"/":
             etcd = self._etcd.state()
@@ -438,6 +442,7 @@ def loopback(address: str) -> str:
 def main(address: str, port: str, api_port: str, etcd_port: str, interval: str, timeout: str, ca_file: str, certificate_file: str = "") -> None:
     """Check and report for ever."""
     context = ssl.create_default_context(cafile=ca_file)
+    context.verify_flags |= 0x80000  # VERIFY_X509_PARTIAL_CHAIN of Python 3.10: the CA may be an intermediate
     # kubeadm's certificates lack extensions that Python 3.13 requires by default.
     context.verify_flags &= ~ssl.VERIFY_X509_STRICT
     if certificate_file:

@@ -83,7 +83,7 @@ __haproxy_health_files:
 
 __haproxy_files:
   - path: "{{ __haproxy_ca_file }}"
-    content: "{{ haproxy_ca_certificate }}"
+    content: "{{ haproxy_ca_certificate | quorum.kubeadm.trust_anchors }}"
   - path: "{{ __haproxy_programs }}/proxy-reload"
     content: "{{ lookup('ansible.builtin.file', 'proxy-reload', rstrip=false) }}"
     mode: "0755"

@@ -21,6 +21,7 @@ kubeadm_init_configuration: {}
 kubeadm_init_kubelet_configuration: {}
 kubeadm_init_kube_proxy_configuration: {}
 kubeadm_init_upload_certificates: true
+kubeadm_init_authorities: []
 kubeadm_init_reset: false
 kubeadm_init_root_kubeconfig: true
 kubeadm_init_keep_kubeconfig: false

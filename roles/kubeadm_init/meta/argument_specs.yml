@@ -135,6 +135,11 @@ argument_specs:
         description: Whether to store the certificates that control planes share in the cluster, encrypted, for two hours.
         type: bool
         default: true
+      kubeadm_init_authorities:
+        description: Your own CAs, as the option authorities of the module kubeadm_init takes them. Keep their keys in a vault.
+        type: list
+        elements: dict
+        default: []
       kubeadm_init_reset:
         description:
           - Whether to reset the node first after an interrupted kubeadm init, or a join to a cluster that no longer exists.
@@ -172,6 +177,11 @@ argument_specs:
       kubeadm_init_cri_socket: *cri_socket
       kubeadm_init_cluster_configuration: *cluster_configuration
       kubeadm_init_configuration: *init_configuration
+      kubeadm_init_authorities:
+        description: Your own CAs, as the option authorities of the module kubeadm_init takes them. Keep their keys in a vault.
+        type: list
+        elements: dict
+        default: []
       kubeadm_init_reset:
         description:
           - Whether to reset a node that has a CA without its key, left by a join to a cluster that no longer exists, and create a new CA.

@@ -8,5 +8,6 @@
     cri_socket: "{{ kubeadm_init_cri_socket }}"
     cluster_configuration: "{{ kubeadm_init_cluster_configuration }}"
     init_configuration: "{{ kubeadm_init_configuration }}"
+    authorities: "{{ kubeadm_init_authorities }}"
     reset: "{{ kubeadm_init_reset }}"
   register: kubeadm_init_authority

@@ -29,6 +29,7 @@
     kubelet_configuration: "{{ kubeadm_init_kubelet_configuration }}"
     kube_proxy_configuration: "{{ kubeadm_init_kube_proxy_configuration }}"
     upload_certificates: "{{ kubeadm_init_upload_certificates }}"
+    authorities: "{{ kubeadm_init_authorities }}"
     reset: "{{ kubeadm_init_reset }}"
     kubeconfig: "{{ (kubeadm_init_root_kubeconfig and not kubeadm_init_keep_kubeconfig) | ternary('/root/.kube/config', omit) }}"
   register: kubeadm_init_result

@@ -223,6 +223,9 @@ def work(approver: Approver, until: float) -> None:
             if error.status == http.client.UNAUTHORIZED:
                 raise
             trouble = str(error)
+        except ssl.SSLCertVerificationError:
+            # The CA may have been replaced. Only root can read it, so systemd has to start this again.
+            raise
         except (OSError, ValueError, http.client.HTTPException) as error:
             trouble = f"the API server beside this does not answer: {error or type(error).__name__}"
         if not trouble:
@@ -254,6 +257,7 @@ def main() -> None:
     # Not create_default_context: its strict X.509 rules refuse CAs made by other tools.
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     context.load_verify_locations(cafile=str(KUBERNETES / "pki/ca.crt"))
+    context.verify_flags |= 0x80000  # VERIFY_X509_PARTIAL_CHAIN of Python 3.10: the CA may be an intermediate
     api_server_names = frozenset(alternative_names((KUBERNETES / "pki/apiserver.crt").read_text(encoding="utf-8")))
     api = Api(found.group(1), token(found.group(1)), context)
     os.setgroups([])

@@ -204,6 +204,15 @@ groups:
           description: The certificate {{ $labels.certificate }} on {{ $labels.node }} expires in {{ $value | humanizeDuration }}.
           runbook_url: https://github.com/quorum/kubeadm/blob/main/docs/operations/alerts.md#quorumcertificateexpiring
 
+      - alert: QuorumRenewalFailed
+        expr: quorum_renewal_failed == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: Certificates are not being renewed.
+          description: The renewal timer on {{ $labels.node }} does not run, or its last attempt failed.
+          runbook_url: https://github.com/quorum/kubeadm/blob/main/docs/operations/alerts.md#quorumrenewalfailed
+
       - alert: QuorumSnapshotFailed
         expr: quorum_snapshot_failed == 1
         for: 30s

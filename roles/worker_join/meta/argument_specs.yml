@@ -14,6 +14,7 @@ argument_specs:
           token: {type: str, no_log: true, description: A bootstrap token; a node that is in the cluster already needs none.}
           ca_cert_hashes: {type: list, elements: str, required: true, description: The hashes of the cluster CA's public key.}
           certificate_key: {type: str, no_log: true, description: The key of the certificates that are stored in the cluster for control planes.}
+          ca_files: {type: dict, description: Certificates that control planes share and kubeadm does not upload.}
           control_plane: {type: bool, description: Whether the credentials are valid for control planes.}
       worker_join_node_name:
         description: The name of the Node object. If empty, kubeadm uses the host name. Sets C(nodeRegistration.name).

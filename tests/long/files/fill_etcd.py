@@ -22,6 +22,7 @@ PKI = "/etc/kubernetes/pki/etcd"
 
 context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
 context.load_verify_locations(f"{PKI}/ca.crt")
+context.verify_flags |= ssl.VERIFY_X509_PARTIAL_CHAIN
 context.load_cert_chain(f"{PKI}/healthcheck-client.crt", f"{PKI}/healthcheck-client.key")
 
 

@@ -22,6 +22,7 @@ import ssl
 pki = "/etc/kubernetes/pki/etcd"
 context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
 context.load_verify_locations(f"{pki}/ca.crt")
+context.verify_flags |= ssl.VERIFY_X509_PARTIAL_CHAIN
 context.load_cert_chain(f"{pki}/healthcheck-client.crt", f"{pki}/healthcheck-client.key")
 """
 

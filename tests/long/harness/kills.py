@@ -25,6 +25,8 @@ def kill_everything(run, nodes=NODES):
     run.process.send_signal(signal.SIGSTOP)
     in_parallel(kill_started, nodes)
     run.kill()
+    # A worker may have connected meanwhile. If half of that connection's sshd is left, the next run would use it, and fail.
+    in_parallel(kill_started, nodes)
 
 
 def kill_main_process(run):

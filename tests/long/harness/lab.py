@@ -73,6 +73,13 @@ class Lab:
         self.inventory = Inventory(directory / "inventory")
         self.record = directory / "cluster.json"
         self.running = running
+        self._user = ""
+
+    def must_build(self, user):
+        """In place of `provide`, for tests that share one cluster in whatever state: true for the first of them, unless with --running."""
+        first, self._user = self._user != user, user
+        self.record.unlink(missing_ok=True)
+        return first and not self.running
 
     def provide(self, cluster, needs):
         guests.destroy()

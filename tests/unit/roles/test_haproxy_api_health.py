@@ -19,6 +19,8 @@ from typing import Any
 
 import pytest
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._renewal.renewer import OUT_OF_SERVICE
+
 from .test_timings import program_of
 
 reporter = program_of("api_health")
@@ -290,6 +292,23 @@ def test_an_etcd_that_is_late_for_long(
             health.pause(0.02)
         health.round(with_etcd=True)
         assert [status_of(health, listener, path) for path in ("/", "/usable", "/working")] == expected
+    for check in checks:
+        check.forget()
+
+
+def test_the_renewal_timer_takes_the_server_out_of_service(server, monkeypatch, tmp_path):
+    monkeypatch.setattr(reporter, "OUT_OF_SERVICE", f"{tmp_path}{reporter.OUT_OF_SERVICE}")
+    mark = tmp_path / OUT_OF_SERVICE
+    mark.parent.mkdir(parents=True)
+    mark.touch()
+    checks = [reporter.Check(("127.0.0.1", server.server_port), path) for path in ("/readyz", "/livez", "/metrics", reporter.PING)]
+    with reporter.listen("127.0.0.1", 0) as listener:
+        health = reporter.Health(listener, *checks, 30)
+        while not all(check.state().answer.status for check in checks[:2]):
+            health.round(with_etcd=True)
+        assert [status_of(health, listener, path) for path in ("/", "/usable", "/living")] == [500, 500, 200]
+        mark.unlink()
+        assert status_of(health, listener, "/usable") == 200
     for check in checks:
         check.forget()
 

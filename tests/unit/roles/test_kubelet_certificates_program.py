@@ -306,3 +306,12 @@ def test_an_api_server_that_does_not_answer_is_waited_for(monkeypatch: pytest.Mo
     program.work(program.Approver(program.Api("https://127.0.0.1:1", "", ssl.create_default_context()), frozenset()), 3.0)
     assert len(pauses) == 3
     assert capsys.readouterr().out == "the API server beside this does not answer: [Errno 111] Connection refused\n"
+
+
+def test_another_ca_ends_the_program() -> None:
+    class Distrusting:
+        def get(self, path: str) -> None:
+            raise ssl.SSLCertVerificationError(path)
+
+    with pytest.raises(ssl.SSLCertVerificationError):
+        program.work(program.Approver(Distrusting(), frozenset()), program.time.monotonic() + 10)

@@ -19,6 +19,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._pki import key_pai
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import public_key_pin, validity
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.files import formats
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state import encryption_at_rest, kept_files, node_state
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.authorities import CHAIN
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import is_dedicated
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.installation import read_kubelet_setup
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import KUBELET_CERTIFICATE, KUBELET_FILES, KUBERNETES
@@ -28,6 +29,7 @@ EXPIRED, MISMATCHED, FOREIGN = "expired on", "does not match its key", "is not s
 # Says that static pods, or also the kubelet, have to restart for repaired files. A reboot restarts them all, and removes it.
 PENDING = "run/quorum.kubeadm.repaired"
 AUTHORITIES = ("ca", "front-proxy-ca", "etcd/ca")
+CHAIN_NAME = Path(CHAIN).name
 # Each certificate's CA, and the component whose manifest names it.
 LEAVES = {
     "apiserver": ("ca", KUBE_APISERVER),
@@ -180,6 +182,14 @@ class _Inspection:
         else:
             self.shared.update({name: hashlib.sha256(own).hexdigest() if own else "" for name, pem in (("sa.key", key), ("sa.pub", text)) if pem})
 
+    def chain(self) -> None:
+        """Only a cluster under an intermediate CA has it, and its controller manager does not start without it."""
+        path = self.pki / CHAIN_NAME
+        if self.manifests[CONTROLLER_MANAGER] and self.uses(CONTROLLER_MANAGER, path):
+            text = self.whole(CHAIN_NAME, path, lambda pem: 0 < len(key_pairs.blocks(pem, "CERTIFICATE")) == pem.count("-----BEGIN"), "copied")
+            if text:
+                self.shared[CHAIN_NAME] = hashlib.sha256(b"".join(key_pairs.blocks(text, "CERTIFICATE"))).hexdigest()
+
     def api_server_files(self) -> None:
         manifest = self.manifests[KUBE_APISERVER]
         named = re.findall(rf"^[^#\n]*--[\w-]+=(/{node_state.API_SERVER_FILES}/[\w.-]+\.(?:json|yaml))[\"']?$", manifest, re.MULTILINE)
@@ -229,6 +239,7 @@ class _Inspection:
         if self.uses(KUBE_APISERVER, self.pki / "front-proxy-ca.crt"):
             self.authority("front-proxy-ca", True)
         self.service_accounts()
+        self.chain()
         self.api_server_files()
 
 

@@ -29,7 +29,8 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates i
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.etcd.member import _on_host
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.files import formats, reader, settings
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.files.reader import KUBELET, KUBELET_CONF, Fault
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import backups, encryption_at_rest, node_state
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state import backups, emulation, encryption_at_rest, node_state
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.authorities import with_signer
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.kubeconfig_copies import update_copies
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import CERTIFICATE_DATA, KEY_DATA, KUBELET_CERTIFICATE, KUBERNETES, PKI, located
 
@@ -67,10 +68,13 @@ class Host(NamedTuple):
         """Return where a shared file is."""
         return self.root / name[1:] if name.startswith("/") else located(self.root, f"{PKI}/{name}")
 
+    def whole_manifests(self) -> list[str]:
+        """Return the undamaged manifests that tell the version of Kubernetes."""
+        return list(filter(formats.is_manifest, (text_of(self.root / node_state.MANIFESTS / f"{name}.yaml") for name in COMPONENTS[1:])))
+
     def rendered(self) -> dict[str, str]:
         """Return kubeadm's files for the version that the node runs: the inventory, and kubeadm itself, may have the next one already."""
-        manifests = (text_of(self.root / node_state.MANIFESTS / f"{name}.yaml") for name in COMPONENTS[1:])
-        tags = [(node_state.image(text) or "").partition("@")[0].rpartition(":")[2] for text in manifests if formats.is_manifest(text)]
+        tags = [(node_state.image(emulation.reverted(text)) or "").partition("@")[0].rpartition(":")[2] for text in self.whole_manifests()]
         version = next(filter(None, map(parse_version, tags)), None) or parse_version(self.runner(["kubelet", "--version"]).stdout)
         with TemporaryDirectory() as work:
             return kubeadm_render.render(self.described, version or kubeadm_render.own_version(self.runner), Path(work), self.run_in)
@@ -248,7 +252,8 @@ class Remedy:
                 self.notes.append(f"/{backup.relative_to(self.root)} differs from the inventory, whose values were used: compare it with {path}")
         if differing := [name for name, edits in peers.items() if edits - common]:
             self.notes.append(f"{path} has changes on {' and '.join(differing)} that the peers do not share; they were not copied")
-        if is_pod and (mirror := self._mirror(Path(path).stem)):
+        mirror = self._mirror(Path(path).stem) if is_pod else None
+        if mirror:
             take(settings.with_mirror(text, mirror), "its mirror pod")
         elif is_pod:
             left = settings.flags(text_of(self.root / path[1:]))
@@ -267,7 +272,7 @@ class Remedy:
         if Path(path).stem == ETCD:
             # A member with data ignores the first flag. One without must not start an empty cluster.
             return settings.with_flags(text, ["--initial-cluster-state=existing"], ["--force-new-cluster"])
-        return text
+        return kubeadm_render.keeping_trial(with_signer(text, self.root), next(iter(self.host.whole_manifests()), json.dumps(mirror)))
 
     def _refuse_older_data(self, manifest: str, copy: str) -> None:
         """After a restore by hand, the usual directory still has the data from before, which an only member would serve."""

@@ -12,6 +12,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases impor
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.damage_checks import has_damaged_ca
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.node_files import external_etcd_files
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.authorities.lineage import rotating
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.etcd import dedicated
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.former_addresses import former
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host, is_place_of, members_of, peer_addresses
@@ -74,6 +75,7 @@ def check_hosts(situation: Situation) -> Iterator[Problem]:
         own = {restoration.snapshot.get("etcd_ca_hash")} if restoration.snapshot else set()
     else:
         own = {host.etcd["ca_hash"] for host in situation.control_planes if host.found and not has_damaged_ca(host, "etcd/ca")}
+        own.update(*(rotating(host.found) for host in situation.control_planes if own and host.found))
     others = [host.host for host in dedicated.hosts(situation) if own and host.etcd["ca_hash"] not in (None, *own) and not has_damaged_ca(host, "etcd/ca")]
     if others:
         lost = f"if all control planes of that cluster are lost, run {RESTORE} with an archive; " if situation.course.initialise and not restoration else ""

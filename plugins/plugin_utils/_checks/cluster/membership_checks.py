@@ -13,6 +13,8 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases impor
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.damage_checks import has_damaged_ca
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines.host_checks import _unreached
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.authorities.lineage import lineage
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.authorities.rotation import current, expiry_advice
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.course import what_is_lost
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.etcd.topology import is_wasteful
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import grouped
@@ -26,7 +28,8 @@ def check_clusters(situation: Situation) -> Iterator[Problem]:
         return  # which cluster is meant is not known then
     control_planes = [host for host in situation.control_planes if host.state == "control_plane"]
     clusters = grouped((host for host in control_planes if not has_damaged_ca(host)), lambda host: host.ca_hash)
-    if len(clusters) > 1:
+    related = lineage(course.ca_hash, situation.request.found.values())
+    if len(clusters) > 1 and not (current(situation.request.found) and related.issuperset(clusters)):
         wrong = "; ".join(f"{listed(hosts)}: {shortened(ca_hash)}" for ca_hash, hosts in clusters.items())
         yield Problem(
             listed(host.host for host in control_planes),
@@ -34,7 +37,7 @@ def check_clusters(situation: Situation) -> Iterator[Problem]:
             "keep the hosts of one cluster in the inventory, or run `kubeadm reset` on the others",
         )
     # With an unfinished `init` of the same cluster at hand, check_unfinished has more to say.
-    known = {None, course.ca_hash, *(host.ca_hash for host in situation.nodes if host.state == "initialising")}
+    known = {None, *related, *(host.ca_hash for host in situation.nodes if host.state == "initialising")}
     if has_damaged_ca(situation.hosts[course.primary]) and not restoration:
         known |= set(clusters) or {host.ca_hash for host in situation.nodes}
     for host in situation.nodes:
@@ -167,7 +170,7 @@ def check_serving(situation: Situation) -> Iterator[Problem]:
         yield Problem(
             listed(host.host for host in silent),
             "belongs to a cluster, but none of its API servers is ready" + (f" ({why})" if why else ""),
-            "run `ansible-playbook quorum.kubeadm.renew_certificates`" if expired else RUN_REPAIR,
+            expiry_advice(name for host in expired for name in host.expired(situation.request.now)) if expired else RUN_REPAIR,
         )
     living = situation.request.cluster
     if living is not None and not living["reachable"]:

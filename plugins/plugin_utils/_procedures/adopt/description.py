@@ -14,7 +14,9 @@ from typing import Any
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import MANIFESTS, STATIC_PODS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.settings_files import KUBESPRAY
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.own_authorities import warn_of_siblings
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift import addon_settings, drift
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.authorities.lineage import authorities_of
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import Procedure
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Request
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.adopt import discovery, documents, endpoint, hand_edits, machines, software
@@ -35,6 +37,8 @@ def _note_limits(facts: Facts, description: Description) -> None:
     if directory:
         description.note("unmanaged", "restore", f"does not support a cluster whose certificatesDir is {directory}")
     for host in description.nodes:
+        for warning in warn_of_siblings(authorities_of(facts.found.get(host))["trusted"]):
+            description.note("stays", "CA", warning, host)
         if host in description.groups["control_planes"] and host in facts.without_ca_key:
             why = "is external (there is no ca.key), which is not supported yet: kubeadm cannot renew or issue certificates"
             description.note("unmanaged", "cluster CA", why, host)

@@ -20,6 +20,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift import drift
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import kubeadm_patches
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.containerd_config import FieldPath, leaves, nested
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import read
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.trial.state import trial_of
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.adopt.facts import INPUTS, Description, Facts, RefusedAdoption, mapping
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render import api_server_files, encryption, kubeadm_documents
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.api_server_fields import PATHS
@@ -89,6 +90,8 @@ def describe_cluster(facts: Facts, description: Description) -> None:
     description.shared["kubernetes_version"] = cluster["version"]
     networks = f"pods {' and '.join(cluster['pod_subnets']) or 'without a CIDR'}, Services {' and '.join(cluster['service_subnets'])}"
     description.note("described", "Kubernetes", f"{cluster['version']}; {networks}")
+    if trial := trial_of(facts.found):
+        description.note("described", "upgrade", f"{trial}; to finish it, first write {trial.new} into cluster_kubernetes_version")
 
 
 def _encryption(host: str, facts: Facts, description: Description) -> None:

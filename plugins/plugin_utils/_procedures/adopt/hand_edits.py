@@ -28,8 +28,8 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.adopt.f
 
 # The flags whose files hold no secret, unless there is a private key in them.
 PUBLIC_FILES = re.compile(r"audit-policy-file|.*ca-file|(authentication|authorization|admission-control)-config(-file)?|config")
-# What kubeadm itself keeps among the certificates.
-KUBEADMS_FILES = re.compile(r".*/(ca|sa|apiserver.*|front-proxy-.*)\.(crt|key|pub)")
+# What kubeadm itself keeps among the certificates, and the chain, which joins and rotations keep with the CA.
+KUBEADMS_FILES = re.compile(r".*/(ca|ca-chain|sa|apiserver.*|front-proxy-.*)\.(crt|key|pub)")
 
 
 def _input_of(edit: Edit) -> str:

@@ -14,6 +14,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._host import firewa
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.settings_files import (
     METRICS_NETWORKS,
     MODULES,
+    RENEWAL_SETTINGS,
     SNAPSHOT_SERVICE,
     SNAPSHOT_TIMER,
     SYSCTLS,
@@ -115,6 +116,11 @@ def _uploads(facts: Facts, description: Description) -> None:
         )
 
 
+def _renewal(facts: Facts, description: Description) -> None:
+    if text := next(filter(None, (facts.text(host, RENEWAL_SETTINGS) for host in description.nodes)), ""):
+        description.set(renewal_schedule=json.loads(text)["schedule"])
+
+
 def _metrics(facts: Facts, description: Description) -> None:
     """Hosts have the addresses that words such as `nodes` stand for. Only the word would include a node that joins later."""
     networks = _lines(facts.first_own_text(description.nodes, METRICS_NETWORKS))
@@ -139,4 +145,5 @@ def describe(facts: Facts, description: Description) -> None:
     _metrics(facts, description)
     _firewall(facts, description)
     _snapshots(facts, description)
+    _renewal(facts, description)
     _uploads(facts, description)

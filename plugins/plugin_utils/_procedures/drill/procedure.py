@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import Procedure
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.drill import foreign_proxies
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.drill import checks, foreign_proxies
 
 DRILL_WORDS = (
     "drill_confirm drill_timings drill_faults drill_repeats drill_write_budget drill_lead drill_hold drill_quiet drill_tail drill_recovery drill_probes "
@@ -21,6 +21,6 @@ DRILL = Procedure(
     aspects=frozenset({"description", "reached", "one cluster", "registered", "serving", "existing", "alone"}),
     # The inputs of the role that the playbook leaves to the user.
     words=tuple(DRILL_WORDS.split()),
-    checks=(foreign_proxies.check_proxies,),
+    checks=(foreign_proxies.check_proxies, checks.check_no_renewal_due),
     planned=foreign_proxies.planned,
 )

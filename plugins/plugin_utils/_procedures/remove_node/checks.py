@@ -10,6 +10,7 @@ from collections.abc import Iterator, Sequence
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_REPAIR, listed, remove_command, shortened
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.authorities.lineage import lineage
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.etcd import dedicated
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host, may_serve
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.leaving import known_members
@@ -43,7 +44,8 @@ def check_removed_hosts(situation: Situation) -> Iterator[Problem]:
     if dead and not any(host.in_run and host.found for host in situation.nodes):
         yield Problem(listed(dead), "does not answer, and this run excludes all who could tell whether it is dead", "run without --limit")
     for host in situation.leaving:
-        if host.state not in (None, "clean") and host.ca_hash not in (None, situation.course.ca_hash) and not situation.course.initialise:
+        related = lineage(situation.course.ca_hash, situation.request.found.values())
+        if host.state not in (None, "clean") and host.ca_hash not in (None, *related) and not situation.course.initialise:
             yield Problem(
                 host.host,
                 f"belongs to another cluster ({shortened(host.ca_hash)}, not {shortened(situation.course.ca_hash)})",

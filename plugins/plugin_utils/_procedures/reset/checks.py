@@ -10,6 +10,7 @@ from collections.abc import Iterator
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed, remove_command, shortened
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.volume_checks import only_on
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.authorities.lineage import identities
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import grouped
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 
@@ -35,16 +36,17 @@ def check_reset(situation: Situation) -> Iterator[Problem]:
     if living and living["reachable"] and living["name"] not in (None, name):
         yield Problem("cluster_name", f"is {name}, but the cluster on these hosts is {living['name']}", "take the inventory of the cluster that you mean")
     clusters = grouped((host for host in situation.nodes if host.ca_hash), lambda host: host.ca_hash)
-    here = {host.ca_hash for host in situation.nodes if host.in_run}
+    cluster_of = identities(situation.request.found.values())
+    here = {cluster_of(host.ca_hash) for host in situation.nodes if host.in_run}
     if len(here - {None}) > 1:
         wrong = "; ".join(f"{listed(hosts)}: {shortened(ca_hash)}" for ca_hash, hosts in clusters.items())
         yield Problem(
             listed(host for hosts in clusters.values() for host in hosts), f"belong to different clusters ({wrong})", "choose those of one by --limit"
         )
-    staying = [host.host for host in situation.nodes if not host.in_run and host.ca_hash in here - {None}]
+    staying = [host.host for host in situation.nodes if not host.in_run and cluster_of(host.ca_hash) in here - {None}]
     # A control plane and its dedicated etcd have the same CA for etcd.
-    of_etcd = {host.etcd["ca_hash"] for host in situation.hosts.values() if host.in_run and situation.etcd.dedicated} - {None}
-    staying += [host.host for host in situation.hosts.values() if not host.in_run and host.etcd["ca_hash"] in of_etcd]
+    of_etcd = {cluster_of(host.etcd["ca_hash"]) for host in situation.hosts.values() if host.in_run and situation.etcd.dedicated} - {None}
+    staying += [host.host for host in situation.hosts.values() if not host.in_run and cluster_of(host.etcd["ca_hash"]) in of_etcd]
     if staying:
         yield Problem(
             listed(staying),

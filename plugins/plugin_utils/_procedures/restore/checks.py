@@ -11,6 +11,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._node.restored_node
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed, shortened
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore import rotations
 
 
 def check_restoration(situation: Situation) -> Iterator[Problem]:
@@ -23,6 +24,7 @@ def check_restoration(situation: Situation) -> Iterator[Problem]:
         yield restoration.problem
     if snapshot is None:
         return
+    yield from rotations.expired(situation.request, snapshot)
     others = {host: node["ca_hash"] for host, node in restoration.replaced.items() if node["ca_hash"] not in (None, snapshot["ca_hash"])}
     for ca_hash in dict.fromkeys(others.values()):
         yield Problem(

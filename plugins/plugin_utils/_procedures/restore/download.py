@@ -20,6 +20,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_readi
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.upload_checks import destination_faults
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import ControllerFiles
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Request
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore import rotations
 
 NEWEST = ("newest", "latest")
 IDENTITY = "restore_identity"
@@ -40,17 +41,21 @@ class LocalArchive(NamedTuple):
     """The text of the identity file."""
 
 
-def newest(files: Sequence[str], where: str, cluster: str, ca_hashes: Collection[str]) -> str:
-    """If clusters share a name and a destination, the CA that the remaining hosts have tells which one is meant."""
+def newest(files: Sequence[str], where: str, cluster: str, ca_hashes: Collection[str], lineage: Collection[str] = ()) -> str:
+    """If clusters share a name and a destination, the CA that the remaining hosts have tells which one is meant.
+
+    lineage: the hashes of all CAs that one cluster has had.
+    """
+    same = set(map(short_hash, lineage))
     named = [one for one in archives(files) if one.cluster == cluster]
-    found = [one for one in named if one.ca in map(short_hash, ca_hashes)] or named
+    found = [one for one in named if one.ca in same or one.ca in map(short_hash, ca_hashes)] or named
     if not found:
         write = "name an archive, or check the prefix and cluster_name"
         raise Unavailable("-e restore", f"{where} has no uploaded archive of a cluster named {cluster}", write)
     last = found[-1]
     since = next(one.taken for one in found if one.etcd == last.etcd)
     # A cluster that stopped uploading before this one began is the one that it was restored from. One that went on is running beside its copy.
-    rivals = {(one.ca, one.etcd): one for one in found if one.ca != last.ca or one.taken >= since}
+    rivals = {("" if one.ca in same else one.ca, one.etcd): one for one in found if (one.ca != last.ca and not {one.ca, last.ca} <= same) or one.taken >= since}
     if len(rivals) > 1:
         choices = " or ".join(f"{where}/{one}" for one in rivals.values())
         raise Unavailable("-e restore", f"{where} has archives of {len(rivals)} clusters named {cluster}", f"write {choices}")
@@ -101,7 +106,8 @@ def local_archive(said: str, request: Request, controller: ControllerFiles) -> L
         if name and name not in files:
             last = ", ".join(map(str, archives(files)[-3:]))
             raise Unavailable("-e restore", f"{where} has no {name}", f"its newest archives are {last}" if last else "check the prefix")
-        name = name or newest(files, where, inputs.name, {node["ca_hash"] for node in request.found.values() if node["ca_hash"]})
+        hashes = [node["ca_hash"] for node in request.found.values() if node["ca_hash"]]
+        name = name or newest(files, where, inputs.name, hashes, rotations.certificates(rotations.related(request, None, hashes[:1])))
         identity = _identity(request, controller)
         return LocalArchive(str(destination.get(name, Path(controller.scratch))), f"{where}/{name}", identity)
     except OSError as error:

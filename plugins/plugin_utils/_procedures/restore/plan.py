@@ -19,7 +19,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure im
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Node, Request
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.restoration import PlannedRestore, Restoration, Snapshot
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore import edited_containerd
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore import edited_containerd, rotations
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore.download import Unavailable, local_archive
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore.restoration import (
     from_archive,
@@ -45,6 +45,7 @@ def restoring(request: Request, snapshot: Snapshot | None, problem: Problem | No
 
     A cluster that a killed run has restored, and that serves, is not replaced again: it is looked at as it is.
     """
+    as_found, request = request, rotations.as_restored(request, snapshot)
     control_planes = {host: request.found[host] for host in request.groups.control_planes if host in request.found}
     there = {host: node for host, node in control_planes.items() if node["state"] != "clean"}
     # Until the restored control plane holds the Lease nobody joins it, so a stacked etcd has a single member.
@@ -53,10 +54,11 @@ def restoring(request: Request, snapshot: Snapshot | None, problem: Problem | No
     # A procedure that was at work when the snapshot was taken is not any more; one that works on the cluster now is not to be disturbed.
     lease = request.cluster["lease"] if request.cluster and request.lease_verdict == "alive" else None
     # By its own account it may still be initialising: under a name that the snapshot does not have, its Node has no label until kubeadm has set it.
-    serves: dict[str, Node] = {host: {**node, "state": "control_plane"} for host, node in there.items() if node["restoring"] and node["api_ready"]}
+    serves = [host for host, node in there.items() if node["restoring"] and node["api_ready"]]
     # Others write to it since its API server is ready, which is before the Lease can say so.
     if serves and request.cluster and request.cluster["reachable"] and alone:
-        return replace(request, found={**request.found, **serves}, cluster={**request.cluster, "lease": lease})
+        serving: dict[str, Node] = {host: {**as_found.found[host], "state": "control_plane"} for host in serves}
+        return rotations.as_restored(replace(request, found={**as_found.found, **serving}, cluster={**request.cluster, "lease": lease}), None)
     no_members: Any = {"external_etcd": {"members": [], "problem": None}} if request.etcd_hosts else {}
     return replace(
         request,
@@ -85,7 +87,10 @@ def _restore(situation: Situation) -> PlannedRestore | None:
 
 
 def planned(situation: Situation) -> dict[str, Any]:
-    return {"restore": _restore(situation)}
+    request, course = situation.request, situation.course
+    histories = rotations.related(request, request.restoration.snapshot if request.restoration else None, [course.ca_hash])
+    staying = [host.host for host in situation.nodes if host.in_run and (host.state == "worker" or host.host == course.primary)]
+    return {"restore": _restore(situation), "restore_staying": staying, "restore_known_cas": "".join(rotations.certificates(histories).values())}
 
 
 def questions(host: str, words: Mapping[str, str]) -> dict[str, Any]:
@@ -96,7 +101,7 @@ def questions(host: str, words: Mapping[str, str]) -> dict[str, Any]:
 
 def prepare(request: Request, controller: ControllerFiles) -> Request:
     request = edited_containerd.left_alone(request)
-    return request if is_restored(request.cluster) else restoring(request, *_snapshot(request, controller))
+    return rotations.as_restored(request, None) if is_restored(request.cluster) else restoring(request, *_snapshot(request, controller))
 
 
 def _snapshot(request: Request, controller: ControllerFiles) -> tuple[Snapshot | None, Problem | None]:

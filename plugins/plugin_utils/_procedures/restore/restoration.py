@@ -18,8 +18,8 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.restored_node import FoundSnapshot
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import first_certificate, public_key_pin
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state import encryption_at_rest
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import CA_CERTIFICATE, ETCD_CA
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.shared_keys import SHARED, missing
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import CA_CERTIFICATE, ETCD_CA, PKI
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.shared_keys import CHAIN, RESTORED, history, missing
 from ansible_collections.quorum.kubeadm.plugins.module_utils._uploads.destination import S3
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem, RefusedValue
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.snapshot_archive import Archive, Cipher, taken_at
@@ -56,12 +56,14 @@ def from_archive(path: str, decrypt: Cipher, identity: str = "", scratch: str = 
         path=path,
         host="",
         etcd_ca_hash=public_key_pin(files[f"/{ETCD_CA}"]),
+        history=history(files),
+        chain=files.get(f"/{PKI}/{CHAIN}"),
         taken=taken_at(archive.description).isoformat(),
         revision=archive.description["revision"] or None,
         ca_hash=archive.description["ca_hash"],
         ca_certificate=first_certificate(files[f"/{CA_CERTIFICATE}"]),
         cluster=archive.contents["cluster"],  # type: ignore[typeddict-item]  # as module cluster_info returned it
-        encryption={name: text for name, text in files.items() if name.lstrip("/") not in SHARED},
+        encryption={name: text for name, text in files.items() if name.lstrip("/") not in RESTORED},
     )
 
 

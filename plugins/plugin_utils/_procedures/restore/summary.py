@@ -10,7 +10,7 @@ from collections.abc import Iterator
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.replaced_node import KEPT
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import verb
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore import edited_containerd
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore import edited_containerd, rotations
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore.restoration import lost
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.site.summary import summary as site_summary
 
@@ -36,3 +36,5 @@ def warnings(situation: Situation) -> Iterator[str]:
             "An earlier run has restored this cluster, and this one goes on with its work, whatever -e restore names. To replace the cluster by another "
             f"snapshot, run again when this run has ended, with -e restore_over={situation.inputs.name}."
         )
+    elif situation.request.restoration.snapshot:
+        yield from rotations.warnings(situation.request, situation.request.restoration.snapshot)

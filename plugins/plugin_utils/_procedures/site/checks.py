@@ -12,6 +12,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.vol
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.leaving import dead_members
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.trial.state import trial_of
 
 
 def needs_stacked_etcd(situation: Situation, _visited: Sequence[Host]) -> str:
@@ -30,6 +31,8 @@ def warnings(situation: Situation) -> list[str]:
             f"An upgrade to {situation.configured_version} is under way, and not every node has it: `ansible-playbook quorum.kubeadm.upgrade` ends it. "
             "Nodes that join until then get the version that the control plane has, the others are left as they are."
         )
+    elif trial := trial_of(situation.request.found):
+        warnings.append(f"{trial}.")
     dead = dead_members(situation)
     known = {name for host in situation.hosts.values() for name in (host.host, host.name)} | set(dead)
     living = situation.request.cluster

@@ -8,6 +8,7 @@ from __future__ import annotations
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.volume_checks import ABANDON_VOLUMES, check_abandoned
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import DISCARD_SETTINGS, IGNORE_ADMISSION, Procedure
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.site import checks, losses, plan, summary
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade import trial
 
 SITE = Procedure(
     name="site",
@@ -19,7 +20,7 @@ SITE = Procedure(
     words=(DISCARD_SETTINGS, ABANDON_VOLUMES, IGNORE_ADMISSION),
     switches=(ABANDON_VOLUMES,),
     owns_prefix=False,
-    obstacles=(check_abandoned,),
+    obstacles=(check_abandoned, trial.check_joining),
     needs_stacked_etcd=checks.needs_stacked_etcd,
     without_stacked_etcd="join the node with `kubeadm join`; workers alone can be added with --limit",
     needs_containerd=lambda situation, _visited: [host for host in situation.nodes if host.in_run],

@@ -13,6 +13,9 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade
 
 
 def losses(seen: Seen, discards: bool, findings: Findings) -> dict[str, str]:
+    # A trial and its rollback edit three lines of each manifest.
+    if "trial" in seen.plan:
+        return {}
     for host in seen.plan["todo"]:
         if host in seen.found:
             containerd_settings.check(host, seen.plan, seen.found[host], discards, findings)

@@ -5,6 +5,8 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.machine import APART
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.kubelet_checks import check_removed_flags
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import (
@@ -15,23 +17,27 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure im
     STOP_WORDS,
     TAKEOVER,
     WALKS,
+    YES,
     Procedure,
 )
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade import checks, later_versions, losses, plan, removed_features
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade import checks, later_versions, losses, plan, removed_features, trial
 
-UPGRADE = Procedure(
+UPGRADE: Procedure = Procedure(
     name="upgrade",
     playbook="quorum.kubeadm.upgrade",
     aspects=WALKS | {"machines"},
     walks=True,
     drains=True,
-    words=(TAKEOVER, DESPITE_BUDGETS, *DRAIN_WORDS, DISCARD_SETTINGS, IGNORE_ADMISSION, *STOP_WORDS),
+    words=(TAKEOVER, DESPITE_BUDGETS, *DRAIN_WORDS, DISCARD_SETTINGS, IGNORE_ADMISSION, *STOP_WORDS, trial.WORD),
+    switches=(trial.WORD,),
     writes=("/etc", "/usr/bin", "/var/lib"),
     replaces_packages=True,
     can_wait=True,
     left_behind_notice=plan.left_behind_notice,
     checks=(
         checks.check_upgrade_path,
+        trial.check_kept,
+        trial.check_finish_is_meant,
         checks.check_upgrade_hosts,
         checks.check_upgrade_health,
         checks.check_upgrade_budgets,
@@ -55,11 +61,26 @@ UPGRADE = Procedure(
     needs_containerd=lambda _situation, visited: visited,
     losses=losses.losses,
     questions=lambda _host, _words: {"upgrade": True},
+    prepare=lambda request, _files: replace(request, procedure=ON_TRIAL) if request.words.get(trial.WORD) in YES else request,
     next_upgrade=plan.next_step,
     todo=plan.todo,
     needs_drain=plan.needs_drain,
     planned=plan.planned,
     notes=plan.notes,
-    summary=plan.summary,
+    summary=lambda situation: [*plan.summary(situation), *trial.finish_summary(situation)],
     warnings=lambda situation: [*later_versions.warnings(situation), *removed_features.warnings(situation)],
+)
+
+# With the checks of the upgrade that will finish it, but for those of the drain.
+ON_TRIAL: Procedure = replace(
+    UPGRADE,
+    drains=False,
+    checks=(trial.check_start, *(check for check in UPGRADE.checks if check is not checks.check_upgrade_budgets)),
+    left_behind_notice=lambda _situation, _notice: "",
+    todo=trial.todo,
+    planned=trial.planned,
+    notes=lambda _situation: {},
+    summary=trial.summary,
+    warnings=lambda situation: [*removed_features.warnings(situation), *trial.warn_of_bundle(situation)],
+    closing=trial.closing,
 )

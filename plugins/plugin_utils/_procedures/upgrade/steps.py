@@ -32,6 +32,9 @@ def path_problems(there: str, wanted: str, listed: Sequence[str], found: Sequenc
     found: the path that was computed, where none is listed. otherwise: advice that completes that one.
     """
     subject = "cluster_upgrade_path" if listed else "cluster_kubernetes_version"
+    if older(wanted, there) and minor(wanted) == minor(there):
+        write = f"write {there} or a later version, or run `ansible-playbook quorum.kubeadm.rollback`"
+        return [Problem("cluster_kubernetes_version", f"is {wanted}, but the cluster has {there}, and an upgrade has no way back to an older version", write)]
     if older(wanted, there):
         return [
             Problem(

@@ -17,12 +17,13 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certific
     is_urgent,
     time_left,
 )
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.authorities import rotation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import BELOW, Check, Evidence, _is_member, _listed, _together
 
 # In place of the days that a certificate is still valid.
 UNREADABLE, EXPIRED = -2, -1
 # By whether it is about a CA.
-ADVICE = {"run quorum.kubeadm.renew_certificates": False, "CA rotation is not supported: build a new cluster in time": True}
+ADVICE = {"run quorum.kubeadm.renew_certificates": False, "run quorum.kubeadm.rotate_ca": True}
 
 APPROVER_TELLS = "see `journalctl -u quorum-kubelet-certificates` on control planes, where requests are approved"
 
@@ -61,6 +62,14 @@ def _certificates(evidence: Evidence) -> Iterator[Check]:
     warning = bool(due) and not urgent
     detail = ("but some are due for renewal" if warning else "") + "".join(f"{BELOW}{row}" for row in rows)
     yield Check(f"No certificate expires within {URGENT.days} days", not urgent, detail, warning=warning)
+
+
+def _rotation(evidence: Evidence) -> Iterator[Check]:
+    record, late = rotation.current(evidence.found), rotation.missed(evidence.found)
+    rows = [f"{_listed(late)} missed one: run `{rotation.catch_up_command(late)}`"] if late else []
+    rows += [": ".join(rotation.describe(record, evidence.found))] if record else []
+    if rows:
+        yield Check("No rotation of CAs is unfinished", not late, "".join(f"{BELOW}{row}" for row in rows), warning=not late)
 
 
 def _time_left(certificates: Iterable[tuple[str, Certificate]], now: datetime, advise: bool = False) -> Iterator[str]:

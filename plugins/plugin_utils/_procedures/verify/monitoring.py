@@ -1,7 +1,7 @@
 # Copyright: Quorum contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The checks of uploaded archives and of the metrics exporter."""
+"""The checks of uploaded archives, of the renewal timers and of the metrics exporter."""
 
 from __future__ import annotations
 
@@ -13,6 +13,8 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.
 
 # As in the alert QuorumSnapshotTooOld.
 OVERDUE = timedelta(hours=1)
+# Those that the role renewal_timer stores on the hosts.
+RENEWAL_FIELDS = ("certificateValidityPeriod", "encryptionAlgorithm")
 
 
 def _uploads(evidence: Evidence) -> Iterator[Check]:
@@ -31,6 +33,20 @@ def _uploads(evidence: Evidence) -> Iterator[Check]:
     unchecked = "" if found else NO_HOST
     judged = _judge("Archives are uploaded on schedule", [*problems, advice] if problems else [], state if newest else advice, unchecked)
     yield judged._replace(warning=bool(judged.passed) and not newest)
+
+
+def _renewal(evidence: Evidence) -> Iterator[Check]:
+    plan = evidence.plan
+    if not plan["inputs"].get("renewal_schedule"):
+        return
+    found = {host: one["renewal"] for host, one in evidence.found.items() if host in plan["nodes"] or host in plan["etcd_hosts"]}
+    problems = _together((host, one["problem"]) for host, one in found.items() if one["problem"])
+    advice = ["see `journalctl -u quorum-renewal` there"] if problems else []
+    wanted = plan["kubeadm"]["cluster_configuration"]
+    stale = [host for host, one in found.items() if any(one["configuration"].get(name) != wanted.get(name) for name in RENEWAL_FIELDS)]
+    detail = f"but on {_listed(stale)} not with the inventory's lifetime and algorithm: run quorum.kubeadm.site" if stale else _listed(found)
+    judged = _judge("Certificates are renewed on schedule", [*problems, *advice], detail, unchecked="" if found else NO_HOST)
+    yield judged._replace(warning=bool(judged.passed and stale))
 
 
 def _metrics(evidence: Evidence) -> Iterator[Check]:

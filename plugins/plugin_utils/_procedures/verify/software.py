@@ -1,7 +1,7 @@
 # Copyright: Quorum contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Warn of daemons that run with replaced files or have updates, and of repository keys that expire. There is a line only if there is something to do."""
+"""Warn of an upgrade on trial, of outdated daemons, and of repository keys that expire. There is a line only if there is something to do."""
 
 from __future__ import annotations
 
@@ -10,12 +10,18 @@ from collections.abc import Iterator
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.repository_keys import KEY_INPUTS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.repository_keys import RENEWAL
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.trial.state import trial_of
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import BELOW, Check, Evidence, _is_member, _listed, _together
 
 
 def _warning(name: str, rows: list[str]) -> Iterator[Check]:
     if rows:
         yield Check(name, True, "".join(f"{BELOW}{row}" for row in rows), warning=True)
+
+
+def _trial(evidence: Evidence) -> Iterator[Check]:
+    trial = trial_of(evidence.found)
+    yield from _warning("An upgrade is on trial", re.split("[:;] ", str(trial)) if trial else [])
 
 
 def _daemons(evidence: Evidence) -> Iterator[Check]:

@@ -10,14 +10,14 @@ from typing import NamedTuple
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certificates import URGENT
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.repository_keys import RENEWAL
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.certificates import _certificates, _kubelets
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.certificates import _certificates, _kubelets, _rotation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.charts import _charts
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.edits import _edits
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.endpoint import _backends, _balancer, _endpoint, _name, _proxies, _vip
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.etcd import NEARLY_FULL, _etcd, _room, _snapshots, _zones
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import BELOW, Check, Evidence, _judge
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.extensions import _apis, _exemptions, _webhooks
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.monitoring import _metrics, _uploads
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.monitoring import _metrics, _renewal, _uploads
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.nodes import (
     _control_planes,
     _drift,
@@ -29,7 +29,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.
     _workers,
 )
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.pods import _dual_stack, _left_behind, _pods
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.software import _daemons, _repository_keys, _updates
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.software import _daemons, _repository_keys, _trial, _updates
 
 
 def _errors(evidence: Evidence) -> Iterator[Check]:
@@ -197,6 +197,7 @@ JUDGES: dict[Callable[[Evidence], Iterator[Check]], list[Line]] = {
     _updates: [
         Line("Daemons that are exempt from automatic updates are up to date", warns="HAProxy, keepalived or containerd has an update", only_if="it warns"),
     ],
+    _trial: [Line("An upgrade is on trial", warns="it is neither finished nor rolled back", only_if="it warns")],
     _repository_keys: [Line(f"No repository key expires within {RENEWAL // 86400} days", warns="one does, or has expired", only_if="it warns")],
     _kubelets: [
         Line(
@@ -204,6 +205,17 @@ JUDGES: dict[Callable[[Evidence], Iterator[Check]], list[Line]] = {
             fails="a kubelet's certificate cannot be verified, or a control plane approves no requests",
             warns="a renewal is late, or API servers still accept any certificate",
             only_if="`cluster_kubelet_serving_certificates` is true",
+        ),
+    ],
+    _rotation: [
+        Line("No rotation of CAs is unfinished", fails="a worker has missed one", warns="one is in progress", only_if="one of these is the case"),
+    ],
+    _renewal: [
+        Line(
+            "Certificates are renewed on schedule",
+            fails="a timer does not run, or its last attempt failed",
+            warns="a timer has another lifetime or algorithm than the inventory",
+            only_if="`cluster_renewal_schedule` is set",
         ),
     ],
     _certificates: [

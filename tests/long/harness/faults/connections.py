@@ -13,6 +13,7 @@ import tempfile
 
 def tls_context(authority, certificate_and_key):
     context = ssl.create_default_context(cadata=authority)
+    context.verify_flags |= ssl.VERIFY_X509_PARTIAL_CHAIN
     context.verify_flags &= ~ssl.VERIFY_X509_STRICT
     with tempfile.NamedTemporaryFile("w") as file:
         print(certificate_and_key, file=file, flush=True)

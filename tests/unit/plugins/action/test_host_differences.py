@@ -44,7 +44,7 @@ def member(found, system):
 
 def test_which_modules_members_are_compared_by(tmp_path):
     found = {host: member(node, EL if host in ("cp2", "w2") else {}) for host, node in living().items()}
-    inputs = {**INPUTS, "cluster_snapshot_schedule": "daily", "cluster_firewall": "nftables"}
+    inputs = {**INPUTS, "cluster_snapshot_schedule": "daily", "cluster_renewal_schedule": "daily", "cluster_firewall": "nftables"}
     hosts = {host: {**inputs, **({"cluster_kubelet_config": {"maxPods": 50}} if host == "w3" else {})} for host in SIX}
     planned = {"plan": {**plan(found=found, cluster=CLUSTER, hosts=hosts), "package_managers": {}}}
     (tmp_path / "hosts.json").write_text(json.dumps({"all": {"hosts": {host: {**hosts[host], "found": {"node": found[host]}} for host in SIX}}}))

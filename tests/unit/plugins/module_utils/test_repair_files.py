@@ -441,3 +441,15 @@ def test_the_plan_survives_the_loss_of_etc_kubernetes(make, hosts):
     with pytest.raises(PlanRefused, match=r"quorum\.kubeadm\.repair") as refused:
         plan(found=found)
     assert "reset" not in str(refused.value)
+
+
+def test_a_chain_that_is_in_use_is_copied(make):
+    root, peer = make("cp1"), make("cp2")
+    path, chain = f"{PKI}/ca-chain.crt", (root / PKI / "ca.crt").read_text() * 2
+    for one in (root, peer):
+        edit(one / "etc/kubernetes/manifests/kube-controller-manager.yaml", f"root-ca-file=/{PKI}/ca.crt", f"root-ca-file=/{path}")
+    assert "followed by the certificates of its issuers" in str(causes(root, peer))
+    write(peer / path, chain)
+    write(root / path, chain[:-100])
+    repair(root, peer)
+    assert (root / path).read_text() == chain

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import base64
 import datetime
 import ipaddress
 from typing import NamedTuple
@@ -30,7 +31,7 @@ def certificate(
     subject: str, key: ec.EllipticCurvePrivateKey, issuer: Authority | None, names: list[x509.GeneralName], days: int = 1
 ) -> x509.Certificate:
     """A certificate since the day before yesterday, for so many more days; without an issuer it is an authority's own."""
-    name = x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, subject)])
+    name = x509.Name.from_rfc4514_string(subject) if subject.startswith("CN=") else x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, subject)])
     builder = (
         x509.CertificateBuilder()
         .subject_name(name)
@@ -57,3 +58,11 @@ def served(subject: str, issuer: Authority, names: list[str], days: int = 1) -> 
     general: list[x509.GeneralName] = [x509.IPAddress(ipaddress.ip_address(name)) if name[0].isdigit() else x509.DNSName(name) for name in names]
     private = key.private_bytes(serialization.Encoding.PEM, serialization.PrivateFormat.PKCS8, serialization.NoEncryption())
     return (private + certificate(subject, key, issuer, general, days).public_bytes(serialization.Encoding.PEM)).decode()
+
+
+def admin_conf(trusted: str, pair: str) -> str:
+    """A kubeconfig that embeds a CA, and what `served` returns."""
+    start = pair.index("-----BEGIN CERTIFICATE")
+    ca, key, client = (base64.b64encode(part.encode()).decode() for part in (trusted, pair[:start], pair[start:]))
+    cluster = f"clusters:\n- cluster:\n    certificate-authority-data: {ca}\n    server: https://api.lab.test:6443\n"
+    return f"{cluster}users:\n- user:\n    client-certificate-data: {client}\n    client-key-data: {key}\n"

@@ -16,12 +16,13 @@ import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import KubeadmError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node import certificate_renewal, component_restarts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certificates import PLACES, RENEWED_BY_KUBEADM, embedded_certificate, read_certificates
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import read_node_name
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import NotUp
 from ansible_collections.quorum.kubeadm.plugins.modules import kubeadm_certificates, kubelet_bootstrap, static_pods
 
-from .authority import Authority, authority, served
+from .authority import Authority, admin_conf, authority, served
 
 FIXTURES = Path(__file__).parents[2] / "fixtures"
 CAPTURED: dict[str, Any] = json.loads((FIXTURES / "certificates" / "kubeadm_1.37.2.json").read_text())
@@ -79,13 +80,15 @@ class Machine:
     def renew(self, name: str, days: int = 365) -> None:
         pem = served("new", self.authority, ["cp1"], days)
         path = PATHS[name]
-        if path.endswith(".conf"):
+        if name == "admin.conf":
+            pem = admin_conf(self.authority.pem, pem)
+        elif path.endswith(".conf"):
             old = (self.root / path).read_text()
             new = re.sub(r"(client-certificate-data: ).*", rf"\g<1>{base64.b64encode(pem.encode()).decode()}", old)
             pem = re.sub(r"(client-key-data: ).*", r"\g<1>bmV3", new)
         self.write(path, pem)
 
-    def certificates(self, renew: str = "due", check_mode: bool = False) -> kubeadm_certificates.Outcome:
+    def certificates(self, renew: str = "due", check_mode: bool = False) -> certificate_renewal.Outcome:
         self.ran.clear()
         self.given.clear()
         configuration = {"certificateValidityPeriod": "4380h0m0s", "kubernetesVersion": "v1.38.0"}
@@ -136,9 +139,10 @@ def test_check_mode_tells_the_same_and_changes_nothing(machine: Machine) -> None
 
 
 def test_a_copy_of_an_older_kubeconfig_is_written_by_the_next_run(machine: Machine) -> None:
+    older = (machine.root / "etc/kubernetes/admin.conf").read_text()
     machine.certificates()
-    machine.write("home/deploy/.kube/config", CAPTURED["files"]["etc/kubernetes/admin.conf"])
-    machine.write("home/other/.kube/config", CAPTURED["files"]["etc/kubernetes/admin.conf"].replace("api.lab.test", "api.example.org"))
+    machine.write("home/deploy/.kube/config", older)
+    machine.write("home/other/.kube/config", older.replace("api.lab.test", "api.example.org"))
     outcome = machine.certificates()
     assert (outcome["changed"], outcome["copies"]) == (True, [str(machine.root / "home/deploy/.kube/config")])
     assert "api.example.org" in (machine.root / "home/other/.kube/config").read_text()
@@ -284,11 +288,11 @@ def test_components_are_started_anew_one_after_the_other(tmp_path: Path, monkeyp
         assert elsewhere == [True]
         done.append(f"start {component}")
 
-    monkeypatch.setattr(static_pods, "has", lambda component, root: component != "kube-scheduler")
-    monkeypatch.setattr(static_pods, "outdated", lambda root: ["etcd", "kube-apiserver"])
-    monkeypatch.setattr(static_pods, "start_anew", start_anew)
-    monkeypatch.setattr(static_pods, "wait_up", lambda component, gone, timeout, root: done.append(f"wait for {component}"))
-    monkeypatch.setattr(static_pods, "why_not_served", lambda component, root: done.append(f"ask {component}"))
+    monkeypatch.setattr(component_restarts, "has", lambda component, root: component != "kube-scheduler")
+    monkeypatch.setattr(component_restarts, "outdated", lambda root: ["etcd", "kube-apiserver"])
+    monkeypatch.setattr(component_restarts, "start_anew", start_anew)
+    monkeypatch.setattr(component_restarts, "wait_up", lambda component, gone, timeout, root: done.append(f"wait for {component}"))
+    monkeypatch.setattr(component_restarts, "why_not_served", lambda component, root: done.append(f"ask {component}"))
     assert static_pods.bring_up(5, False, nobody, tmp_path) == ["etcd", "kube-apiserver"]
     assert done == [
         *("start etcd", "ask etcd"),
@@ -297,7 +301,7 @@ def test_components_are_started_anew_one_after_the_other(tmp_path: Path, monkeyp
     ]
     done.clear()
     assert static_pods.bring_up(5, True, nobody, tmp_path) == ["etcd", "kube-apiserver"] and done == []
-    monkeypatch.setattr(static_pods, "why_not_served", lambda component, root: "https://198.18.64.11:2379 shows another certificate than that of /x")
+    monkeypatch.setattr(component_restarts, "why_not_served", lambda component, root: "https://198.18.64.11:2379 shows another certificate than that of /x")
     with pytest.raises(NotUp, match="etcd runs, but https://198.18.64.11:2379 shows another"):
         static_pods.bring_up(5, False, nobody, tmp_path)
 

@@ -21,6 +21,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command impor
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import KubeadmError
 from ansible_collections.quorum.kubeadm.plugins.modules import kubeadm_init
 
+from ...company import OWN, ROOT, SIBLING
 from ...machines import lay_out
 
 FIXTURES = Path(__file__).parents[2] / "fixtures"
@@ -352,3 +353,29 @@ def test_a_control_plane_whose_etcd_manifest_was_moved_away_is_not_reset(kubeadm
     with pytest.raises(kubeadm_init.Refused, match="it is not reset. Put the manifest back"):
         initialise(kubeadm, reset=True)
     assert kubeadm.calls == []
+
+
+GIVEN = [
+    {"name": name, "certificate": one.certificate, "key": one.key, "issuers": one.issuers}
+    for name, one in (("cluster", OWN), ("etcd", SIBLING), ("front_proxy", ROOT))
+]
+
+
+@pytest.mark.parametrize("dedicated", [False, True])
+def test_given_cas_are_in_place_before_kubeadm_runs(kubeadm: Kubeadm, dedicated: bool) -> None:
+    root = kubeadm.node("clean")
+    pki, etcd = root / "etc/kubernetes/pki", {"etcd": {"external": {}}} if dedicated else {}
+    params = {**PARAMS, "authorities": GIVEN, "cluster_configuration": {**PARAMS["cluster_configuration"], **etcd}}
+    outcomes = [kubeadm_init.make_authority(params, check, lambda *words: Result(0, "", ""), root) for check in (True, False, False)]
+    assert [(one["changed"], one["ca_certificate"]) for one in outcomes] == [(True, None), (True, OWN.certificate), (False, OWN.certificate)]
+    assert ((pki / "etcd/ca.key").exists(), (pki / "ca.key").stat().st_mode & 0o777) == (dedicated, 0o600)
+    assert not initialise(kubeadm, authorities=GIVEN)["reset"]
+    assert {"pki/ca-chain.crt", "pki/etcd/ca.key", "pki/front-proxy-ca.crt"} < set(kubeadm.found[0])
+    assert (pki / "ca-chain.crt").read_text() == OWN.chain
+
+
+def test_a_given_ca_overwrites_no_other(kubeadm: Kubeadm) -> None:
+    with pytest.raises(kubeadm_init.Refused, match="is not overwritten"):
+        kubeadm_init.make_authority({**PARAMS, "authorities": GIVEN}, False, kubeadm, kubeadm.node("authority"))
+    kubeadm.node("control_plane")
+    assert initialise(kubeadm, authorities=GIVEN)["ca_hash"] == PIN

@@ -323,3 +323,10 @@ def test_the_data_of_an_unfinished_init_are_moved_aside(kubeadm: Kubeadm, node: 
     (root / "var/lib/etcd/member/wal").mkdir(parents=True)
     join(kubeadm, reset=True)
     assert len(list(root.glob("var/lib/quorum.kubeadm/replaced/*/etcd/member/wal"))) == 1
+
+
+@pytest.mark.parametrize("directory", ["etc/kubernetes/pki", "srv/pki"])
+def test_a_control_plane_gets_the_chain_and_the_retired_cas(kubeadm: Kubeadm, directory: str) -> None:
+    configuration = {"caCertPath": "/srv/pki/ca.crt"} if directory == "srv/pki" else {}
+    join(kubeadm, control_plane=True, configuration=configuration, credentials={**CREDENTIALS, "ca_files": {"chain": "a", "retired": "b"}})
+    assert [(kubeadm.node("clean") / directory / name).read_text() for name in ("ca-chain.crt", "retired-cas.crt")] == ["a", "b"]

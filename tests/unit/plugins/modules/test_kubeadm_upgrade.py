@@ -19,6 +19,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_ru
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Deadline, Kubectl
 from ansible_collections.quorum.kubeadm.plugins.modules import kubeadm_upgrade
 from ansible_collections.quorum.kubeadm.plugins.modules.kubeadm_upgrade import OLD_MANIFESTS, Refused, Stopped
+from ansible_collections.quorum.kubeadm.tests.unit.plugins.modules.authority import admin_conf, authority, served
 
 Node = Callable[[str], Path]
 OLD, NEW = "1.37.2", "1.38.0"
@@ -93,8 +94,9 @@ def test_a_control_plane_is_upgraded_once(machine: Machine) -> None:
 def test_copies_of_the_administrators_kubeconfig_are_renewed_with_it(machine: Machine) -> None:
     admin, copy = machine.root / "etc/kubernetes/admin.conf", machine.root / "root/.kube/config"
     copy.parent.mkdir(parents=True)
-    copy.write_text("users:\n- user:\n    client-certificate-data: old\n")
-    admin.write_text("users:\n- user:\n    client-certificate-data: new\n")
+    ca = authority("kubernetes")
+    for path in (copy, admin):
+        path.write_text(admin_conf(ca.pem, served("admin", ca, [])))
     upgrade(machine)
     assert copy.read_text() == admin.read_text()
 

@@ -14,6 +14,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd, last_check
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet_server, reconfiguration
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ETCD_MANIFEST
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node import component_restarts
 from ansible_collections.quorum.kubeadm.plugins.modules import etcd_upgrade, kubeadm_reconfigure, kubeadm_upgrade, static_pods
 
 MEMBERS = [{"ID": number, "name": f"cp{number}", "clientURLs": [f"https://192.0.2.{number}:2379"]} for number in (1, 2, 3)]
@@ -40,7 +41,7 @@ def fixture_root(node, monkeypatch):
     monkeypatch.setattr(last_check, "PAUSE", 0.005)
     monkeypatch.setattr(kubeadm_reconfigure, "PATIENCE", 0)
     monkeypatch.setattr(kubelet_server, "elsewhere", lambda *arguments, when: contextlib.nullcontext())
-    monkeypatch.setattr(static_pods, "outdated", lambda root: ["etcd"])
+    monkeypatch.setattr(component_restarts, "outdated", lambda root: ["etcd"])
     root = node("control_plane")
     (root / "proc").mkdir(exist_ok=True)
     return root

@@ -13,8 +13,9 @@ import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.maintenance_gate import Verdict, leaderless
+from ansible_collections.quorum.kubeadm.plugins.module_utils._maintenance import gate
+from ansible_collections.quorum.kubeadm.plugins.module_utils._maintenance.gate import renewals, unrenewed
 from ansible_collections.quorum.kubeadm.plugins.modules import maintenance_gate
-from ansible_collections.quorum.kubeadm.plugins.modules.maintenance_gate import renewals, unrenewed
 
 from ...machines import objects
 
@@ -73,10 +74,10 @@ def test_a_member_that_fails_during_the_wait_is_seen(monkeypatch):
         return []
 
     for name in ("local_kubectl", "read_control_plane", "local_endpoints", "asker", "renewals"):
-        monkeypatch.setattr(maintenance_gate, name, Mock())
-    monkeypatch.setattr(maintenance_gate, "is_dedicated", Mock(return_value=False))
+        monkeypatch.setattr(gate, name, Mock())
+    monkeypatch.setattr(gate, "is_dedicated", Mock(return_value=False))
     monkeypatch.setattr(maintenance_gate, "AnsibleModule", Mock(return_value=module))
-    monkeypatch.setattr(maintenance_gate, "unrenewed", waited)
-    monkeypatch.setattr(maintenance_gate, "look", lambda *_arguments, **_named: Verdict(list(problems), ""))
+    monkeypatch.setattr(gate, "unrenewed", waited)
+    monkeypatch.setattr(gate, "look", lambda *_arguments, **_named: Verdict(list(problems), ""))
     maintenance_gate.main()
     assert not module.exit_json.called and module.fail_json.call_args.kwargs["msg"].endswith("cp3 is down")

@@ -10,7 +10,7 @@ from types import SimpleNamespace
 import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
-from ansible_collections.quorum.kubeadm.plugins.modules import node_serving
+from ansible_collections.quorum.kubeadm.plugins.module_utils._maintenance import serving
 
 
 @pytest.mark.parametrize(("has_static_pods", "age", "serves"), [(True, 1, False), (True, 3.3, False), (True, 9, True), (False, 1, True)])
@@ -25,6 +25,6 @@ def test_healthy_components_count_only_after_the_kubelet_has_seen_them(monkeypat
         "BOOT": SimpleNamespace(read_text=lambda **_: "boot"),
     }
     for name, value in node.items():
-        monkeypatch.setattr(node_serving, name, value)
-    problems = node_serving.look("cp1", "1.37.2", SimpleNamespace(objects=lambda *_: [{}]), None)
+        monkeypatch.setattr(serving, name, value)
+    problems = serving.look("cp1", "1.37.2", SimpleNamespace(objects=lambda *_: [{}]), None)
     assert problems == ([] if serves else ["its kubelet has only just started"])

@@ -85,9 +85,9 @@ def test_the_reboots_words_are_its_roles_inputs_and_those_of_the_plan() -> None:
 @pytest.mark.parametrize("path", [path for path in PLAYBOOKS if PROCEDURES[path.stem].walks], ids=lambda path: path.stem)
 def test_a_walk_has_its_parts_in_order(path: Path) -> None:
     def imports(playbook: Path) -> list[str]:
-        """With those of its parts, which are in the procedure's own directory."""
+        """With those of its parts, which are below tasks/."""
         parts = [(playbook.parent / play["ansible.builtin.import_playbook"]).resolve() for play in read(playbook) if "ansible.builtin.import_playbook" in play]
-        return [name for part in parts for name in (imports(part) if part.parent.name == path.stem else [part.name])]
+        return [name for part in parts for name in (imports(part) if part.parent.parent.name == "tasks" else [part.name])]
 
     imported = imports(path)
     assert [name for name in imported if name in PARTS and name != "kubeconfig.yml"][-4:] == ["look.yml", "begin.yml", "visits.yml", "end.yml"]

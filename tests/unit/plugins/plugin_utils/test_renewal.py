@@ -18,7 +18,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import make_plan
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.plan_types import Plan
 
-from .test_cluster_plan import CLUSTER, CONTROL_PLANES, SIX, living, request
+from .test_cluster_plan import CLUSTER, CONTROL_PLANES, LEASE, SIX, living, request
 
 NOW = datetime(2026, 11, 28, 12, tzinfo=timezone.utc)
 NOBODY: dict[str, list[str]] = {"control_planes": [], "workers": []}
@@ -146,5 +146,19 @@ def test_a_worker_that_has_left_keeps_other_procedures_from_beginning() -> None:
 
 def test_a_ca_that_has_expired() -> None:
     days = {host: {"ca": -1, "apiserver": -1} for host in CONTROL_PLANES}
-    with pytest.raises(Refused, match="cp1: ca has expired; CA rotation is not supported"):
+    with pytest.raises(Refused, match="cp1: ca has expired; run `ansible-playbook quorum.kubeadm.rotate_ca -e rotate=cluster "):
         plan(found(days, ready=False))
+
+
+@pytest.mark.parametrize("procedure", ["site", "drill"])
+def test_a_timers_turn_stops_procedures_that_hold_no_lease(procedure: str) -> None:
+    cluster: Any = {**CLUSTER, "lease": {**LEASE, "procedure": "renew_certificates", "run": "quorum-renewal.timer on cp2"}}
+    with pytest.raises(Refused, match="by quorum-renewal.timer on cp2; wait until it has ended"):
+        make_plan(request(found=living(), procedure=procedure, cluster=cluster))
+
+
+def test_no_drill_while_a_certificate_is_due_for_a_timer() -> None:
+    timer = {"renewal": {"installed": True}}
+    plan(found({"cp1": {"apiserver": 59}, "cp2": {"apiserver": 61, "kubelet-client": 40}, "w1": {"admin.conf": 40}}, cp2=timer, w1=timer), "drill")
+    with pytest.raises(Refused, match="cp2: certificates are due"):
+        plan(found({"cp2": {"apiserver": 59}}, cp2=timer), "drill")

@@ -374,7 +374,7 @@ def test_a_certificate_that_has_expired_or_cannot_be_read() -> None:
         NAMES[18],
         False,
         "\n    cannot be read: etcd-server on cp1 (run quorum.kubeadm.renew_certificates)"
-        "\n    expired: apiserver on cp1; ca on w1 (run quorum.kubeadm.renew_certificates; CA rotation is not supported: build a new cluster in time)"
+        "\n    expired: apiserver on cp1; ca on w1 (run quorum.kubeadm.renew_certificates; run quorum.kubeadm.rotate_ca)"
         "\n    1 day left: etcd-peer on cp1 (run quorum.kubeadm.renew_certificates)",
     )
 
@@ -693,6 +693,19 @@ def test_no_check_passes_without_evidence():
     checks = verify(Evidence(**world._asdict(), charts={"releases": [], "problems": []}))
     # The API server alone is the evidence for these.
     assert [check.name for check in checks if check.passed or check.warning] == [NAMES[1], NAMES[2], NAMES[16]]
+
+
+@pytest.mark.parametrize(
+    ("of_cp2", "passed", "warning"), [({}, True, False), ({"problem": "stopped"}, False, False), ({"configuration": {"encryptionAlgorithm": "x"}}, True, True)]
+)
+def test_the_line_of_renewal_timers(of_cp2, passed, warning):
+    world = healthy()
+    world.plan["inputs"]["renewal_schedule"] = "daily"
+    world.plan.update(etcd_hosts={}, kubeadm={"cluster_configuration": {}})
+    for host, found in world.found.items():
+        found["renewal"] = {"problem": "", "configuration": {}, **(of_cp2 if host == "cp2" else {})}
+    (check,) = (one for one in world.verdict() if one.name == "Certificates are renewed on schedule")
+    assert (check.passed, check.warning, "cp2" in check.detail, "cp1" in check.detail) == (passed, warning, True, not of_cp2)
 
 
 def test_a_line_does_not_vouch_for_a_host_that_was_not_seen():

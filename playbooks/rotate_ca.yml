@@ -1,0 +1,47 @@
+---
+# Replaces the CAs and the key of service accounts, in three stages of which the last is a run of its own: docs/operations/rotate-ca.md.
+- name: Gather facts and plan
+  ansible.builtin.import_playbook: look.yml
+  vars:
+    procedure: rotate_ca
+
+- name: Work on the hosts without a Lease
+  hosts: "{{ hostvars | default({}) | quorum.kubeadm.with_etcd_hosts }}"
+  gather_facts: false
+  any_errors_fatal: true
+  vars:
+    plan: "{{ planned.plan }}"
+    rotation: "{{ plan.rotate_ca }}"
+  tasks:
+    - name: Replace the CAs on hosts that are cut off
+      ansible.builtin.include_tasks: tasks/rotate_ca/at_once.yml
+      when: rotation.step in ['revive', 'catch_up'] and not ansible_check_mode
+
+    - name: Look for what depends on the old authorities
+      ansible.builtin.include_tasks: tasks/rotate_ca/dependents.yml
+      when: rotation.step in ['wait', 'distrust'] and (ansible_check_mode or not rotation.restarts_pods)
+
+- name: Make the next stage
+  ansible.builtin.import_playbook: tasks/rotate_ca/one_stage.yml
+
+- name: Gather facts and plan again
+  ansible.builtin.import_playbook: look.yml
+  vars:
+    procedure: rotate_ca
+    everybody: "{{ groups.rotated_further | default([]) }}"
+
+- name: Make the second stage after the first
+  ansible.builtin.import_playbook: tasks/rotate_ca/one_stage.yml
+  vars:
+    everybody: "{{ groups.rotated_further | default([]) }}"
+    round: _again
+
+- name: Print the next steps
+  hosts: control_planes:workers
+  gather_facts: false
+  tasks:
+    - name: Print the next steps
+      quorum.kubeadm.cluster_summary:
+        plan: "{{ planned.plan }}"
+      run_once: true
+      when: walk.visits.nodes | quorum.kubeadm.failed_visits(hostvars) | length == 0

@@ -1,0 +1,12 @@
+---
+# On the primary control plane. `rotation_expired` says that the cluster's CA had expired, so that pods cannot work until they are restarted.
+- name: Restart the pods that may use the old CA or an old token
+  quorum.kubeadm.pod_restart:
+    pods: "{{ __rotation_dependents.pods }}"
+    timeout: "{{ plan.inputs.drain_timeout }}"
+    job_timeout: "{{ plan.inputs.drain_job_timeout }}"
+    replace_first: "{{ plan.inputs.drain_replace_first }}"
+    evict_unmanaged: "{{ plan.words.evict_unmanaged_pods | default(false, true) | bool }}"
+    ignore_admission: "{{ plan.words.ignore_admission | default(false, true) | bool }}"
+    broken: "{{ rotation_expired | default(false) }}"
+  register: __rotation_restarted

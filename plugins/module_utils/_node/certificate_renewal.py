@@ -1,0 +1,167 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Renews the certificate files of a host."""
+
+from __future__ import annotations
+
+import os
+import re
+from base64 import b64decode
+from datetime import datetime, timezone
+from pathlib import Path
+from typing import Any, Callable, Mapping, TypedDict
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import yaml_reader
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_config as config
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result, Runner
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import KubeadmError, kubeadm, own_version
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.kubeconfig_copies import update_copies
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.kubelet_serving import SELF_SIGNED
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certificates import (
+    ETCD_CLIENT,
+    KUBELET_CLIENT,
+    KUBELET_SERVER,
+    RENEWED_BY_KUBEADM,
+    Certificate,
+    has_expired,
+    is_due,
+    read_certificates,
+)
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import (
+    CA_KEY,
+    CERTIFICATE_DATA,
+    ETCD_CA_KEY,
+    KEY_DATA,
+    KUBELET_CERTIFICATE,
+    KUBELET_KUBECONFIG,
+    located,
+    read_node_name,
+)
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import replace
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.authority import as_stacked
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import is_dedicated, read_external
+
+ROOT = Path("/")
+# Beside what a kubelet signed for itself, until it has made its next one: a run that is killed in between is seen by it.
+SET_ASIDE = f"{SELF_SIGNED}.quorum"
+# RFC 7468; kubeadm writes keys of both kinds.
+_PEM_KEY = re.compile(r"-----BEGIN [A-Z ]*PRIVATE KEY-----")
+Due = Callable[[Certificate, datetime], bool]
+
+
+class Outcome(TypedDict):
+    """What the module returns."""
+
+    changed: bool
+    renewed: list[str]
+    copies: list[str]
+    kubelet_restarted: bool
+    stdout: str
+    stderr: str
+    diff: dict[str, str]
+
+
+def documents(params: Mapping[str, Any], runner: Runner) -> list[config.Document]:
+    """Build the documents for kubeadm."""
+    return [
+        config.init_configuration({}),
+        config.cluster_configuration({**params["cluster_configuration"], "kubernetesVersion": own_version(runner)}),
+    ]
+
+
+def wanted(certificates: list[Certificate], every: bool, now: datetime, due: Due = is_due) -> list[str]:
+    """Return which of kubeadm's certificates are to be renewed."""
+    return [one["name"] for one in certificates if one["name"] in RENEWED_BY_KUBEADM and (every or due(one, now))]
+
+
+def renew_kubelet_client(given: list[config.Document], runner: Runner, root: Path) -> None:
+    """Write a client certificate for this node's kubelet where the kubelet itself puts it; the CA's key on this control plane signs it.
+
+    Its kubeconfig file stays: it names this file, and the API server that the kubelet is to ask.
+    """
+    name = read_node_name(root)
+    if name is None:
+        raise Refused(f"{root / KUBELET_CERTIFICATE} names no node: restore the node's own certificate, or reset the node and join it again")
+    arguments = ["kubeconfig", "user", f"--client-name=system:node:{name}", "--org=system:nodes"]
+    # Not by what hides secrets: the key is what is wanted.
+    made = runner(["kubeadm", *arguments, "--config", "/dev/stdin"], config.render(given))
+    pem = "".join(b64decode(yaml_reader.first(made.stdout, part) or "").decode() for part in (CERTIFICATE_DATA, KEY_DATA))
+    if made.rc != 0 or "BEGIN CERTIFICATE" not in pem or not _PEM_KEY.search(pem):
+        raise KubeadmError("kubeadm " + " ".join(arguments), Result(made.rc or 1, "", made.stderr))
+    store_kubelet_client(pem, root)
+
+
+def store_kubelet_client(pem: str, root: Path) -> None:
+    """Make a certificate with its key the kubelet's current one."""
+    current = root / KUBELET_CERTIFICATE
+    # As the kubelet names it (client-go/util/certificate, FileStore).
+    stored = current.with_name(f"kubelet-client-{time_stamp()}.pem")
+    descriptor = os.open(stored, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600)
+    with os.fdopen(descriptor, "w", encoding="utf-8") as file:
+        file.write(pem)
+    beside = current.with_name(".kubelet-client-current.quorum")
+    beside.unlink(missing_ok=True)
+    beside.symlink_to(stored)
+    replace(beside, current)
+
+
+def time_stamp() -> str:
+    """Return the time as the kubelet writes it into the names of its certificates."""
+    return datetime.now(timezone.utc).strftime("%Y-%m-%d-%H-%M-%S")
+
+
+def certificates(params: Mapping[str, Any], check_mode: bool, runner: Runner, root: Path = ROOT, due: Due = is_due) -> Outcome:
+    """Renew what is to be renewed."""
+    now, every = datetime.now(timezone.utc), params["renew"] == "all"
+    found = read_certificates(root)
+    if not (root / KUBELET_KUBECONFIG).exists() and not is_dedicated(root):
+        raise Refused("this host belongs to no cluster: there is nothing to renew")
+    signs = located(root, CA_KEY).exists()
+    signs_for_etcd = located(root, ETCD_CA_KEY).exists()
+    # The client certificate for someone else's etcd is theirs to renew.
+    names = [name for name in wanted(found, every, now, due) if signs_for_etcd or name != ETCD_CLIENT or not read_external(root)]
+    if names and not signs and not is_dedicated(root):
+        raise Refused(f"{', '.join(names)} cannot be renewed here, since {located(root, CA_KEY)} is not on this host: renew them by the CA that signed them")
+    by_path = {one["path"]: one for one in found}
+    client, own = by_path.get(f"/{KUBELET_CERTIFICATE}"), by_path.get(f"/{SELF_SIGNED}")
+    renew_client = signs and client is not None and has_expired(client, now)
+    renew_own = own is not None and (every or due(own, now))
+    restart = renew_client or renew_own or (root / SET_ASIDE).exists()
+    stdout = stderr = ""
+    if not check_mode:
+        given = documents(params, runner) if names or renew_client else []
+        given = as_stacked(given) if signs_for_etcd else given
+        for name in ["all"] if names and every and signs else names:
+            result = kubeadm(runner, ["certs", "renew", name], given)
+            stdout, stderr = stdout + result.stdout, stderr + result.stderr
+        if renew_client:
+            renew_kubelet_client(given, runner, root)
+        if renew_own:
+            (root / SELF_SIGNED).rename(root / SET_ASIDE)
+            (root / SELF_SIGNED).with_suffix(".key").unlink(missing_ok=True)
+        if restart:
+            kubelet.restart(runner)
+            (root / SET_ASIDE).unlink(missing_ok=True)
+    copies = update_copies(root, check_mode, renewed="admin.conf" in names)
+    renewed = [*names, *([KUBELET_CLIENT] if renew_client else []), *([KUBELET_SERVER] if renew_own else [])]
+    return Outcome(
+        changed=bool(renewed or copies or restart),
+        renewed=renewed,
+        copies=[str(copy) for copy in copies],
+        kubelet_restarted=restart,
+        stdout=stdout,
+        stderr=stderr,
+        diff=difference(found, read_certificates(root), renewed, check_mode),
+    )
+
+
+def difference(before: list[Certificate], after: list[Certificate], renewed: list[str], check_mode: bool) -> dict[str, str]:
+    """Return what Ansible shows with --diff: until when the certificates are valid."""
+
+    def shown(all_of_them: list[Certificate], until: str | None = None) -> str:
+        return "".join(f"{one['name']} is valid until {until or one['not_after']}\n" for one in all_of_them if one["name"] in renewed)
+
+    return {"before": shown(before), "after": shown(before, "the end of a new period") if check_mode else shown(after)} if renewed else {}

@@ -1,0 +1,135 @@
+#!/usr/bin/python
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: rotation_stage
+short_description: Bring a host to a stage of a rotation of CAs
+version_added: 0.19.0
+author: Quorum contributors (@quorum)
+description:
+  - Writes the files of the stage, and restarts what has to load them. A host that has reached the stage is not changed.
+  - In check mode it only reads the host.
+extends_documentation_fragment:
+  - quorum.kubeadm.attributes.changes
+  - quorum.kubeadm.internal
+options:
+  cluster_configuration:
+    description: Fields of kubeadm's ClusterConfiguration (v1beta4).
+    type: dict
+    default: {}
+  init_configuration:
+    description: Fields of kubeadm's InitConfiguration (v1beta4) for this host.
+    type: dict
+    default: {}
+  stage:
+    description:
+      - V(before) only stores O(record) and O(pairs), if they are given.
+      - V(trust) adds the new authorities to what is trusted. V(issue) lets them sign, and replaces client certificates and those of etcd.
+      - V(serve) replaces the serving certificates of the API server and the kubelet. V(distrust) removes the old authorities.
+      - V(end) deletes the record.
+    type: str
+    choices: [before, trust, issue, serve, distrust, end]
+    default: before
+  publish:
+    description: Change the cluster's ConfigMaps instead of the host, which is a control plane. All of those must have reached the stage.
+    type: bool
+    default: false
+  record:
+    description: That of M(quorum.kubeadm.rotation_keys).
+    type: dict
+  pairs:
+    description: Those of M(quorum.kubeadm.rotation_keys) with which this host signs.
+    type: dict
+    default: {}
+  kubelet_client:
+    description: On a worker, that of M(quorum.kubeadm.rotation_keys).
+    type: str
+    default: ""
+"""
+
+EXAMPLES = r"""
+- name: Trust the new CAs too
+  quorum.kubeadm.rotation_stage:
+    stage: trust
+"""
+
+RETURN = r"""
+since:
+  description: Since when the pods of this host get both CAs and new tokens, in UTC; empty before.
+  returned: success
+  type: str
+kubeconfigs:
+  description: The kubeconfig files on the host that depend on an old authority.
+  returned: success
+  type: list
+  elements: str
+"""
+
+from pathlib import Path
+from typing import Any, Mapping
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_of
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import RESTART, KubectlError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import answer
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import NotUp
+from ansible_collections.quorum.kubeadm.plugins.module_utils._rotation import config_maps, files, progress, record
+from ansible_collections.quorum.kubeadm.plugins.module_utils._rotation.host import Host
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.config_files import SilentModule
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.authorities import CHAIN, read_rotation
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import located
+
+ROOT = Path("/")
+END = "end"
+
+
+def change(params: Mapping[str, Any], runner: Runner, root: Path) -> bool:
+    """Return whether anything changed."""
+    stage = params["stage"]
+    if stage == END:
+        return record.end(root)
+    if stage == progress.BEFORE:
+        return bool(params["record"]) and record.join(params["record"], params["pairs"], root)
+    rotation = read_rotation(root)
+    if rotation is None:
+        raise Refused("this host has no record of a rotation")
+    if params["publish"]:
+        chain = located(root, CHAIN)
+        return config_maps.publish(rotation, stage, str(chain) if chain.exists() else "", local_kubectl(Deadline(RESTART)))
+    return Host(rotation, params["cluster_configuration"], params["init_configuration"], params["kubelet_client"], runner, root).advance(stage)
+
+
+def work(params: Mapping[str, Any], check_mode: bool, runner: Runner, root: Path = ROOT) -> dict[str, Any]:
+    """Do what the options ask for."""
+    changed = not check_mode and change(params, runner, root)
+    rotation = read_rotation(root)
+    since = text_of(progress.mark(rotation, progress.DISTRUST if rotation["at_once"] else progress.ISSUE, root)) if rotation else ""
+    return {"changed": changed, "since": since, "kubeconfigs": files.dependent_kubeconfigs(rotation, root) if rotation else []}
+
+
+def main() -> None:
+    """Entry point."""
+    module = SilentModule(
+        argument_spec={
+            "cluster_configuration": {"type": "dict", "default": {}},
+            "init_configuration": {"type": "dict", "default": {}},
+            "stage": {"type": "str", "choices": [*progress.STAGES, END], "default": progress.BEFORE},
+            "publish": {"type": "bool", "default": False},
+            "record": {"type": "dict"},
+            "pairs": {"type": "dict", "default": {}, "no_log": True},
+            "kubelet_client": {"type": "str", "default": "", "no_log": True},
+        },
+        supports_check_mode=True,
+    )
+    answer(module, work, KubectlError, NoControlPlane, NotUp, Refused)
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,26 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Workers that were away while the cluster's CA was replaced."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.cause import NODE_LINES, Cause, Rank
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import Facts
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.authorities import rotation
+
+
+def diagnose(facts: Facts) -> Iterator[Cause]:
+    if late := rotation.missed(facts.found):
+        yield Cause(
+            kind="missed rotation",
+            hosts=late,
+            title="a rotation of the CAs has ended without this node",
+            evidence=["it has a CA that was replaced, or the record of that rotation"],
+            remedy=f"run `{rotation.catch_up_command(late)}`",
+            rank=Rank.MACHINE,
+            explains=(*NODE_LINES, "The endpoint answers", "No rotation"),
+            holds_back=late,
+        )

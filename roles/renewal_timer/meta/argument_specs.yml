@@ -1,0 +1,17 @@
+---
+argument_specs:
+  main:
+    short_description: Renew a host's certificates on a schedule
+    version_added: 0.19.0
+    description:
+      - Installs a systemd timer on a control plane, an etcd host or a worker that renews its certificates when they are due.
+      - Control planes and etcd hosts take turns, and restart their components only while the others are healthy.
+    options:
+      renewal_timer_schedule:
+        description: When a renewal may begin, as a systemd calendar expression; see systemd.time(7). Empty removes the timer.
+        type: str
+        default: daily
+      renewal_timer_cluster_configuration:
+        description: kubeadm's ClusterConfiguration. Only certificateValidityPeriod, encryptionAlgorithm and the API server's flag etcd-prefix are used.
+        type: dict
+        default: {}

@@ -1,0 +1,34 @@
+---
+# With `step` start: starts the measuring client, and gives the certificates a `lifetime` that a plan would refuse. With stop: reports what the client saw.
+- name: Measure
+  hosts: w1
+  gather_facts: false
+  tasks:
+    - name: Start or stop the client
+      ansible.builtin.include_role:
+        name: quorum.kubeadm.measured
+        tasks_from: "{{ step }}"
+      vars:
+        measured_serving: cp1
+        measured_clients: {w1: "{{ cluster_endpoint_address }}"}
+        measured_endpoint_name: "{{ cluster_endpoint_name }}"
+        measured_keep_connections: true
+
+    - name: Report
+      quorum.kubeadm.procedure_report:
+        visited: []
+        clients: [w1]
+        measured: "{{ measured_records.results }}"
+      when: step == 'stop'
+
+- name: Shorten the life of certificates
+  hosts: "{{ (step | default('') == 'start') | ternary('control_planes:workers', []) }}"
+  gather_facts: false
+  vars:
+    renewal_timer_cluster_configuration: {certificateValidityPeriod: "{{ lifetime }}s"}
+  roles: [quorum.kubeadm.renewal_timer]
+  tasks:
+    - name: Issue the first ones
+      quorum.kubeadm.kubeadm_certificates:
+        renew: all
+        cluster_configuration: "{{ renewal_timer_cluster_configuration }}"

@@ -1,0 +1,54 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Which files in home directories get the administrator's credentials."""
+
+from __future__ import annotations
+
+import pytest
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.kubeconfig_copies import replace_copies_of, update_copies
+
+from .authority import admin_conf, authority, served
+
+CA, NAME, BEGIN = authority("kubernetes"), "CN=kubernetes-admin,O=kubeadm:cluster-admins", "-----BEGIN CERTIFICATE"
+ADMIN, EXPIRED, VIEWER = admin_conf(CA.pem, served(NAME, CA, [])), served(NAME, CA, [], -1), served("viewer", CA, [])
+ACCEPTED = {"expired": EXPIRED, "before 1.29": served("CN=kubernetes-admin,O=system:masters", CA, [])}
+PAIRS = {
+    **ACCEPTED,
+    "another name": served("CN=ann,O=kubeadm:cluster-admins", CA, []),
+    "another group": served("CN=kubernetes-admin,O=viewers", CA, []),
+    "another CA": served(NAME, authority("kubernetes"), []),
+    "another key": VIEWER[: VIEWER.index(BEGIN)] + EXPIRED[EXPIRED.index(BEGIN) :],
+    "no key": EXPIRED[EXPIRED.index(BEGIN) :],
+    "damaged": BEGIN,
+}
+
+
+def lay_out(root, pair=EXPIRED):
+    copy = root / "home/ann/.kube/config"
+    for path, text in ((root / "etc/kubernetes/admin.conf", ADMIN), (copy, admin_conf(CA.pem, pair))):
+        path.parent.mkdir(parents=True)
+        path.write_text(text)
+    return copy
+
+
+@pytest.mark.parametrize("update", [update_copies, lambda root: replace_copies_of(ADMIN, root)])
+@pytest.mark.parametrize("kind", PAIRS)
+def test_only_the_administrators_credentials_make_a_copy(tmp_path, kind, update):
+    copy = lay_out(tmp_path, PAIRS[kind])
+    assert (update(tmp_path), copy.read_text()) == (([copy], ADMIN) if kind in ACCEPTED else ([], admin_conf(CA.pem, PAIRS[kind])))
+
+
+def test_a_link_beside_the_copy_is_not_followed(tmp_path):
+    copy, other = lay_out(tmp_path), tmp_path / "other"
+    other.write_text("kept")
+    copy.with_name(".config.quorum").symlink_to(other)
+    assert (update_copies(tmp_path), copy.read_text(), other.read_text()) == ([copy], ADMIN, "kept")
+
+
+@pytest.mark.parametrize("linked", ["home/ann/.kube", "home/ann/.kube/config"])
+def test_a_linked_copy_is_skipped(tmp_path, linked):
+    copy = lay_out(tmp_path)
+    (tmp_path / linked).symlink_to((tmp_path / linked).rename(tmp_path / "other"))
+    assert not update_copies(tmp_path) and copy.read_text() != ADMIN

@@ -1,0 +1,156 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The plans of `rotate_ca`, and of other procedures during a rotation."""
+
+from __future__ import annotations
+
+from datetime import datetime, timedelta, timezone
+
+import pytest
+from cryptography import x509
+from cryptography.hazmat.primitives import hashes, serialization
+from cryptography.hazmat.primitives.asymmetric import ec
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import public_key_pin
+from ansible_collections.quorum.kubeadm.plugins.module_utils._rotation.files import trusted
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.authorities import turned_back
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import RefusedPlan, make_plan, prepared
+
+from .test_cluster_plan import CONTROL_PLANES, SIX, at, request
+
+
+def authority(days=100):
+    key, name, end = ec.generate_private_key(ec.SECP256R1()), x509.Name.from_rfc4514_string("CN=kubernetes"), datetime.now(timezone.utc) + timedelta(days)
+    return (
+        x509.CertificateBuilder(name, name, key.public_key(), 1, end - timedelta(200), end)
+        .sign(key, hashes.SHA256())
+        .public_bytes(serialization.Encoding.PEM)
+        .decode()
+    )
+
+
+OLD, NEW, OTHER = authority(), authority(), authority()
+RECORD = {"old": {"cluster": OLD}, "new": {"cluster": NEW}, "old_issuers": "", "issuers": "", "at_once": False, "reverted": False}
+FINISH, REVERT = {"rotate_finish": True}, {"rotate_revert": True}
+
+
+def cluster(stage="none", record=None, old=OLD, down=(), **others):
+    """`none` is before a rotation, and `ended` after it."""
+    state, record = at("1.37.2"), record or RECORD
+    for host, found in state["found"].items():
+        own = others.get(host, stage)
+        text = {"none": old, "ended": NEW, "foreign": OTHER}.get(own) or "".join(trusted(record, "cluster", own))
+        is_in = own not in ("none", "ended", "foreign")
+        more = dict.fromkeys(("etcd", "front_proxy", "service_account"), OTHER) if host in CONTROL_PLANES and "foreign" not in others.values() else {}
+        found["authorities"] = {"trusted": {"cluster": text, **more}, "chain": None, "retired": OLD * (own == "ended"), "rotation": record if is_in else None}
+        found.update(ca_hash=public_key_pin(text), rotation={"reached": own if is_in else "before", "keyless": [], "own_flags": {}})
+    for node in state["cluster"]["nodes"]:
+        node["ready"] = node["name"] not in down
+    return state
+
+
+def plan(state, words=None, procedure="rotate_ca", run=SIX):
+    found = {host: one if host in (*run, *CONTROL_PLANES) else None for host, one in state["found"].items()}
+    return make_plan(prepared(request(procedure=procedure, words=words, run=run, found=found, cluster=state["cluster"]), None))
+
+
+@pytest.mark.parametrize(
+    ("state", "words", "step", "todo"),
+    [
+        (cluster(), {}, "nothing", ()),
+        (cluster("ended"), FINISH, "nothing", ()),
+        (cluster(), {"rotate": "all"}, "trust", SIX),
+        (cluster(), {"rotate": "Front-Proxy-CA, etcd"}, "trust", CONTROL_PLANES),
+        (cluster(cp2="trust"), {"rotate": ["cluster"]}, "trust", set(SIX) - {"cp2"}),
+        (cluster("trust", cp3="issue"), {}, "issue", set(SIX) - {"cp3"}),
+        (cluster("issue"), {"rotate": "cluster"}, "wait", ()),
+        (cluster("issue"), FINISH, "distrust", SIX),
+        (cluster("serve", cp1="distrust"), FINISH, "distrust", SIX[1:]),
+        (cluster("ended", cp2="distrust"), FINISH, "distrust", ["w1"]),
+        (cluster("issue"), REVERT, "issue", SIX),
+        (cluster(cp2="trust"), REVERT, "issue", ["cp2"]),
+        (cluster("issue", turned_back(RECORD)), REVERT, "wait", ()),
+        (cluster(old=authority(-1)), {"rotate": "cluster", "restart_pods": True}, "revive", ()),
+    ],
+)
+def test_the_next_step_follows_from_the_hosts(state, words, step, todo):
+    made = plan(state, words)
+    assert (made["rotate_ca"]["step"], set(made["todo"])) == (step, set(todo))
+
+
+@pytest.mark.parametrize(
+    ("state", "words", "run", "message"),
+    [
+        (cluster(), {"rotate": "ectd"}, SIX, "has ectd; write all, or"),
+        (cluster(), {"rotate": "all", **FINISH}, SIX, "there is none"),
+        (cluster("issue"), {"rotate": "etcd"}, SIX, "waits for stage 3 of 3"),
+        (cluster("issue", w2="trust"), FINISH, SIX, "comes too early"),
+        (cluster("issue"), {**FINISH, **REVERT}, SIX, "contradicts"),
+        (cluster("serve", cp1="distrust"), REVERT, SIX, "comes too late"),
+        (cluster(), {"rotate": "all"}, SIX[:-1], "w3: is excluded by --limit"),
+        (cluster("issue"), FINISH, SIX[3:], "cp1, cp2 and cp3: are excluded"),
+        (cluster("ended", w2="none"), {"rotate": "all"}, SIX, "w2: has missed an earlier rotation"),
+        (cluster("ended", w2="none"), {}, SIX, "add -e restart_pods=yes"),
+        (cluster("serve", w3="none", down=["w3"]), FINISH, SIX, "rotate_finish=yes --limit 'all,!w3'"),
+        (cluster("ended", w2="foreign"), {}, SIX, "w2: belongs to another cluster"),
+        (cluster(old=authority(-1)), {"rotate": "etcd"}, SIX, "-e rotate=etcd,cluster"),
+        (cluster(old=authority(-1)), {"rotate": "all"}, SIX, "add -e restart_pods=yes"),
+    ],
+)
+def test_refusals(state, words, run, message):
+    with pytest.raises(RefusedPlan, match=message):
+        plan(state, words, run=run)
+
+
+@pytest.mark.parametrize(("facts", "message"), [({"keyless": ["etcd"]}, "external CA"), ({"own_flags": {"etcd": ["--cert-file=/x"]}}, "would not follow")])
+def test_unusual_files_keep_only_their_authority_from_a_rotation(facts, message):
+    state = cluster()
+    state["found"]["cp2"]["rotation"].update(facts)
+    assert plan(state, {"rotate": "cluster"})["todo"]
+    with pytest.raises(RefusedPlan, match=f"cp2: .*{message}"):
+        plan(state, {"rotate": "all"})
+
+
+def test_a_controllers_wrong_clock_replaces_nothing_at_once():
+    state = cluster(old=authority(-1))
+    for found in state["found"].values():
+        found["clock_ahead"] = (-200000.0, -200000.0)
+    assert plan(state, {"rotate": "cluster"})["rotate_ca"]["step"] == "trust"
+
+
+@pytest.mark.parametrize("left_at", ["none", "trust", "issue"])
+def test_a_worker_that_was_off_comes_back_by_the_named_command(left_at):
+    command = "ansible-playbook quorum.kubeadm.rotate_ca -e restart_pods=yes --limit w3"
+    assert command in plan(cluster("issue", down=["w3"]), FINISH, run=SIX[:-1])["left_behind"]["notice"]
+    back = cluster("ended", w3=left_at, down=["w3"])
+    with pytest.raises(RefusedPlan, match=command):
+        plan(back, procedure="site")
+    assert plan(back, {"restart_pods": True}, run=("w3",))["rotate_ca"]["missed"] == {"w3": {**RECORD, "at_once": True}}
+
+
+def test_a_worker_that_returns_before_the_last_stage_makes_the_others():
+    made = plan(cluster("issue", w3="none"), {"restart_pods": True}, run=("w3",))
+    assert (made["rotate_ca"]["step"], made["todo"]) == ("trust", ["w3"])
+
+
+@pytest.mark.parametrize("procedure", ["site", "upgrade", "reconfigure", "renew_certificates", "change_endpoint"])
+def test_what_runs_kubeadm_waits_for_the_end(procedure):
+    with pytest.raises(RefusedPlan, match="waits for stage 3 of 3; first finish it with"):
+        plan(cluster("issue"), procedure=procedure)
+
+
+@pytest.mark.parametrize("procedure", ["verify", "reboot", "snapshot", "repair", "etcd_defragment"])
+def test_control_planes_in_different_stages_are_one_cluster(procedure):
+    assert plan(cluster("trust", cp1="issue"), procedure=procedure)["primary"] == "cp1"
+
+
+def test_a_worker_that_lacks_only_the_end_has_no_ca_to_drop():
+    state = cluster("ended")
+    state["found"]["w3"]["authorities"]["rotation"] = {**RECORD, "old": {}, "new": {}}
+    assert plan(state, {"restart_pods": True})["rotate_ca"]["missed"]["w3"]["old"] == {"cluster": NEW}
+
+
+@pytest.mark.parametrize(("state", "is_offered"), [(cluster("issue"), True), (cluster("serve", cp1="distrust"), False)])
+def test_taking_back_is_offered_while_it_is_possible(state, is_offered):
+    assert any("rotate_revert" in line for line in plan(state)["closing"]) is is_offered
