@@ -88,6 +88,7 @@ def test_the_cluster_outlives_two_lifetimes(timed):
     for node in CONTROL_PLANES:
         assert journal(node, began).count("Restarted: etcd, kube-apiserver, kube-controller-manager, kube-scheduler") >= 2, node
         assert node.checksum("/root/.kube/config") == node.checksum("/etc/kubernetes/admin.conf")
+        assert not node.exists("/.kube")
     assert journal(W1, began).count("Renewed: kubelet-server") == 1
     assert [name for name, severity in services.fired_since(began) if severity == "critical" or name == "QuorumRenewalFailed"] == []
 
@@ -120,5 +121,6 @@ def test_a_control_plane_comes_back_with_expired_certificates():
     wait_for("new certificates", lambda: "Renewed: admin.conf" in journal(CP3, began), seconds=120, pause=3)
     # A turn passes its checks only if the other two are healthy.
     wait_for("a turn of another", lambda: "this host's turn" in journal(CP1, began) + journal(CP2, began), seconds=300, pause=3)
-    wait_for("its own turn to end", lambda: "The renewal is complete" in journal(CP3, began), seconds=300, pause=3)
+    # The Lease has no queue, so its turn may be the last.
+    wait_for("its own turn to end", lambda: "The renewal is complete" in journal(CP3, began), seconds=600, pause=3)
     assert "out of turn" in journal(CP3, began)

@@ -25,6 +25,8 @@
   hosts: "{{ (step | default('') == 'start') | ternary('control_planes:workers', []) }}"
   gather_facts: false
   vars:
+    # The schedule is shortened too. Otherwise, shortly before midnight, several hosts would wait for it and then all be late.
+    renewal_timer_schedule: minutely
     renewal_timer_cluster_configuration: {certificateValidityPeriod: "{{ lifetime }}s"}
   roles: [quorum.kubeadm.renewal_timer]
   tasks:
