@@ -9,7 +9,7 @@ from collections.abc import Iterator
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certificates import is_due
 from ansible_collections.quorum.kubeadm.plugins.module_utils._rotation.progress import DISTRUST, ISSUE, TRUST
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.authorities import AUTHORITIES, CLUSTER, ETCD
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.authorities import AUTHORITIES, CLUSTER, ETCD, SERVICE_ACCOUNT
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.own_authorities import own_authorities
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.authorities.lineage import authorities_of, pins
@@ -66,8 +66,16 @@ def warnings(situation: Situation) -> Iterator[str]:
 
 
 def left_behind_notice(situation: Situation, _notice: str) -> str:
-    hosts = [host.host for host in situation.nodes if not host.in_run and (host in situation.left_behind or next_step(situation).kind == REVIVE)]
-    return f"Left behind: {listed(hosts)}. When the machine is back, run `{catch_up_command(hosts)}`." if hosts else ""
+    step = next_step(situation)
+    hosts = [host.host for host in situation.nodes if not host.in_run and (host in situation.left_behind or step.kind == REVIVE)]
+    if not hosts or {CLUSTER, SERVICE_ACCOUNT}.isdisjoint(step.names):
+        return ""
+    notice = f"Left behind: {listed(hosts)}. When the machine is back, run `{catch_up_command(hosts)}`."
+    if CLUSTER in step.names:
+        return notice
+    # A worker has no file of the service-account key, so nothing shows later that it has missed the rotation.
+    reboot = f"ansible-playbook quorum.kubeadm.reboot -e reboot_all=yes --limit {','.join(hosts)}"
+    return f"{notice} If the rotation has ended by then and the machine was not off, its pods still have old tokens: run `{reboot}`."
 
 
 def closing(situation: Situation) -> list[str]:

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import re
 from datetime import datetime, timedelta, timezone
 
 import pytest
@@ -154,3 +155,12 @@ def test_a_worker_that_lacks_only_the_end_has_no_ca_to_drop():
 @pytest.mark.parametrize(("state", "is_offered"), [(cluster("issue"), True), (cluster("serve", cp1="distrust"), False)])
 def test_taking_back_is_offered_while_it_is_possible(state, is_offered):
     assert any("rotate_revert" in line for line in plan(state)["closing"]) is is_offered
+
+
+@pytest.mark.parametrize(
+    ("names", "commands"),
+    [("all", ["rotate_ca"]), ("service_account", ["rotate_ca", "reboot"]), ("etcd,service_account", ["rotate_ca", "reboot"]), ("etcd,front_proxy", [])],
+)
+def test_a_worker_that_is_down_gets_advice_that_has_an_effect(names, commands):
+    notice = plan(cluster(down=["w3"]), {"rotate": names}, run=SIX[:-1])["left_behind"]["notice"]
+    assert re.findall(r"`ansible-playbook quorum.kubeadm.(\w+) [^`]*--limit w3`", notice) == commands
