@@ -1,7 +1,7 @@
 # Copyright: Quorum contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A cluster whose certificates are valid for minutes is left to its timers. The tests are stages of one cluster's life."""
+"""A cluster whose certificates are valid for minutes is left to its timers. The first tests are stages of one cluster's life."""
 
 from __future__ import annotations
 
@@ -11,14 +11,15 @@ import time
 
 import pytest
 from harness import client, machines, services
-from harness.checks import assert_no_request_lost
+from harness.checks import assert_healthy, assert_no_request_lost
 from harness.commands import report
 from harness.lab import Needs
-from harness.machines import CONTROL_PLANES, CP1, CP2, CP3, W1
+from harness.machines import CONTROL_PLANES, CP1, CP2, CP3, ETCD1, W1
 from harness.waiting import wait_for
 
 NODES = (*CONTROL_PLANES, W1)
 INPUTS = {"cluster_renewal_schedule": "daily", "cluster_metrics_networks": [services.SERVER.address]}
+DEDICATED = {"cluster_renewal_schedule": "daily", "cluster_etcd_topology": "dedicated", "cluster_endpoint_type": "node_local", "cluster_endpoint_address": ""}
 # Seconds.
 LIFETIME = 480
 # This allows 90 seconds for a turn. If all were due at once, the third would still wait at its last chance, 180 seconds later.
@@ -124,3 +125,24 @@ def test_a_control_plane_comes_back_with_expired_certificates():
     # The Lease has no queue, so its turn may be the last.
     wait_for("its own turn to end", lambda: "The renewal is complete" in journal(CP3, began), seconds=600, pause=3)
     assert "out of turn" in journal(CP3, began)
+
+
+@pytest.mark.needs(DEDICATED, (CP1, ETCD1))
+def test_a_dedicated_etcd_host_waits_for_the_lease(cluster):
+    def is_valid_for(seconds):
+        return ETCD1.status("openssl", "x509", "-checkend", str(seconds), "-in", f"{PKI}/etcd/server.crt") == 0
+
+    began, before = time.time(), etcd_process(ETCD1)
+    client.kubectl("create", "--filename=-", stdin=json.dumps(LEASE))
+    issue(ETCD1, 120)
+    wait_for("half of the lifetime", lambda: not is_valid_for(59), seconds=70)
+    ETCD1.run("systemctl", "start", "--no-block", "quorum-renewal.service")
+    time.sleep(15)
+    assert (etcd_process(ETCD1), is_valid_for(60)) == (before, False)
+
+    client.kubectl("delete", "--filename=-", stdin=json.dumps(LEASE))
+    wait_for("its turn to end", lambda: "The renewal is complete" in journal(ETCD1, began), seconds=300, pause=3)
+    assert "out of turn" not in journal(ETCD1, began)
+    assert etcd_process(ETCD1) != before
+    assert is_valid_for(360 * 86400)
+    assert_healthy(cluster, [CP1]).says("^✓ Certificates are renewed on schedule")
