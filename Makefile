@@ -60,11 +60,13 @@ setup-upgrade:
 test-cluster: setup-upgrade ## Run every playbook on a cluster of four containers (STEP=restore selects one)
 	lab/as_root env LAB_NETWORK=test python -B -m pytest tests/long/test_playbooks.py --exitfirst -k "$(STEP)"
 
-# Uses the CPU time that the cluster leaves. Its output is printed in one piece.
+# Its output is printed in one piece. The tests go first, while the cluster is small: they have timeouts, and may need sudo.
+beside-cluster: BESIDE := make --no-print-directory -j2 -O --keep-going --old-file=setup
 beside-cluster:
 	@echo "test: the other tests run meanwhile, and log to lab/.state/test.log"
 	@status=0; { tests/run_molecule keepalived || status=1; \
-	    MAKEFLAGS= nice -n 19 make --no-print-directory -j2 -O --keep-going --old-file=setup sanity linters unit docs interfaces || status=1; \
+	    MAKEFLAGS= nice -n 19 $(BESIDE) unit interfaces || status=1; \
+	    MAKEFLAGS= tests/when_idle $(BESIDE) sanity linters docs || status=1; \
 	} > lab/.state/test.log 2>&1; cat lab/.state/test.log; exit $$status
 
 test-long: history setup ## Run the long tests, which take hours (TESTS="restore owner" selects some)
