@@ -20,6 +20,7 @@ from harness.waiting import wait_for
 NODES = (*CONTROL_PLANES, W1)
 INPUTS = {"cluster_renewal_schedule": "daily", "cluster_metrics_networks": [services.SERVER.address]}
 DEDICATED = {"cluster_renewal_schedule": "daily", "cluster_etcd_topology": "dedicated", "cluster_endpoint_type": "node_local", "cluster_endpoint_address": ""}
+DEDICATED_NODES = (CP1,)
 # Seconds.
 LIFETIME = 480
 # This allows 90 seconds for a turn. If all were due at once, the third would still wait at its last chance, 180 seconds later.
@@ -127,7 +128,7 @@ def test_a_control_plane_comes_back_with_expired_certificates():
     assert "out of turn" in journal(CP3, began)
 
 
-@pytest.mark.needs(DEDICATED, (CP1, ETCD1))
+@pytest.mark.needs(DEDICATED, (*DEDICATED_NODES, ETCD1))
 def test_a_dedicated_etcd_host_waits_for_the_lease(cluster):
     def is_valid_for(seconds):
         return ETCD1.status("openssl", "x509", "-checkend", str(seconds), "-in", f"{PKI}/etcd/server.crt") == 0
@@ -145,4 +146,4 @@ def test_a_dedicated_etcd_host_waits_for_the_lease(cluster):
     assert "out of turn" not in journal(ETCD1, began)
     assert etcd_process(ETCD1) != before
     assert is_valid_for(360 * 86400)
-    assert_healthy(cluster, [CP1]).says("^✓ Certificates are renewed on schedule")
+    assert_healthy(cluster, DEDICATED_NODES).says("^✓ Certificates are renewed on schedule")
