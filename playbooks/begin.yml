@@ -2,7 +2,7 @@
 # A building block of procedures, to be imported and not run by itself: quorum.kubeadm.begin.
 # Follows look.yml in a procedure that works on one node at a time: lists the nodes, and acquires the Lease that keeps other procedures out.
 # `todo` are the hosts that need work, if the plan does not know them. A playbook that does this twice names its second `round`, the suffix of its groups.
-# `written_objects` are those of kubeadm that it writes, as the module admission_info names them.
+# `written_objects` are those of kubeadm that it writes, as the module admission_info names them. `has_other_work` is as in the module cluster_visits.
 - name: Start the procedure
   hosts: "{{ everybody if everybody is defined else hostvars | default({}) | quorum.kubeadm.with_etcd_hosts }}"
   gather_facts: false
@@ -18,6 +18,7 @@
         plan: "{{ plan }}"
         procedure: "{{ procedure }}"
         todo: "{{ todo | default(plan.todo) }}"
+        has_other_work: "{{ has_other_work | default(false) }}"
       run_once: true
       register: walk
 

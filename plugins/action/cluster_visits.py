@@ -36,6 +36,7 @@ class ActionModule(ControllerAction):
         "plan": {"type": "dict", "required": True},
         "procedure": {"type": "str", "required": True},
         "todo": {"type": "list", "elements": "str", "required": True},
+        "has_other_work": {"type": "bool", "default": False},
     }
 
     def work(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
@@ -47,7 +48,7 @@ class ActionModule(ControllerAction):
         made["workers"] = [host for group in waves["groups"] for host in group]
         drained = [host for host, visit in plan["visits"].items() if plan["drains"] and visit["enters"]]
         procedure = PROCEDURES[arguments["procedure"]]
-        said = lines(made, procedure.name, drained, plan["notes"], in_turn=procedure.walks)
+        said = lines(made, procedure.name, drained, plan["notes"], in_turn=procedure.walks) if all_hosts(made) or not arguments["has_other_work"] else []
         # A change of the endpoint has its downtime in its own plan.
         if procedure.walks and not procedure.changes_endpoint:
             only = made["control_planes"] if len(plan["order"]["control_planes"]) == 1 else []

@@ -33,6 +33,11 @@ options:
     type: list
     elements: str
     required: true
+  has_other_work:
+    description: Whether the playbook works on nodes without visiting them. If none needs a visit, nothing is printed then.
+    type: bool
+    default: false
+    version_added: 0.19.0
 seealso:
   - module: quorum.kubeadm.cluster_plan
 """

@@ -4,6 +4,7 @@
   ansible.builtin.import_playbook: ../../begin.yml
   vars:
     procedure: rotate_ca
+    has_other_work: "{{ planned.plan.rotate_ca.step in ['revive', 'catch_up'] }}"
 
 - name: Prepare the stage
   ansible.builtin.import_playbook: all_hosts.yml

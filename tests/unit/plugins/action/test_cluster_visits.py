@@ -83,3 +83,9 @@ def test_control_planes_that_get_another_key_do_not_take_turns(printed: list[str
 def test_the_outage_of_the_host_that_is_the_endpoint_is_announced(procedure, host, announced):
     arguments = {"plan": {**PLAN, "notes": {"cp1": "etcd leader, is the endpoint"}}, "procedure": procedure, "todo": [host]}
     assert run_action(cluster_visits, arguments)["lines"][-1].startswith("Downtime: cp1 is the endpoint") is announced
+
+
+@pytest.mark.parametrize(("todo", "count"), [([], 0), (["w1"], 2)])
+def test_a_playbook_with_work_outside_the_visits_is_not_said_to_have_none(printed, todo, count):
+    run_action(cluster_visits, {"plan": PLAN, "procedure": "rotate_ca", "todo": todo, "has_other_work": True})
+    assert len(printed) == count
