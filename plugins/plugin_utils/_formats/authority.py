@@ -155,6 +155,9 @@ def parse(certificate: bytes, key: bytes) -> Authority:
         raise Unusable("has several certificates for its key", "keep only the current one, and its issuers")
     if _public(private) not in chain[0].tbs_certificate_bytes:
         raise Unusable("its key is restricted to RSA-PSS or spells out its curve, which Kubernetes cannot use", KEY_TYPES)
+    if below := [one for one in given if one not in chain and _issued(chain[0], one)]:
+        write = "give the key of the CA that is to sign, or leave out the certificates below this one"
+        raise Unusable(f"its key belongs to {_name(chain[0])}, which has issued {_name(below[0])}", write)
     while others := [one for one in given if one not in chain]:
         issuer = next((one for one in others if _issued(one, chain[-1])), None)
         if issuer is None:

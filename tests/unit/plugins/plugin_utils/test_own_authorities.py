@@ -48,6 +48,7 @@ REFUSED = {
     "is not an X.509": {**OWN.entry, "certificate": OWN.key},
     "'CN=root' has not issued 'CN=cluster'": {**OWN.entry, "certificate": OWN.certificate + ROOT.certificate},
     "'CN=platforms' has not issued": {**OWN.entry, "certificate": OWN.certificate + Issued("platforms").certificate},
+    "belongs to 'CN=root', which has issued": {**OWN.entry, "key": ROOT.key},
     "several certificates": {**OWN.entry, "certificate": OWN.chain + Issued("again", private=OWN.private).certificate},
     "type or size": Issued("a", ROOT, private=ed25519.Ed25519PrivateKey.generate()).entry,
     "at least 2048": Issued("a", private=rsa.generate_private_key(65537, 1024)).entry,
