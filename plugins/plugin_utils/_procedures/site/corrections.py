@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any, TypedDict
 
@@ -12,6 +13,8 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases impor
 
 # Of a host's changes, so many are printed.
 SHOWN = 4
+# One of the many files that the lookup host_program puts beside a program.
+PROGRAM_MODULE = re.compile(r"(/\S+)/ansible_collections/\S+\.py$")
 # The work that host_differences does not predict, with the variables in which its tasks register their results.
 ON_HOSTS = {
     "restore root's kubeconfig, or clean up after an interrupted kubeadm init": ("kubeadm_init_result",),
@@ -65,6 +68,7 @@ def rows(corrections: Sequence[Correction]) -> list[str]:
     """Corrections as they are printed."""
     alike: dict[str, list[str]] = {}
     for one in corrections:
-        more = [f"and {len(one['changes']) - SHOWN} more"] if len(one["changes"]) > SHOWN else []
-        alike.setdefault("; ".join([*one["changes"][:SHOWN], *more]), []).extend(one["hosts"] or ["the cluster"])
+        changes = list(dict.fromkeys(PROGRAM_MODULE.sub(r"Python modules in \1", change) for change in one["changes"]))
+        more = [f"and {len(changes) - SHOWN} more"] if len(changes) > SHOWN else []
+        alike.setdefault("; ".join([*changes[:SHOWN], *more]), []).extend(one["hosts"] or ["the cluster"])
     return aligned((hosts, text) for text, hosts in alike.items())

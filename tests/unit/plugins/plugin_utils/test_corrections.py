@@ -10,6 +10,7 @@ import re
 import pytest
 import yaml
 
+from ansible_collections.quorum.kubeadm.plugins.lookup.host_program import program_files
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_summary import summary
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.site import corrections
 
@@ -88,3 +89,8 @@ def test_the_tasks_of_site_bring_them_to_the_terminal_and_the_result(tmp_path):
         {"hosts": [], "changes": ["upgrade the Helm release shop/web"]},
         {"hosts": [], "changes": ["apply the pod network's manifests"]},
     ]
+
+
+def test_the_modules_of_a_program_are_one_change():
+    changes = [f"create {file['path']}" for file in program_files("_renewal.renewer", "/opt/renewal/run")]
+    assert corrections.rows([{"hosts": ["cp1"], "changes": changes}]) == ["  cp1  create Python modules in /opt/renewal; create /opt/renewal/run"]
