@@ -731,6 +731,10 @@ releases:
       - HAProxy's health checks and the collection's TLS clients accept an intermediate
         CA without its root. The next ``site`` restarts the services that report API
         server health and approve kubelet certificates.
+      - restore - if the inventory has a later version than the snapshot, the refusal
+        names the snapshot's version instead of advising an upgrade.
+      - site - the plan shows the Python modules of a program, such as the metrics
+        exporter, as one change instead of listing their paths.
       minor_changes:
       - The playbook ``rotate_ca`` replaces the cluster's CA, etcd's, the front proxy's
         and the service-account key, alone or together. A rotation can be taken back
@@ -804,7 +808,7 @@ releases:
       - description: Read the CAs of :literal:`cluster\_certificate\_authorities`
         name: own_authorities
         namespace: null
-    release_date: '2026-12-30'
+    release_date: '2026-12-31'
   0.2.0:
     changes:
       breaking_changes:

@@ -46,6 +46,8 @@ def check_version(situation: Situation) -> Iterator[Problem]:
         wrong = f"is {inputs.kubernetes_version}, but the cluster has {living['version'] or 'none'}"
         if there and there[1] not in MINORS:
             wrong, write = f"{wrong}, which is not supported", advice_for_unsupported(there[1])
+        elif situation.request.restoration and situation.request.restoration.snapshot:
+            wrong, write = f"is {inputs.kubernetes_version}, but the snapshot has {living['version'] or 'none'}", "write the snapshot's version"
         yield Problem("cluster_kubernetes_version", wrong, write)
 
 

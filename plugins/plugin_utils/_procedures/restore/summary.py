@@ -38,3 +38,5 @@ def warnings(situation: Situation) -> Iterator[str]:
         )
     elif situation.request.restoration.snapshot:
         yield from rotations.warnings(situation.request, situation.request.restoration.snapshot)
+        if tried := [one["new"] for node in situation.request.found.values() for one in node.get("trial", {}).values()]:
+            yield f"The restore ends the trial of Kubernetes {tried[0]}."

@@ -242,7 +242,7 @@ def test_a_limit_leaves_out_no_control_plane_that_has_something() -> None:
 
 def test_the_snapshots_version_is_the_one_to_restore() -> None:
     assert refused({**DEAD, **WORKING}, inputs={"cluster_kubernetes_version": "1.36.3"})[0].startswith(
-        "- cluster_kubernetes_version: is 1.36.3, but the cluster has 1.37.2"
+        "- cluster_kubernetes_version: is 1.36.3, but the snapshot has 1.37.2"
     )
 
 
@@ -258,7 +258,7 @@ def test_a_cluster_goes_back_to_the_version_before_an_upgrade(archived: bool) ->
     assert {host: node["version"] for host, node in nodes.items()} == {**dict.fromkeys(nodes, "1.36.5"), "w3": "1.35.8"}
     assert [host for host, node in nodes.items() if node["left_to_upgrade"]] == ["w3"]
     if archived:
-        assert refused(found, snapshot, **asked)[0].startswith("- cluster_kubernetes_version: is 1.37.2, but the cluster has 1.36.5")
+        assert refused(found, snapshot, **asked)[0].startswith("- cluster_kubernetes_version: is 1.37.2, but the snapshot has 1.36.5")
 
 
 @pytest.mark.parametrize("word", ["no", False])

@@ -12,6 +12,8 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.earlier_runs import options_of
 
 from .test_cluster_plan import CONTROL_PLANES, LEASE, SIX, at, node, request
+from .test_restoration import SNAPSHOT as ARCHIVE
+from .test_restoration import refused, restored
 
 EARLIER, OLD, NEW = "1.36.4", "1.36.5", "1.37.2"
 TRIAL = {"upgrade_trial": True}
@@ -150,3 +152,11 @@ def test_a_second_rollback_does_not_speak_of_the_upgrade_before_the_trial():
     state = cluster(previous={OLD: "1.35.8"})
     state["found"]["cp2"]["upgrade"]["snapshots"] = ["/before-1.36.5-20260601T170000Z.db", "/before-trial-1.37.2-20261128T170000Z.db"]
     assert plan("rollback", OLD, state)["todo"] == []
+
+
+def test_a_restore_says_that_it_ends_the_trial_and_does_not_advise_its_finish():
+    state = cluster(tried=CONTROL_PLANES)
+    given = {"snapshot": {**ARCHIVE, "cluster": state["cluster"]}, "cluster": state["cluster"], "words": {"restore_over": "kubernetes"}}
+    (problem,) = refused(state["found"], inputs={"cluster_kubernetes_version": NEW}, **given)
+    assert problem.endswith("is 1.37.2, but the snapshot has 1.36.5; write the snapshot's version")
+    assert "The restore ends the trial of Kubernetes 1.37.2." in restored(state["found"], inputs={"cluster_kubernetes_version": OLD}, **given)["warnings"]
