@@ -38,9 +38,14 @@ def current(found: Found) -> Rotation | None:
     return max(records, key=lambda record: (record["reverted"], record["at_once"]), default=None)
 
 
+def affects_workers(names: Iterable[str]) -> bool:
+    """Whether kubelets and pods use one of these authorities."""
+    return not {CLUSTER, SERVICE_ACCOUNT}.isdisjoint(names)
+
+
 def takes_part(found: Node, names: Iterable[str]) -> bool:
     if found["state"] == "worker":
-        return bool({CLUSTER, SERVICE_ACCOUNT}.intersection(names))
+        return affects_workers(names)
     return found["state"] == "control_plane" or (ETCD in names and ETCD in authorities_of(found)["trusted"] and found["etcd"]["dedicated"])
 
 

@@ -9,7 +9,7 @@ from collections.abc import Iterator
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.key_pairs import is_foreign, public_blocks
 from ansible_collections.quorum.kubeadm.plugins.module_utils._rotation.progress import DISTRUST, ISSUE, TRUST, is_before
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.authorities import AUTHORITIES, CLUSTER, ETCD, SERVICE_ACCOUNT
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.authorities import AUTHORITIES, CLUSTER, ETCD
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed, remove_command, verb
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.own_authorities import unusable
@@ -76,7 +76,7 @@ def check_hosts(situation: Situation) -> Iterator[Problem]:
     has_issued = all(not is_before(step.reached.get(host.host, ISSUE), ISSUE) for host in central)
     if has_issued and step.kind not in (DISTRUST, REVIVE) and not any(host.in_run for host in central):
         return
-    of_workers = bool({CLUSTER, SERVICE_ACCOUNT}.intersection(step.names)) and step.kind != REVIVE
+    of_workers = state.affects_workers(step.names) and step.kind != REVIVE
     nodes = {node["name"]: node for node in living["nodes"]} if living else {}
     ready = [host for host in situation.nodes if of_workers and host.name in nodes and nodes[host.name]["ready"]]
     if excluded := list(dict.fromkeys(host.host for host in (*central, *ready) if not host.in_run)):
@@ -133,11 +133,7 @@ def check_expiry(situation: Situation) -> Iterator[Problem]:
     if left := [name for name in gone if name not in step.names]:
         command = f"{COMMAND} -e {ROTATE}={','.join(dict.fromkeys([*step.names, *gone]))} -e {RESTART_PODS}=yes"
         yield Problem("this cluster", f"{titles(left)} {verb(left, 'has', 'have')} expired", f"run `{command}`")
-    elif (
-        step.kind in (REVIVE, CATCH_UP)
-        and {CLUSTER, SERVICE_ACCOUNT}.intersection(step.names)
-        and not any(map(situation.said, (RESTART_PODS, IGNORE_DEPENDENTS)))
-    ):
+    elif step.kind in (REVIVE, CATCH_UP) and state.affects_workers(step.names) and not any(map(situation.said, (RESTART_PODS, IGNORE_DEPENDENTS))):
         write = f"add -e {RESTART_PODS}=yes, or -e {IGNORE_DEPENDENTS}=yes to restart them yourself"
         yield Problem("this cluster", "the CA is replaced in one step, and pods that use the API may not work until they restart", write)
 

@@ -21,6 +21,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.authorities.
     RESTART_PODS,
     REVERT,
     ROTATE,
+    affects_workers,
     catch_up_command,
     describe,
     is_irreversible,
@@ -76,7 +77,7 @@ def warnings(situation: Situation) -> Iterator[str]:
 def left_behind_notice(situation: Situation, _notice: str) -> str:
     step = next_step(situation)
     hosts = [host.host for host in situation.nodes if not host.in_run and (host in situation.left_behind or step.kind == REVIVE)]
-    if not hosts or {CLUSTER, SERVICE_ACCOUNT}.isdisjoint(step.names):
+    if not hosts or not affects_workers(step.names):
         return ""
     notice = f"Left behind: {listed(hosts)}. When the machine is back, run `{catch_up_command(hosts)}`."
     if CLUSTER in step.names:
@@ -103,7 +104,7 @@ def closing(situation: Situation) -> list[str]:
         return [done, *filter(None, notices), "Take a new archive with `ansible-playbook quorum.kubeadm.snapshot`."]
     if step.kind == WAIT and step.rotation and is_irreversible(step.rotation, situation.request.found):
         return [f"Some hosts still trust the {old} ones. To continue: {COMMAND} -e {FINISH}=yes"]
-    restart = "" if {CLUSTER, SERVICE_ACCOUNT}.isdisjoint(step.names) else f" -e {RESTART_PODS}=yes"
+    restart = f" -e {RESTART_PODS}=yes" if affects_workers(step.names) else ""
     return [
         f"The {new} ones sign now. The {old} ones are still trusted, so their credentials still work.",
         *(outside if old == "old" else []),
