@@ -6,10 +6,12 @@
 from __future__ import annotations
 
 import ipaddress
+import itertools
 import json
 import re
 import socket
-from typing import Iterable, Literal, TypedDict
+from pathlib import Path
+from typing import Collection, Iterable, Literal, TypedDict
 
 
 class InterfaceAddress(TypedDict):
@@ -150,6 +152,16 @@ def outward_address(targets: Iterable[tuple[socket.AddressFamily, str]] = ((sock
 def parse_listeners(text: str) -> list[Socket]:
     """Read /proc/net/tcp or tcp6: the sockets that listen."""
     return _sockets(text, "0A", 1)
+
+
+def listening_on(ports: Collection[int], root: Path) -> list[Socket]:
+    """Return the sockets that listen on these ports, at any address."""
+    found = []
+    for table in (root / "proc/net").glob("tcp*"):
+        with table.open(encoding="ascii") as lines:
+            # Listening sockets come first, and a busy node has very many others.
+            found += parse_listeners("".join(itertools.takewhile(lambda line: line.split()[3] in ("st", "0A"), lines)))
+    return [one for one in found if one["port"] in ports]
 
 
 def parse_peers(text: str) -> list[Socket]:

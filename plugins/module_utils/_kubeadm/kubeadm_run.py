@@ -33,9 +33,13 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state i
     Work,
     certificates_dir,
 )
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host import pod_processes
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.machine import listening_on
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import COMPONENT_METRICS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.registries import with_advice
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.run_processes import having_open, take_lock
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import replace
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, wait_until
 
 # Services on the hosts use this file without Ansible.
 if TYPE_CHECKING:
@@ -46,6 +50,9 @@ LOCK = "run/quorum.kubeadm.lock"
 PATIENCE = 600.0
 # The files of kubeadm's that a reconfiguration replaces, and would otherwise take for the owner's.
 GENERATED = tuple(Path("/", path) for path in (*(f"{MANIFESTS}/{component}.yaml" for component in STATIC_PODS), *KUBELET_FILES.values()))
+# `init` and `join` need these ports free. The metrics exporter releases them a moment after their components have ended; a reset waits so many seconds.
+FORWARDED_PORTS = (COMPONENT_METRICS["kube-controller-manager"], COMPONENT_METRICS["kube-scheduler"])
+PORT_RELEASE = 30.0
 _ERRORS = ("error", "Error", "[preflight] Some fatal errors")
 _NOISE = ("To see the stack trace of this error", "[preflight] If you know what you are doing")
 
@@ -195,7 +202,12 @@ def reset(
     # Another certificatesDir is that of a cluster which others have built. kubeadm empties it, so that no key stays behind.
     own = certificates_dir(root)
     emptied = root / KUBERNETES / "quorum.kubeadm.nowhere" if own == PKI else root / own
+    pods = pod_processes.known_pods(root)
     result = kubeadm(runner, ["reset"], [reset_configuration(cri_socket, str(emptied), ["remove-etcd-member"])])
+    # kubeadm only warns if the runtime is down or slow, and etcd must not run while its data are moved.
+    pod_processes.kill(pods, root)
+    # If a port stays in use, kubeadm's preflight checks name it.
+    wait_until(lambda: not listening_on(FORWARDED_PORTS, root), Deadline(PORT_RELEASE), 0.1)
     if keep_data:
         # With what a repair has moved aside. Not the directory itself, which may be a disk of its own; then this copies.
         for entry in sorted((root / ETCD_DATA).glob("*")):

@@ -8,7 +8,6 @@ from __future__ import annotations
 import contextlib
 import functools
 import ipaddress
-import itertools
 import logging
 import select
 import socket
@@ -17,7 +16,7 @@ import threading
 from pathlib import Path
 from typing import Any, Callable, Collection, Sequence, Union
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._host.machine import parse_listeners
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.machine import listening_on
 
 Network = Union[ipaddress.IPv4Network, ipaddress.IPv6Network]
 # On each port.
@@ -74,12 +73,7 @@ def _forward(target: tuple[str, int], client: socket.socket, *_unused: object) -
 
 def on_loopback(ports: Collection[int], root: Path = Path("/")) -> set[tuple[str, int]]:
     """Return the loopback addresses at which something listens on these ports."""
-    found = []
-    for table in (root / "proc/net").glob("tcp*"):
-        with table.open(encoding="ascii") as lines:
-            # Listening sockets come first, and a busy node has very many others.
-            found += parse_listeners("".join(itertools.takewhile(lambda line: line.split()[3] in ("st", "0A"), lines)))
-    return {(one["address"], one["port"]) for one in found if one["port"] in ports and one["address"] in ("127.0.0.1", "::1")}
+    return {(one["address"], one["port"]) for one in listening_on(ports, root) if one["address"] in ("127.0.0.1", "::1")}
 
 
 class Forwarding:

@@ -23,7 +23,8 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_st
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change import clients
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.references import config_map
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd
-from ansible_collections.quorum.kubeadm.plugins.module_utils._host.host_pods import LOGS, PODS
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host import pod_processes
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.host_pods import PODS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.pod_networks import POD_NETWORKS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import issuing
@@ -150,15 +151,13 @@ def update_cluster(moves: Moves, nodes: Mapping[str, Sequence[str]], kubectl: Ku
 def network_processes(root: Path) -> dict[int, str]:
     """Return the processes of kube-proxy, of the pod network, and of other pods with kube-proxy's kubeconfig, each with its pod."""
     agents = "|".join(network.daemon_set for network in POD_NETWORKS.values())
-    pods = {}
-    for directory in (root / LOGS).glob("*_*_*"):
-        _namespace, name, uid = directory.name.split("_", 2)
-        if re.fullmatch(rf"({agents})-\w{{5}}", name) or (root / PODS / uid / "volumes/kubernetes.io~configmap/kube-proxy").exists():
-            pods[uid] = name
-    running = [path for path in (root / "proc").glob("[0-9]*") if text_if_readable(path / "comm").strip() not in ("pause", "conmon")]
-    # The cgroup driver systemd writes a UID with underscores.
-    groups = {int(path.name): text_if_readable(path / "cgroup").replace("_", "-") for path in running}
-    return {pid: name for pid, group in groups.items() for uid, name in pods.items() if f"pod{uid}" in group}
+    pods = {
+        uid: name
+        for uid, name in pod_processes.known_pods(root).items()
+        if re.fullmatch(rf"({agents})-\w{{5}}", name) or (root / PODS / uid / "volumes/kubernetes.io~configmap/kube-proxy").exists()
+    }
+    running = pod_processes.processes(pods, root).items()
+    return {pid: name for pid, name in running if text_if_readable(root / f"proc/{pid}/comm").strip() not in ("pause", "conmon")}
 
 
 def restart_network(moves: Moves, root: Path) -> None:

@@ -1,0 +1,57 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Find and kill the processes of this node's pods, without the container runtime.
+
+A pod is recognised by its UID in the cgroup. `kubepods` alone would also match the pods of a cluster in which this host is a container.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import re
+import signal
+from collections.abc import Mapping
+from pathlib import Path
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_if_readable
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, wait_until
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.host_pods import LOGS, PODS
+
+# Seconds.
+PATIENCE = 30.0
+
+
+def known_pods(root: Path) -> dict[str, str]:
+    """Return the names of the kubelet's pods by UID. `kubeadm reset` deletes their directories, but keeps their logs."""
+    logged = (directory.name.split("_", 2) for directory in (root / LOGS).glob("*_*_*"))
+    return {**{path.name: path.name for path in (root / PODS).glob("*")}, **{uid: name for _namespace, name, uid in logged}}
+
+
+def processes(pods: Mapping[str, str], root: Path) -> dict[int, str]:
+    """Return the processes of these pods, each with the name of its pod."""
+    found = {}
+    for process in (root / "proc").glob("[0-9]*"):
+        # The cgroup driver systemd writes a UID with underscores.
+        uids = re.findall(r"pod([0-9a-f-]+)", text_if_readable(process / "cgroup").replace("_", "-"))
+        name = next((pods[uid] for uid in uids if uid in pods), None)
+        if name and "(zombie)" not in text_if_readable(process / "status"):
+            found[int(process.name)] = name
+    return found
+
+
+def kill(pods: Mapping[str, str], root: Path) -> None:
+    """Kill the processes of these pods, and wait until none is left."""
+
+    def kill_running() -> dict[int, str]:
+        running = processes(pods, root)
+        for pid in running:
+            with contextlib.suppress(ProcessLookupError):
+                os.kill(pid, signal.SIGKILL)
+        return running
+
+    wait_until(lambda: not kill_running(), Deadline(PATIENCE), 0.1)
+    if left := ", ".join(sorted(set(processes(pods, root).values()))):
+        raise Refused(f"these pods still run {PATIENCE:g} seconds after SIGKILL, as they do if a volume hangs: {left}. Reboot the host, and run again")
