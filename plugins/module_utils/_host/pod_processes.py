@@ -30,14 +30,26 @@ def known_pods(root: Path) -> dict[str, str]:
     return {**{path.name: path.name for path in (root / PODS).glob("*")}, **{uid: name for _namespace, name, uid in logged}}
 
 
+def _has_exited(thread: Path) -> bool:
+    return "(zombie)" in text_if_readable(thread / "status")
+
+
+def _cgroup(process: Path) -> str:
+    """Return nothing once all threads have exited. The main one can exit while another still writes to a disk."""
+    try:
+        threads = (process / "task").iterdir() if _has_exited(process) else [process]
+        return "".join(text_if_readable(thread / "cgroup") for thread in threads if not _has_exited(thread))
+    except OSError:  # It is gone.
+        return ""
+
+
 def processes(pods: Mapping[str, str], root: Path) -> dict[int, str]:
     """Return the processes of these pods, each with the name of its pod."""
     found = {}
     for process in (root / "proc").glob("[0-9]*"):
         # The cgroup driver systemd writes a UID with underscores.
-        uids = re.findall(r"pod([0-9a-f-]+)", text_if_readable(process / "cgroup").replace("_", "-"))
-        name = next((pods[uid] for uid in uids if uid in pods), None)
-        if name and "(zombie)" not in text_if_readable(process / "status"):
+        uids = re.findall(r"pod([0-9a-f-]+)", _cgroup(process).replace("_", "-"))
+        if name := next((pods[uid] for uid in uids if uid in pods), None):
             found[int(process.name)] = name
     return found
 
@@ -54,4 +66,4 @@ def kill(pods: Mapping[str, str], root: Path) -> None:
 
     wait_until(lambda: not kill_running(), Deadline(PATIENCE), 0.1)
     if left := ", ".join(sorted(set(processes(pods, root).values()))):
-        raise Refused(f"these pods still run {PATIENCE:g} seconds after SIGKILL, as they do if a volume hangs: {left}. Reboot the host, and run again")
+        raise Refused(f"these pods are still running {PATIENCE:g} seconds after SIGKILL: {left}. A disk or volume may hang. Reboot the host, and run again")

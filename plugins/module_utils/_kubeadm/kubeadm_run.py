@@ -204,8 +204,8 @@ def reset(
     emptied = root / KUBERNETES / "quorum.kubeadm.nowhere" if own == PKI else root / own
     pods = pod_processes.known_pods(root)
     result = kubeadm(runner, ["reset"], [reset_configuration(cri_socket, str(emptied), ["remove-etcd-member"])])
-    # kubeadm only warns if the runtime is down or slow, and etcd must not run while its data are moved.
-    pod_processes.kill(pods, root)
+    # kubeadm also succeeds if the runtime has not stopped a pod, and etcd must not run while its data are moved.
+    pod_processes.kill({**pods, **pod_processes.known_pods(root)}, root)
     # If a port stays in use, kubeadm's preflight checks name it.
     wait_until(lambda: not listening_on(FORWARDED_PORTS, root), Deadline(PORT_RELEASE), 0.1)
     if keep_data:

@@ -42,8 +42,9 @@ def start(tmp_path):
         child.wait()
 
 
-def reset(root):
+def reset(root, meanwhile=lambda: None):
     def kubeadm(_argv, _stdin):
+        meanwhile()
         shutil.rmtree(root / "var/lib/kubelet", ignore_errors=True)
         return Result(0, "", "")
 
@@ -74,12 +75,29 @@ def test_another_process_goes_on(cgroup, start, tmp_path):
     assert child.poll() is None
 
 
+def test_a_process_whose_main_thread_has_exited_is_killed(start, tmp_path):
+    """With cgroup v1, only the threads that still run are in the pod's cgroup."""
+    child = start("/")
+    (main := tmp_path / f"proc/{child.pid}").joinpath("task/2").mkdir(parents=True)
+    (main / "status").rename(main / "task/2/status")
+    (main / "status").write_text("Name:\tetcd\nState:\tZ (zombie)\n")
+    (main / "task/2/cgroup").write_text(f"0::/kubepods/pod{STATIC}/87ad0e537cbb\n")
+    reset(tmp_path)
+    assert child.poll() == -signal.SIGKILL
+
+
+def test_a_pod_that_begins_before_the_kubelet_stops_is_killed(start, tmp_path):
+    child = start(f"/kubepods/pod{OUTER}/87ad0e537cbb")
+    reset(tmp_path, (tmp_path / f"var/log/pods/shop_web_{OUTER}").mkdir)
+    assert child.poll() == -signal.SIGKILL
+
+
 def test_the_data_stay_while_a_pod_cannot_be_killed(start, tmp_path, monkeypatch):
     start(f"/kubepods/pod{STATIC}/87ad0e537cbb")
     with monkeypatch.context() as patched:
         patched.setattr(pod_processes, "PATIENCE", 0)
         patched.setattr(pod_processes.os, "kill", lambda _pid, _signal: None)
-        with pytest.raises(Refused, match=r"still run 0 seconds after SIGKILL.*: etcd-cp1\. Reboot the host"):
+        with pytest.raises(Refused, match=r"still running 0 seconds after SIGKILL: etcd-cp1\. .* Reboot the host"):
             reset(tmp_path)
     assert (tmp_path / "var/lib/etcd/member").is_dir()
 
