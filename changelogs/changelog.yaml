@@ -731,6 +731,14 @@ releases:
       - HAProxy's health checks and the collection's TLS clients accept an intermediate
         CA without its root. The next ``site`` restarts the services that report API
         server health and approve kubelet certificates.
+      - If the container runtime was down or slow, pods kept running after ``reset``,
+        ``remove_node`` and every other reset of a node, because ``kubeadm reset``
+        treats that as a warning. Their processes are now killed before etcd's data
+        are moved or deleted, and the run fails if one survives.
+      - With ``cluster_metrics_networks``, a ``restore`` over a running cluster, or
+        a ``site`` that repeats an unfinished init or join, could fail with "Port
+        10257 is in use" or "Port 10259 is in use". Both playbooks now wait until
+        the metrics exporter has released these ports.
       - restore - if the inventory has a later version than the snapshot, the refusal
         names the snapshot's version instead of advising an upgrade.
       - site - the plan shows the Python modules of a program, such as the metrics
@@ -770,6 +778,7 @@ releases:
         as root, so a local user could overwrite and own any file. That link is no
         longer followed, and a ``.kube`` that is a link is skipped.
     fragments:
+    - after-reset.yml
     - ca-dependents.yml
     - kubeconfig-copies.yml
     - own-ca.yml
