@@ -63,7 +63,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command impor
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, wait_until
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change import proxy_daemons
-from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.proxy_daemons import HAPROXY, OWN_FILES, Daemon, checked, placed, text
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.proxy_daemons import HAPROXY, OWN_FILES, Daemon, checked, placed
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import machine
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import static_pods
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.backups import keep_copy
@@ -90,7 +90,7 @@ def _has_stopped(name: str, daemon: Daemon, root: Path) -> bool:
     """Other pods may run a HAProxy too, so its ports tell."""
     if name != HAPROXY:
         return not static_pods.processes(name, root)
-    return not any(one["port"] in daemon["ports"] for table in ("tcp", "tcp6") for one in machine.parse_listeners(text(root / "proc/net" / table)))
+    return not machine.listening_on(daemon["ports"], root)
 
 
 def _move_away(path: Path) -> str:
