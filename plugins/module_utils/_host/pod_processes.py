@@ -17,7 +17,7 @@ from pathlib import Path
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_if_readable
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, wait_until
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.host_pods import LOGS, PODS
 
 # Seconds.
@@ -56,14 +56,12 @@ def processes(pods: Mapping[str, str], root: Path) -> dict[int, str]:
 
 def kill(pods: Mapping[str, str], root: Path) -> None:
     """Kill the processes of these pods, and wait until none is left."""
-
-    def kill_running() -> dict[int, str]:
+    for _attempt in attempts(Deadline(PATIENCE), 0.1):
         running = processes(pods, root)
+        if not running:
+            return
         for pid in running:
             with contextlib.suppress(ProcessLookupError):
                 os.kill(pid, signal.SIGKILL)
-        return running
-
-    wait_until(lambda: not kill_running(), Deadline(PATIENCE), 0.1)
-    if left := ", ".join(sorted(set(processes(pods, root).values()))):
-        raise Refused(f"these pods are still running {PATIENCE:g} seconds after SIGKILL: {left}. A disk or volume may hang. Reboot the host, and run again")
+    left = ", ".join(sorted(set(running.values())))
+    raise Refused(f"these pods are still running {PATIENCE:g} seconds after SIGKILL: {left}. A disk or volume may hang. Reboot the host, and run again")
