@@ -86,7 +86,7 @@ revision:
   type: int
   sample: 48213
 keys:
-  description: The number of keys in it, with O(trial=true); otherwise None.
+  description: The number of keys in it, with O(trial=true); otherwise None. Read it as C(result['keys']), because C(result.keys) is a method.
   returned: success
   type: int
   sample: 1893

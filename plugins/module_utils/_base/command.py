@@ -56,6 +56,7 @@ def run(
 ) -> Result:
     """Run a command to its end; a command that is missing or too slow is a result too."""
     try:
+        # pylint: disable-next=ansible-bad-function  # run_command needs an AnsibleModule
         done = subprocess.run(
             list(argv),
             input=stdin,

@@ -71,6 +71,7 @@ def attempt(script: str, kubeconfig: str, seconds: float, caller: int = 1) -> tu
     """Return the exit status and the last lines. `caller` is the descriptor of the connection to Ansible, which closes when a run is killed."""
     with _in_memory(PRELUDE + script) as path, _in_memory(kubeconfig) as access:
         variables = {**environment(), "KUBECONFIG": access}
+        # pylint: disable-next=ansible-bad-function  # run_command needs an AnsibleModule
         with subprocess.Popen(
             [*BASH, path], stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, env=variables, start_new_session=True
         ) as process:

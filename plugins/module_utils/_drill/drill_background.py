@@ -140,6 +140,7 @@ class Background:
         with open(self._log, "w", encoding="utf-8") as log:
             # It is at work on nothing, so whoever waits for what a run has left at work does not wait for it.
             environment = {name: value for name, value in os.environ.items() if name != RUN_VARIABLE}
+            # pylint: disable-next=ansible-bad-function  # run_command needs an AnsibleModule
             process = subprocess.Popen(argv, stdin=subprocess.PIPE, stdout=log, stderr=log, start_new_session=True, cwd="/", env=environment)
         stdin = cast(IO[bytes], process.stdin)
         try:

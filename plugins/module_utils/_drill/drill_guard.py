@@ -177,6 +177,7 @@ class Guard:
         else:
             given = self.kept.get(step.get("give", ""), step.get("stdin", "").encode())
             try:
+                # pylint: disable-next=ansible-bad-function  # run_command needs an AnsibleModule
                 done = subprocess.run(step["argv"], input=given, stdout=subprocess.PIPE, stderr=subprocess.PIPE, check=False, timeout=COMMAND_SECONDS)
             except subprocess.TimeoutExpired:
                 raise OSError(f"{' '.join(step['argv'])}: not done within {COMMAND_SECONDS} s") from None
@@ -215,6 +216,7 @@ class Guard:
             self.busy.clear()
         program = SPIN.format(float(self.job["hold"]) + SPIN_GRACE)
         for _process in range(times * (os.cpu_count() or 1)):
+            # pylint: disable-next=ansible-bad-function  # run_command needs an AnsibleModule
             self.busy.append(subprocess.Popen([sys.executable, "-c", program], stdin=subprocess.DEVNULL))
 
     def wait_gone(self, ids: Sequence[int], seconds: float) -> None:

@@ -67,6 +67,7 @@ def checked_destination(settings: Mapping[str, Any], root: Path) -> Destination:
 def encrypting(path: Path, recipients: Sequence[str]) -> Iterator[IO[bytes]]:
     """Yield a pipe whose content age writes to a file."""
     command = ["age", *(f"--recipient={recipient}" for recipient in recipients), f"--output={path}"]
+    # pylint: disable-next=ansible-bad-function  # run_command needs an AnsibleModule
     with subprocess.Popen(command, stdin=subprocess.PIPE, stderr=subprocess.PIPE) as age:
         with contextlib.suppress(BrokenPipeError):
             yield cast("IO[bytes]", age.stdin)

@@ -60,6 +60,7 @@ def kubernetes_version(bundle: str) -> str | None:
 def containerd_version(bundle: str) -> str | None:
     """The version of containerd in a bundle; None where it does not run here, being made for another kind of machine."""
     try:
+        # pylint: disable-next=ansible-bad-function  # run_command needs an AnsibleModule
         said = subprocess.run([os.path.join(bundle, "bin/containerd"), "--version"], capture_output=True, text=True, timeout=10, check=True).stdout
     except (OSError, subprocess.SubprocessError):
         return None
