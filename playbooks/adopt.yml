@@ -109,10 +109,12 @@
       ansible.builtin.import_tasks: tasks/drift/files.yml
 
 - name: Write the inventory
-  hosts: localhost
+  # Not localhost: it has no inventory_dir, which a connection variable may use.
+  hosts: all
   gather_facts: false
   tasks:
     - name: Write the inventory
       quorum.kubeadm.cluster_adoption:
         step: write
         dest: "{{ adopt_to }}"
+      run_once: true

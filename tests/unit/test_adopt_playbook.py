@@ -9,6 +9,7 @@ import json
 import sys
 
 import pytest
+import yaml
 
 from .ansible_programs import run_in
 from .machines import FIXTURES
@@ -72,6 +73,19 @@ def test_an_inventory_keeps_its_names_and_connections(adopt, tmp_path):
     read = run_in(tmp_path, "ansible", "all", "-i", "new", "--vault-password-file=password", "-m", "debug", "-a", json.dumps({"msg": shown}))
     for host in ("first control_planes 198.18.64.11", "w1 workers 198.18.64.21", "worker-two workers 198.18.64.22"):
         assert f"{host}:2222 deploy {PASSWORD}" in read.stdout, read.stdout + read.stderr
+
+
+def test_connection_variables_may_use_the_directory_of_the_inventory(adopt, tmp_path):
+    (tmp_path / "old/group_vars").mkdir(parents=True)
+    (tmp_path / "old/hosts").write_text("first ansible_host=198.18.64.11\n")
+    (tmp_path / "old/group_vars/all.yml").write_text(
+        'ansible_ssh_private_key_file: "{{ inventory_dir }}/.key"\nansible_sftp_extra_args: "-F {{ inventory_dir }}/.config"\n'
+    )
+    done = adopt("-i", "old", "-e", "adopt_to=new")
+    assert done.returncode == 0, done.stdout[-3000:]
+    # All hosts share them, also those that the run has added.
+    shared = yaml.safe_load((tmp_path / "new/group_vars/all/connection.yml").read_text())
+    assert (shared["ansible_ssh_private_key_file"], shared["ansible_sftp_extra_args"]) == (f"{tmp_path}/old/.key", f"-F {tmp_path}/old/.config")
 
 
 def test_check_mode_prints_the_inventory_and_writes_nothing(adopt, tmp_path):

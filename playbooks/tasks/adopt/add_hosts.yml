@@ -3,6 +3,8 @@
   ansible.builtin.add_host:
     name: "{{ item.name }}"
     groups: discovered_nodes
+    # The variables of the group all apply to the new host too, and may use this one.
+    inventory_dir: "{{ given.inventory_dir | default(omit) }}"
     ansible_host: "{{ item.address }}"
     ansible_connection: "{{ given.ansible_connection | default(omit) }}"
     ansible_port: "{{ given.ansible_port | default(omit) }}"
