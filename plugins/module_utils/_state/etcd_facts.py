@@ -5,16 +5,20 @@
 
 from __future__ import annotations
 
-from pathlib import Path
-from typing import Any, TypedDict
+import os
+from pathlib import Path, PurePosixPath
+from typing import Any, NamedTuple, Sequence, TypedDict
 from urllib.parse import urlsplit
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import yaml_reader
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_of
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.yaml_parser import Node, YamlError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import CertificateError, public_key_pin
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import (
     API_SERVER_MANIFEST,
     ETCD_CA,
     ETCD_CA_KEY,
+    ETCD_DATA,
     ETCD_MANIFEST,
     PKI,
     flag,
@@ -37,6 +41,60 @@ class EtcdFacts(TypedDict):
     name: str | None
     address: str | None
     """Both are those of a dedicated host's member; None until it has a manifest."""
+
+
+class Directories(NamedTuple):
+    """Where the host has a member's data and its write-ahead log."""
+
+    data: Path
+    wal: Path
+
+    @property
+    def database(self) -> Path:
+        return self.data / "member/snap/db"
+
+
+def _value(node: Node, *path: str) -> str:
+    for name in path:
+        node = next((child for key, child in node.children if key and key.value == name), Node(0, 0))
+    return node.value or ""
+
+
+def on_host(path: str, entries: Sequence[yaml_reader.Entry], root: Path) -> Path | None:
+    """Return where the host has a path of a static pod. After a restore by hand, the volume often has another path than the flag."""
+    mounts, volumes = ([one.node for one in entries if one.path[-2:] == (name, yaml_reader.ITEM)] for name in ("volumeMounts", "volumes"))
+    sources = {_value(volume, "name"): _value(volume, "hostPath", "path") for volume in volumes}
+    for mount in sorted(mounts, key=lambda one: -len(_value(one, "mountPath"))):
+        if PurePosixPath(path).is_relative_to(target := _value(mount, "mountPath")):
+            source = sources.get(_value(mount, "name"))
+            return root / source.lstrip("/") / _value(mount, "subPath") / os.path.relpath(path, target) if source else None
+    return None
+
+
+def usual_directories(root: Path) -> Directories:
+    """Return kubeadm's defaults."""
+    return Directories(root / ETCD_DATA, root / ETCD_DATA / "member/wal")
+
+
+def directories_in(manifest: str, root: Path) -> Directories | None:
+    """Return the directories of etcd's manifest; None if it does not name them, or they are on no volume of the host."""
+    try:
+        entries = yaml_reader.entries(manifest)
+    except YamlError:
+        return None
+    words = [one.value for one in entries if one.path[-2:] in (("command", yaml_reader.ITEM), ("args", yaml_reader.ITEM))]
+    # A value may be a word of its own.
+    pairs = (word.partition("=")[::2] if "=" in word else (word, following) for word, following in zip(words, [*words[1:], ""]))
+    flags = {name.lstrip("-"): value for name, value in pairs if name.startswith("-")}
+    variables = {_value(one.node, "name"): _value(one.node, "value") for one in entries if one.path[-2:] == ("env", yaml_reader.ITEM)}
+    inside = flags.get("data-dir") or variables.get("ETCD_DATA_DIR", "")
+    data, wal = (on_host(path, entries, root) for path in (inside, flags.get("wal-dir") or variables.get("ETCD_WAL_DIR") or f"{inside}/member/wal"))
+    return Directories(data, wal) if data and wal and "config-file" not in flags else None
+
+
+def read_directories(root: Path) -> Directories:
+    """Return the directories of this host's member; the usual ones without a manifest that names them."""
+    return directories_in(text_of(root / ETCD_MANIFEST), root) or usual_directories(root)
 
 
 def is_dedicated(root: Path) -> bool:

@@ -7,16 +7,16 @@ from __future__ import annotations
 
 import contextlib
 import json
-import os
-from pathlib import Path, PurePosixPath
-from typing import NamedTuple, Sequence
+from pathlib import Path
+from typing import NamedTuple
 from urllib.parse import urlsplit
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import yaml_reader
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import FAILURES, client_context, connection_to, send
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_of
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.yaml_parser import Node, YamlError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.yaml_parser import YamlError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import on_host
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ETCD_MANIFEST, located
 
 DEFAULT_QUOTA = 2 * 2**30
@@ -47,23 +47,6 @@ class Local(NamedTuple):
         return self.data / "quorum.kubeadm.staged"
 
 
-def _value(node: Node, *path: str) -> str:
-    for name in path:
-        node = next((child for key, child in node.children if key and key.value == name), Node(0, 0))
-    return node.value or ""
-
-
-def _on_host(path: str, entries: Sequence[yaml_reader.Entry], root: Path) -> Path | None:
-    """After a restore by hand, the volume often has another path than the flag."""
-    mounts, volumes = ([one.node for one in entries if one.path[-2:] == (name, yaml_reader.ITEM)] for name in ("volumeMounts", "volumes"))
-    sources = {_value(volume, "name"): _value(volume, "hostPath", "path") for volume in volumes}
-    for mount in sorted(mounts, key=lambda one: -len(_value(one, "mountPath"))):
-        if PurePosixPath(path).is_relative_to(target := _value(mount, "mountPath")):
-            source = sources.get(_value(mount, "name"))
-            return root / source.lstrip("/") / _value(mount, "subPath") / os.path.relpath(path, target) if source else None
-    return None
-
-
 def local(root: Path) -> Local | None:
     """None unless a manifest says where the data is."""
     try:
@@ -73,7 +56,7 @@ def local(root: Path) -> Local | None:
     flags = dict(one.value[2:].partition("=")[::2] for one in entries if one.name == yaml_reader.ITEM and one.value.startswith("--"))
     name, peer_url, client_url = (flags.get(flag, "").split(",")[0] for flag in ("name", "initial-advertise-peer-urls", "advertise-client-urls"))
     inside = flags.get("data-dir", "")
-    data, wal = (_on_host(path, entries, root) for path in (inside, flags.get("wal-dir") or f"{inside}/member/wal"))
+    data, wal = (on_host(path, entries, root) for path in (inside, flags.get("wal-dir") or f"{inside}/member/wal"))
     if not (name and peer_url and client_url and data and wal) or "config-file" in flags:
         return None
     quota = flags.get("quota-backend-bytes", "")

@@ -26,7 +26,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_ru
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import COMPONENTS, ETCD
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki import key_pairs
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import alternative_names
-from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.etcd.member import _on_host
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import on_host
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.files import formats, reader, settings
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.files.reader import KUBELET, KUBELET_CONF, Fault
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state import backups, emulation, encryption_at_rest, node_state
@@ -276,7 +276,7 @@ class Remedy:
 
     def _refuse_older_data(self, manifest: str, copy: str) -> None:
         """After a restore by hand, the usual directory still has the data from before, which an only member would serve."""
-        chosen, copied = (_on_host(node_state.flag(text, "data-dir") or "", yaml_reader.entries(text), self.root) for text in (manifest, copy))
+        chosen, copied = (on_host(node_state.flag(text, "data-dir") or "", yaml_reader.entries(text), self.root) for text in (manifest, copy))
         if chosen is None or not (chosen / DATABASE).exists():
             return
         for other in (*chosen.parent.glob("*"), *chosen.glob("*"), *([copied] if copied else [])):
