@@ -82,7 +82,6 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import
 from ansible_collections.quorum.kubeadm.plugins.module_utils._dependents.credentials import Rotation
 from ansible_collections.quorum.kubeadm.plugins.module_utils._dependents.report import describe
 from ansible_collections.quorum.kubeadm.plugins.module_utils._dependents.search import find_dependents, parse_since
-from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.reader import patient
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane
 
 
@@ -102,7 +101,7 @@ def main() -> None:
     try:
         rotation, since = Rotation(given["old"], given["new"]), parse_since(given["since"]) if given["since"] else None
         later = {node: parse_since(time) for node, time in given["node_since"].items() if time}
-        pods, objects = find_dependents(Api(patient(local_transport())), rotation, since, set(given["absent_nodes"]), later)
+        pods, objects = find_dependents(Api(local_transport()), rotation, since, set(given["absent_nodes"]), later)
     except (Refused, NoControlPlane, OSError) as error:
         module.fail_json(msg=str(error))
     module.exit_json(changed=False, pods=pods, objects=objects, report=describe(pods, objects))

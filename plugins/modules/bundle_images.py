@@ -98,7 +98,17 @@ from concurrent.futures import ThreadPoolExecutor
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, wait_until
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_images import OPTIONS, OURS, PINNED, Image, absent, labelled, parse_list, unpinned
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_images import (
+    OPTIONS,
+    OURS,
+    PINNED,
+    Image,
+    absent,
+    ask_runtime,
+    labelled,
+    parse_list,
+    unpinned,
+)
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result, run
 
 # Measured on two cores with 540 MB in eight archives: one at a time 6.9 s, two 4.4 s, four 4.4 s.
@@ -122,7 +132,7 @@ def wait_for(address: str, timeout: float) -> bool:
 
 def image_table(ctr: Sequence[str]) -> str:
     """Ask containerd for its images."""
-    result = run([*ctr, "images", "ls"])
+    result = ask_runtime(run, [*ctr, "images", "ls"])
     if result.rc:
         raise ValueError(f"`ctr images ls` failed: {result.stderr.strip()}")
     return result.stdout
@@ -137,7 +147,7 @@ def set_pins(ctr: Sequence[str], names: Sequence[str], pinned: bool) -> None:
     """Pin or unpin images. A label without a value is removed."""
     labels = [label if pinned else f"{label.partition('=')[0]}=" for label in (PINNED, OURS)]
     for name in names:
-        result = run([*ctr, "images", "label", name, *labels])
+        result = ask_runtime(run, [*ctr, "images", "label", name, *labels])
         if result.rc:
             raise ValueError(f"`ctr images label {name}` failed: {result.stderr.strip()}")
 

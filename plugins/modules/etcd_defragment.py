@@ -82,7 +82,7 @@ def give_back(ask: etcd.Ask, endpoints: list[str], above: int, check_mode: bool)
 
 def work(endpoints: list[str], above: int, timeout: float, check_mode: bool, warn: Callable[[str], None]) -> dict[str, Any]:
     """Defragment this member, or all if etcd has no room."""
-    ask, own = etcd.asker(ROOT, timeout), member.local(ROOT)
+    ask, own = etcd.patient(etcd.asker(ROOT, timeout)), member.local(ROOT)
     # Its status lists the alarms of all members, and needs no quorum.
     if "NOSPACE" not in str(ask(f"{endpoints[0]}/v3/maintenance/status", {}).get("errors")):
         return give_back(ask, endpoints, above, check_mode)

@@ -59,12 +59,13 @@ removed:
 """
 
 import time
+from functools import partial
 from pathlib import Path
 from typing import Any, Callable
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts, wait_until
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts, retrying, wait_until
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd
 
 ROOT = Path("/")
@@ -88,14 +89,30 @@ def forget(
     if not endpoints:
         raise etcd.EtcdError("kubeadm runs no etcd on this host: run this on a working control plane")
     ask = asker(root)
+
+    def listed() -> list[etcd.Member]:
+        return etcd.patiently(lambda: etcd.list_members(ask, endpoints), sleep)
+
+    def leaving() -> list[etcd.Member]:
+        return etcd.leaving_members(etcd.with_health(ask, listed()), name, address, living)
+
+    def remove(member: etcd.Member) -> None:
+        try:
+            etcd.remove(ask, endpoints, member)
+        except etcd.EtcdError:
+            # Only the answer may be lost.
+            if any(one["id"] == member["id"] for one in listed()):
+                raise
+
     for _attempt in attempts(Deadline(patience), PAUSE, sleep):
-        gone = etcd.leaving_members(etcd.with_health(ask, etcd.list_members(ask, endpoints)), name, address, living)
+        # A member that stays may miss one health check.
+        gone = retrying(leaving, lambda error: "no majority" in str(error), Deadline(patience), PAUSE, sleep)
         if not gone or living:
             break
     for member in [] if check_mode else gone:
-        etcd.remove(ask, endpoints, member)
+        etcd.patiently(partial(remove, member), sleep)
     left = set() if check_mode else {member["id"] for member in gone}
-    if not wait_until(lambda: left.isdisjoint(member["id"] for member in etcd.list_members(ask, endpoints)), Deadline(FORGOTTEN), PAUSE, sleep):
+    if not wait_until(lambda: left.isdisjoint(member["id"] for member in listed()), Deadline(FORGOTTEN), PAUSE, sleep):
         raise etcd.EtcdError(f"etcd accepted the removal, but still lists the member after {FORGOTTEN:g} seconds")
     return gone
 

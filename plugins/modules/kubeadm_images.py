@@ -76,7 +76,7 @@ from functools import partial
 from typing import Any, Mapping
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_images import component
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_images import ask_runtime, component
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner, run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.config_files import SilentModule
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_config import cluster_configuration
@@ -89,7 +89,7 @@ PullError = Refused  # its name in earlier releases
 
 def ask(runner: Runner, *argv: str) -> str:
     """Return what a command prints; raise Refused with its own words when it fails."""
-    result = runner(list(argv))
+    result = ask_runtime(runner, argv)
     if result.rc != 0:
         raise Refused(f"`{' '.join(argv)}` failed: {result.stderr.strip() or result.stdout.strip()}")
     return result.stdout
@@ -103,7 +103,8 @@ def proxies(path: str = "/etc/containerd/proxy.env") -> dict[str, str]:
 def present(params: Mapping[str, Any], runner: Runner) -> set[str]:
     """Return the names of the images that the node has."""
     if params.get("cri_socket"):
-        listed = json.loads(ask(runner, *crictl(params), "images", "--output", "json"))
+        # crictl's own timeout is 2 seconds, too few for a node with many images.
+        listed = json.loads(ask(runner, *crictl(params), "--timeout=30s", "images", "--output", "json"))
         return {name for image in listed["images"] for name in image["repoTags"]}
     return set(ask(runner, "ctr", "--address", params["address"], "--namespace", "k8s.io", "images", "ls", "--quiet").split())
 

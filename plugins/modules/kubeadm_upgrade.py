@@ -109,7 +109,7 @@ from pathlib import Path
 from typing import Any, Callable, Mapping, NoReturn, Sequence, TypedDict
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, wait_until
 from ansible_collections.quorum.kubeadm.plugins.module_utils._edits import addon_edits
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import authority, etcd, last_check, raft_log
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import ADDONS
@@ -212,7 +212,8 @@ def stop(problem: str, result: Result, root: Path, old: Mapping[str, str], param
     """Put the old manifests back, and raise Stopped with what the node is now and what its new components said last."""
     changed = [name for name, text in old_manifests.read_manifests(root).items() if old.get(name) != text]
     words = "".join(f"\nThe last words of {name}: {last_words(name, root)}" for name in changed)
-    stays = member_answers(root)
+    # One missed health check must not give an upgraded member its old version.
+    stays = "etcd" in old and wait_until(lambda: member_answers(root), Deadline(min(params["ready_timeout"], etcd.PATIENCE)), etcd.PAUSE)
     back = old_manifests.put_back(root, old, [name for name in old if name != "etcd" or not stays])
     server = read_api_server(root)
     reason = wait_ready(root, server, params["ready_timeout"]) if server else None

@@ -91,7 +91,6 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.node_drain import Pod
 from ansible_collections.quorum.kubeadm.plugins.module_utils._dependents.restart import Restart, result_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._dependents.workload_restart import Outcome, Settings
-from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.reader import patient
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import RESTART, KubectlError
 
@@ -117,7 +116,7 @@ def main() -> None:
             raise Refused("each entry of pods needs namespace, name and uid")
         if pods:
             settings, webhooks = Settings(*(given[name] for name in Settings._fields)), read_webhooks(local_kubectl(Deadline(RESTART)))
-            restart = Restart(patient(local_transport()), webhooks, settings, Deadline(given["timeout"]))
+            restart = Restart(local_transport(), webhooks, settings, Deadline(given["timeout"]))
             outcome = restart.outcome
             restart.restart(pods, module.check_mode)
     except (Refused, KubectlError, NoControlPlane, OSError) as error:

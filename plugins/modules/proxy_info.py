@@ -124,6 +124,8 @@ proxy:
 
 from ansible.module_utils.basic import AnsibleModule  # noqa: E402
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import was_cut
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint import haproxy_socket, state_file  # noqa: E402
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import run  # noqa: E402
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.unit_files import unit_properties  # noqa: E402
@@ -140,14 +142,21 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.proxy_sta
 
 # The role keepalived sends ten a second. Seconds.
 ADVERTISEMENT = 1.0
+RELOAD = 2.0
 
 
 def read_statistics(path: str, backend: str) -> list[ProxiedServer]:
     """Ask HAProxy for its servers; none when it does not answer."""
-    try:
-        text = haproxy_socket.ask(f"show stat {backend} 4 -1", path)
-    except OSError:
-        return []
+    text = ""
+    # A HAProxy that reloads may close the connection.
+    for _attempt in attempts(Deadline(RELOAD), 0.1):
+        try:
+            text = haproxy_socket.ask(f"show stat {backend} 4 -1", path)
+        except OSError as error:
+            if not was_cut(error):
+                break
+        if text:
+            break
     return backends(text) if text.startswith("# pxname") else []
 
 

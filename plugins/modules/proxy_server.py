@@ -71,7 +71,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.haproxy_socket import PATH, ask
-from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.proxied_server import divert, drain, look, put_back
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.proxied_server import divert, drain, look, patient, put_back
 
 
 def main() -> None:
@@ -88,6 +88,7 @@ def main() -> None:
     given = module.params
     drains = given["state"] != "ready"
 
+    @patient
     def haproxy(command: str) -> str:
         return ask(command, given["socket"])
 

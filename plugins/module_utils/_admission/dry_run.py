@@ -19,7 +19,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import administrators_context
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import read_control_plane
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import PAGE, PAGE_ANSWER, RESTART, KubernetesObject
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import PAGE, PAGE_ANSWER, RESTART, STARTUP, KubernetesObject
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.quantities import quantity
 
 Transport = Callable[[str, str, Optional[str], Mapping[str, str]], Answer]
@@ -150,6 +150,32 @@ class Api:
         return objection(request, self._transport(*sent) if answer.status >= 500 else answer)
 
 
+def _may_pass(method: str, path: str, answer: Answer) -> bool:
+    """Tell whether a refusal may come from a server that is starting or busy: until it has read the roles, it even forbids the administrator."""
+    if answer.status < 400 or re.search("webhook|denied (the )?request", answer.text):
+        return False
+    if method == "GET":
+        return answer.status in (401, 403, 429, 500, 502, 503, 504)
+    # For a dry run or an eviction, 500 and 504 can be the verdict of admission, which their callers judge.
+    return answer.status in (401, 502, 503) or (method == "PATCH" and "dryRun" not in path and answer.status in (500, 504))
+
+
+def patient(transport: Transport, deadline: Callable[[float], Deadline] = Deadline, sleep: Callable[[float], None] | None = None) -> Transport:
+    """Repeat a request for STARTUP seconds while its refusal may pass. A path that stays refused, as that of a broken API extension, is waited for once."""
+    lasting: set[str] = set()
+
+    def repeated(method: str, path: str, body: str | None, headers: Mapping[str, str]) -> Answer:
+        for _attempt in attempts(deadline(0 if path in lasting else STARTUP), PAUSE / 2, sleep):
+            answer = transport(method, path, body, headers)
+            if not _may_pass(method, path, answer):
+                lasting.discard(path)
+                return answer
+        lasting.add(path)
+        return answer
+
+    return repeated
+
+
 def local_transport(root: Path = Path("/")) -> Transport:
     """Connect to this control plane's API server, once for each thread: a kubectl for each of thousands of requests would take minutes."""
     server, context, own = read_control_plane(root).api_server, administrators_context(root), threading.local()
@@ -168,4 +194,4 @@ def local_transport(root: Path = Path("/")) -> Transport:
                 own.connection.close()
         raise Refused(f"{server.url} has not answered for {RESTART} seconds: {reason}")
 
-    return transport
+    return patient(transport)

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import contextlib
 import http.client
+import re
 import socket
 import ssl
 from pathlib import Path
@@ -14,6 +15,8 @@ from typing import Iterator, Mapping, NamedTuple
 
 # What a request raises when it gets no complete answer.
 FAILURES = (OSError, http.client.HTTPException)
+# How Python words a connection that the server has accepted and closed again.
+_CUT = re.compile(r"Connection reset|Broken pipe|EOF|closed connection|connection has been closed|IncompleteRead")
 # Lets an intermediate CA be trusted without its root. The module ssl has a name for it from Python 3.10 on.
 PARTIAL_CHAIN = 0x80000
 
@@ -23,6 +26,11 @@ class Answer(NamedTuple):
 
     status: int
     text: str
+
+
+def was_cut(error: Exception) -> bool:
+    """Tell whether a server that listens has closed the connection without a whole answer. By the words, which the errors of our clients repeat."""
+    return bool(_CUT.search(str(error)))
 
 
 def client_context(ca: Path, certificate: Path | None = None, key: Path | None = None) -> ssl.SSLContext:

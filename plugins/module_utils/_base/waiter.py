@@ -11,6 +11,8 @@
             return
     raise Refused(f"not ready after {timeout:g} seconds: {problem}")
 
+`retrying` repeats a call that raises, for a question that is asked soon after a restart.
+
 A wait whose length depends on the size of the cluster tells a `Progress` what it sees, and so ends only when nothing has advanced for the whole time.
 
 Tests pass their own clock to the Deadline, and their own `sleep`.
@@ -19,7 +21,9 @@ Tests pass their own clock to the Deadline, and their own `sleep`.
 from __future__ import annotations
 
 import time
-from typing import Any, Callable, Hashable, Iterator, Mapping
+from typing import Any, Callable, Hashable, Iterator, Mapping, TypeVar
+
+T = TypeVar("T")
 
 
 class Deadline:
@@ -85,3 +89,15 @@ def attempts(deadline: Deadline, pause: float, sleep: Callable[[float], None] | 
 def wait_until(condition: Callable[[], object], deadline: Deadline, pause: float, sleep: Callable[[float], None] | None = None) -> bool:
     """Poll a condition until it is true or the deadline has passed; return whether it became true."""
     return any(condition() for _attempt in attempts(deadline, pause, sleep))
+
+
+def retrying(call: Callable[[], T], passes: Callable[[Exception], object], deadline: Deadline, pause: float, sleep: Callable[[float], None] | None = None) -> T:
+    """Return the result of a call, and repeat it while it raises an error that may pass. After the deadline, that error is raised too."""
+    turns = attempts(deadline, pause, sleep)
+    next(turns)
+    while True:
+        try:
+            return call()
+        except Exception as error:  # pylint: disable=broad-exception-caught
+            if not passes(error) or next(turns, None) is None:
+                raise

@@ -122,7 +122,7 @@ def actual_membership(root: Path, patience: float = 0.0) -> Membership:
     """Tell what the node is; a cluster that may only be starting is asked for as many seconds as there is patience."""
     membership, traces = read_membership(root), read_traces(root)
     state = classify(traces._replace(unfinished=None, registered=traces.registered and traces.unfinished is None))
-    if traces.unfinished is None and state == "half_joined" and has_joined_as_control_plane(root):
+    if traces.unfinished is None and state == "half_joined" and wait_until(lambda: has_joined_as_control_plane(root), Deadline(patience), 0.5):
         return {**membership, "state": "control_plane"}
     if traces.unfinished is None or state not in MEMBER_STATES or read_node_name(root) is None:
         return membership

@@ -30,7 +30,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.pending_dr
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drain import replace_first
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.drain import Drain
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.pacer import Pacer, Scene
-from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.reader import Reader, patient
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.reader import Reader
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.recovery import (
     UNSCHEDULABLE,
     Baseline,
@@ -79,7 +79,7 @@ class PacedDrain(Drain):
     ) -> None:
         super().__init__(node, run, kubectl, sleep, guard)
         self._transport, self._settings, self._now, self._deadline = transport, settings, now, kubectl.deadline
-        self._reader = Reader(Api(patient(transport, self._deadline.anew, sleep)))
+        self._reader = Reader(Api(transport))
         self._peers = set(settings.wave) - {node}
         self._absent, self._draining = set(self._peers), {node}
         self._baselines: dict[Owner, Baseline] = {}

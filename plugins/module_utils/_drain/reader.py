@@ -8,36 +8,20 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from functools import cache
 from hashlib import sha256
-from typing import Any, Callable
+from typing import Any
 from urllib.parse import urlencode
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._admission.dry_run import Api, Transport, path_of
+from ansible_collections.quorum.kubeadm.plugins.module_utils._admission.dry_run import Api, path_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._admission.pods import claims
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import Answer
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.node_drain import leaves
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.recovery import Observed
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import STARTUP, KubernetesObject
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import KubernetesObject
 from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads.model import Owner, owner_of, top_of, workload_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.placement import Placement
 
-PAUSE = 0.5
 CSI = "kubernetes.io/csi/"
 _OPERATORS = {"In": "{} in ({})", "NotIn": "{} notin ({})", "Exists": "{}", "DoesNotExist": "!{}"}
-
-
-def patient(transport: Transport, deadline: Callable[[float], Deadline] = Deadline, sleep: Callable[[float], None] | None = None) -> Transport:
-    """Repeat the reads that an API server refuses: one that has just started does so until it knows the roles."""
-
-    def send(method: str, path: str, body: str | None, headers: Mapping[str, str]) -> Answer:
-        for _attempt in attempts(deadline(STARTUP), PAUSE, sleep):
-            answer = transport(method, path, body, headers)
-            if method != "GET" or answer.status not in (401, 403):
-                break
-        return answer
-
-    return send
 
 
 def _label_query(definition: KubernetesObject) -> str:

@@ -10,11 +10,13 @@ import time
 from typing import Callable, NamedTuple
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts, wait_until
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts, retrying, wait_until
 
 Ask = Callable[[str], str]
 # HAProxy looks at its servers many times a second.
 PAUSE = 0.1
+# Seconds for which a HAProxy may be silent: it may just be starting after a boot, or reloading.
+RELOADING = 30.0
 LIVING = "living_api_servers"
 
 ProxyError = Refused  # its name in earlier releases
@@ -42,6 +44,21 @@ def servers(statistics: str, name: str) -> list[Server]:
     """Return what C(show stat) says of the server of this name, once for each backend that has it."""
     rows = csv.DictReader(statistics.removeprefix("# ").splitlines())
     return [Server(row["pxname"], row["status"], int(row["scur"] or 0)) for row in rows if row["svname"] == name]
+
+
+def patient(ask: Ask, sleep: Callable[[float], None] = time.sleep, clock: Callable[[], float] = time.monotonic) -> Ask:
+    """Repeat a command while HAProxy does not answer. All commands of this file are safe to repeat."""
+
+    def answered(command: str) -> str:
+        answer = ask(command)
+        if not answer and command.startswith("show "):
+            raise ConnectionResetError("HAProxy closed the connection without an answer")
+        return answer
+
+    def passes(error: Exception) -> bool:
+        return isinstance(error, OSError) and not isinstance(error, PermissionError)
+
+    return lambda command: retrying(lambda: answered(command), passes, Deadline(RELOADING, clock), PAUSE, sleep)
 
 
 def look(ask: Ask, name: str) -> list[Server]:

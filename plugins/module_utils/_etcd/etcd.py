@@ -6,13 +6,15 @@
 from __future__ import annotations
 
 import json
+import re
 import ssl
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any, Callable, Iterable, Mapping, Sequence, TypedDict
 from urllib.parse import urlsplit
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import FAILURES, client_context, request
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import FAILURES, client_context, request, was_cut
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import T, Deadline, attempts, retrying
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import (
     ADMIN_KUBECONFIG,
@@ -30,6 +32,11 @@ CLIENT_CERTIFICATE = f"{ETCD_PKI}/healthcheck-client.crt"
 CLIENT_KEY = f"{ETCD_PKI}/healthcheck-client.key"
 CLIENT_URLS_ANNOTATION = "kubeadm.kubernetes.io/etcd.advertise-client-urls"
 SCHEME_PORTS = {"http": 80, "https": 443}
+# Seconds for which a question is repeated after a restart, an election or a change of the members; and after a closed connection, where etcd may be broken.
+PATIENCE, CUT = 20.0, 3.0
+PAUSE = 0.5
+# By "unhealthy cluster" etcd refuses a change of its members within five seconds after one has connected.
+_PASSING = re.compile(r"timed out|Connection refused|answers 50[234]|leader changed|no leader|unhealthy cluster|too many requests")
 
 # A URL and what to post (None: get), answered by etcd's JSON.
 Ask = Callable[[str, "Mapping[str, Any] | None"], Any]
@@ -98,6 +105,21 @@ def asker_with(context: ssl.SSLContext, timeout: float = 3.0) -> Ask:
     return ask
 
 
+def may_pass(error: Exception) -> bool:
+    """Tell whether an error is one that a restart or an election causes."""
+    return was_cut(error) or bool(_PASSING.search(str(error)))
+
+
+def patiently(call: Callable[[], T], sleep: Callable[[float], None] | None = None) -> T:
+    """Return the result of a call to etcd that is safe to repeat, and repeat it while its error may pass."""
+    return retrying(call, may_pass, Deadline(PATIENCE), PAUSE, sleep)
+
+
+def patient(ask: Ask) -> Ask:
+    """Repeat each question in that way. Only for members that have to answer: one that is down would take all the time."""
+    return lambda url, body: patiently(lambda: ask(url, body))
+
+
 def parse_members(answer: Mapping[str, Any]) -> list[Member]:
     """Read the answer to `member list`; a member that never started has no name and no client URL."""
     return sorted(
@@ -164,10 +186,11 @@ def is_healthy(ask: Ask, urls: Sequence[str]) -> bool:
 
 def first_healthy(ask: Ask, urls: Sequence[str]) -> str:
     """Return the first of these client URLs whose member serves; raise EtcdError if there is none."""
-    healthy = next((url for url in urls if is_healthy(ask, [url])), None)
-    if healthy is None:
-        raise EtcdError(f"none of {', '.join(urls)} is healthy")
-    return healthy
+    for _attempt in attempts(Deadline(PATIENCE), PAUSE):
+        for url in urls:
+            if is_healthy(ask, [url]):
+                return url
+    raise EtcdError(f"none of {', '.join(urls)} is healthy")
 
 
 def with_health(ask: Ask, members: Iterable[Member]) -> list[Member]:
@@ -202,17 +225,21 @@ def with_status(ask: Ask, endpoints: Sequence[str], members: Iterable[Member]) -
 
 
 def read_members(ask: Ask, endpoints: Sequence[str]) -> list[Member]:
-    """Return the members with their status. One late answer is no fault: ask up to three times after a timeout, or while an unhealthy voter responds."""
+    """Return the members with their status. One late answer is no fault: ask up to three times after a timeout, or while a voter answers only in part."""
+
+    def read() -> list[Member]:
+        return retrying(lambda: with_status(ask, endpoints, list_members(ask, endpoints)), was_cut, Deadline(CUT), PAUSE)
+
     for _attempt in range(2):
         try:
-            members = with_status(ask, endpoints, list_members(ask, endpoints))
+            members = read()
         except EtcdError as error:
             if "timed out" not in str(error):
                 raise
         else:
-            if all(member["healthy"] or member["learner"] or not member["db_size"] for member in members):
+            if all(member["learner"] or member["healthy"] == bool(member["db_size"]) for member in members):
                 return members
-    return with_status(ask, endpoints, list_members(ask, endpoints))
+    return read()
 
 
 def defragment(ask: Ask, endpoints: Sequence[str]) -> None:
@@ -320,10 +347,10 @@ def forget_own_member(root: Path, advertise_address: str | None, kubectl: Kubect
     others = [url for url in client_urls(pods) if url != f"https://{host}:{ETCD_CLIENTS}"]
     ask, peer_url = make_asker(root), f"https://{host}:{ETCD_PEERS}"
     if not (root / ETCD_MANIFEST).exists():
-        for member in with_health(ask, (one for one in list_members(ask, others) if peer_url in one["peer_urls"])):
+        for member in with_health(ask, (one for one in patiently(lambda: list_members(ask, others)) if peer_url in one["peer_urls"])):
             if member["healthy"]:
                 raise EtcdError(
                     f"the member at {peer_url}, {member['name']}, is healthy, and no etcd runs on this node: it belongs to another machine. "
                     "Correct advertise_address"
                 )
-    return remove_member(ask, others, peer_url)
+    return patiently(lambda: remove_member(ask, others, peer_url))

@@ -38,7 +38,7 @@ def read(external: Mapping[str, Any], root: Path) -> ExternalEtcd:
     """Ask for the members and their state."""
     try:
         ask, endpoints = etcd.asker_with(client(external, root)), external["endpoints"]
-        return ExternalEtcd(members=etcd.with_status(ask, endpoints, etcd.list_members(ask, endpoints)), problem=None)
+        return ExternalEtcd(members=etcd.read_members(ask, endpoints), problem=None)
     except (etcd.EtcdError, OSError) as error:
         return ExternalEtcd(members=[], problem=str(error))
 

@@ -12,6 +12,7 @@ import threading
 from pathlib import Path
 from typing import Callable, Iterator
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import was_cut
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd
@@ -28,8 +29,8 @@ def why_needed(root: Path) -> str | None:
         endpoints, ask = etcd.local_endpoints(root), etcd.asker(root)
         voters = [member for member in etcd.list_members(ask, endpoints) if not member["learner"]]
     except (etcd.EtcdError, OSError) as error:
-        # A slow member still votes.
-        return SILENT if "timed out" in str(error) else None
+        # A member that is slow, or closes a connection, still votes.
+        return SILENT if "timed out" in str(error) or was_cut(error) else None
     if len(voters) <= 2:
         return None
     others = etcd.with_health(ask, (member for member in voters if set(member["client_urls"]).isdisjoint(endpoints)))

@@ -15,8 +15,8 @@ from pathlib import Path
 from typing import Any, Iterable
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import yaml_reader
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import FAILURES, client_context, request, tls_socket, unverified
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import FAILURES, client_context, request, tls_socket, unverified, was_cut
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts, retrying
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import (
     ADMIN_KUBECONFIG,
     CA_CERTIFICATE,
@@ -33,6 +33,9 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.key_pairs impo
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.tls_answer import subject_alt_names
 
 CLIENT = f"{PKI}/apiserver-kubelet-client"
+# Seconds for which a closed connection is opened again. It is short, because plans also ask servers that are broken.
+CUT = 3.0
+PAUSE = 0.2
 # Of each configuration that it reads anew while it runs, an API server tells the SHA-256 sum (pkg/util/configmetrics of k8s.io/apiserver v0.35.4 and later).
 _CONFIGURATION = re.compile(r'^apiserver_[a-z]+_config_controller_last_config_info\{(?:[^}]*,)?hash="sha256:([0-9a-f]{64})"', re.MULTILINE)
 _MOUNTED_HOST_PATHS = re.compile(r'^volume_manager_total_volumes\{plugin_name="kubernetes.io/host-path",state="actual_state_of_world"\} (\d+)$', re.MULTILINE)
@@ -83,7 +86,7 @@ def metrics(root: Path, server: ApiServer, timeout: float = 20.0) -> str:
     """Return what an API server tells of itself, of a busy one tens of megabytes; raise OSError when it does not."""
     try:
         # Nobody else that this node can be may read them.
-        status, body = request(server.address, server.port, "/metrics", administrators_context(root), timeout)
+        status, body = retrying(lambda: request(server.address, server.port, "/metrics", administrators_context(root), timeout), was_cut, Deadline(CUT), PAUSE)
     except http.client.HTTPException as error:
         raise OSError(f"{server.url}/metrics does not answer: {error}") from None
     if status != 200:
@@ -142,7 +145,7 @@ def has_mounted_host_paths(root: Path, address: str, timeout: float = 2.0) -> bo
 def wait_ready(root: Path, server: ApiServer, timeout: float) -> str | None:
     """Wait until the API server is ready, at most ``timeout`` seconds; return why it is not, or None."""
     deadline = Deadline(timeout)
-    for attempt in attempts(deadline, 0.2):
+    for attempt in attempts(deadline, PAUSE):
         # A slow one may never answer within the two seconds of the first attempt.
         reason = why_not_ready(root, server, max(2.0, min(2.0 * attempt, 10.0, deadline.left)))
         if reason is None:
@@ -155,5 +158,9 @@ def served_names(root: Path, server: ApiServer, timeout: float = 10.0) -> list[s
     context = client_context(located(root, CA_CERTIFICATE))
     # Whatever it is for.
     context.check_hostname = False
-    with tls_socket(server.address, server.port, context, timeout) as tls:
-        return subject_alt_names(tls.getpeercert() or {})
+
+    def names() -> list[str]:
+        with tls_socket(server.address, server.port, context, timeout) as tls:
+            return subject_alt_names(tls.getpeercert() or {})
+
+    return retrying(names, was_cut, Deadline(CUT), PAUSE)

@@ -19,6 +19,7 @@ from urllib.parse import quote, urlencode
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import FAILURES, connection_to, send
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import administrators_context
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import STARTUP
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ApiServer
 
 Document = Dict[str, Any]
@@ -35,6 +36,7 @@ PASSING = (429, 500, 502, 503, 504)
 # Seconds for which a webhook may be away, attempts at an object that others keep changing, and refusals after which the rest is not tried.
 WEBHOOK_RESTART, WRITES, SHOWN = 30, 100, 10
 DEAD_WEBHOOK = "failed calling webhook"
+_NO_ROLE = re.compile(r'"Unauthorized"| cannot update resource ')
 
 
 class RewriteError(Exception):
@@ -50,14 +52,16 @@ def asker(server: ApiServer, root: Path, deadline: Deadline, sleep: Callable[[fl
     connection = connection_to(server.address, server.port, administrators_context(root), ANSWER)
 
     def ask(method: str, path: str, body: Optional[Document]) -> Tuple[int, Document]:
-        patience = deadline.anew(WEBHOOK_RESTART)
+        patience, starting = deadline.anew(WEBHOOK_RESTART), deadline.anew(STARTUP)
         for _attempt in attempts(deadline, PAUSE, sleep, margin=PAUSE):
             try:
                 status, text = send(connection, method, path, json.dumps(body) if body else None)
                 # An unknown API group is answered in plain text.
                 if status == NOT_FOUND and not text.startswith("{"):
                     return status, {"message": "the server could not find the requested resource"}
-                if status not in PASSING or (DEAD_WEBHOOK in text and not patience.left):
+                # An API server that has just started does not know the roles yet. Admission refuses only writes, and in other words.
+                unknown = status in (401, 403) and (method == "GET" or _NO_ROLE.search(text)) and starting.left
+                if (status not in PASSING and not unknown) or (DEAD_WEBHOOK in text and not patience.left):
                     return status, json.loads(text)
                 reason = f"{status}: {text[:200]}"
             except (*FAILURES, ValueError) as error:

@@ -14,6 +14,8 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import (
     Ask,
     EtcdError,
     Member,
+    may_pass,
+    patiently,
     read_members,
     transfer_leadership,
 )
@@ -41,7 +43,7 @@ def move(
     """Return whether the leadership moved, and to whom."""
 
     def look() -> tuple[list[Member], Member | None]:
-        members = read_members(ask, endpoints)
+        members = patiently(lambda: read_members(ask, endpoints), sleep)
         return members, next((member for member in members if member["leader"]), None)
 
     members, leads = look()
@@ -50,16 +52,24 @@ def move(
         return False, leads["name"] if leads else ""
     if check_mode:
         return True, target["name"]
-    try:
-        transfer_leadership(ask, leads, target)
-    except EtcdError as error:
-        # It may move all the same.
-        if "timed out" not in str(error):
-            raise
+
+    def transfer(leader: Member, heir: Member) -> bool:
+        """Return whether the request has arrived. Without an answer, the leadership may move all the same."""
+        try:
+            transfer_leadership(ask, leader, heir)
+        except EtcdError as error:
+            if not may_pass(error) and "not leader" not in str(error):
+                raise
+            return "timed out" in str(error)
+        return True
+
+    requested = transfer(leads, target)
     deadline = Deadline(PATIENCE, clock)
     sleep(PAUSE)
     for _attempt in attempts(deadline, PAUSE, sleep):
         _members, leads = look()
         if leads is not None and leads["name"] != away_from:
             return True, leads["name"]
+        if leads is not None and not requested:
+            requested = transfer(leads, target)
     raise EtcdError(f"{away_from} still leads {PATIENCE:g} seconds after the transfer to {target['name']} was requested")

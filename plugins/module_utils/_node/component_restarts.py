@@ -15,12 +15,11 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command impor
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import (
     COMPONENTS,
     ETCD,
-    NotUp,
     has,
     outdated,
     start_anew,
+    wait_served,
     wait_up,
-    why_not_served,
 )
 
 ROOT = Path("/")
@@ -45,6 +44,4 @@ def _bring_up(old: Sequence[str], timeout: int, root: Path) -> None:
             start_anew(component, timeout, root)
         else:
             wait_up(component, [], timeout, root)
-        stale = why_not_served(component, root)
-        if stale:
-            raise NotUp(f"{component} runs, but {stale}")
+        wait_served(component, timeout, root)

@@ -103,9 +103,7 @@ class Trial:
                 static_pods.wait_up(component, [], self.timeout, self.root)
                 continue
             started.append(component)
-            problem = static_pods.why_not_served(component, self.root)
-            if problem:
-                raise NotUp(f"{component} runs, but {problem}")
+            static_pods.wait_served(component, self.timeout, self.root)
         files = [file for file in change.files if component_of(file["path"]) == KUBELET]
         self._write(files)
         if files:

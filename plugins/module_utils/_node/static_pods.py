@@ -42,6 +42,8 @@ PAUSE = 0.2
 ENDED_TOO_OFTEN = 3
 # Seconds that a component may need from its start until it is ready, on a slow machine.
 STARTING = 120
+# Seconds for a healthy component to show its certificates. An API server loads a new one within a minute.
+SERVED = 90
 
 
 class Process(NamedTuple):
@@ -203,6 +205,15 @@ def why_not_served(component: str, root: Path = Path("/")) -> str | None:
         if shown != wanted:
             return f"{server.url} shows another certificate than that of {located(root, path)}"
     return None
+
+
+def wait_served(component: str, timeout: float, root: Path = Path("/"), sleep: Callable[[float], None] = time.sleep) -> None:
+    """Wait until a healthy component shows the certificates that its files hold; raise NotUp. One that has just started may close a handshake."""
+    for _attempt in attempts(Deadline(min(timeout, SERVED)), PAUSE, sleep):
+        problem = why_not_served(component, root)
+        if not problem:
+            return
+    raise NotUp(f"{component} runs, but {problem}")
 
 
 def _client(root: Path) -> tuple[Path, Path]:

@@ -11,6 +11,8 @@ import tarfile
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, NamedTuple
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result, Runner
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_files import BundleError
 
 DIRECTORY = "images"
@@ -27,6 +29,9 @@ OPTIONS: Mapping[str, Any] = {
 # containerd reports an image as pinned if one of its names has the first label, and the kubelet's garbage collection skips those.
 # The second tells our pins from the owner's and from containerd's own, which stay.
 PINNED, OURS = "io.cri-containerd.pinned=pinned", "quorum.kubeadm/pinned=bundle"
+# What ctr and crictl say of a container runtime that is starting or busy.
+_STARTING = re.compile(r"connection refused|connection reset|error reading from server|deadline exceeded|not initialized yet|code = Unavailable")
+PATIENCE, PAUSE = 60.0, 1.0
 _NAME = "io.containerd.image.name"
 
 
@@ -83,6 +88,15 @@ def normalise(name: str) -> str:
 def component(name: str) -> str:
     """Return the last part of an image's path, without tag and digest: what people call it."""
     return name.partition("@")[0].rpartition("/")[2].partition(":")[0]
+
+
+def ask_runtime(runner: Runner, argv: Sequence[str]) -> Result:
+    """Run ctr or crictl, and again while the runtime is starting: its socket accepts connections before it answers."""
+    for _attempt in attempts(Deadline(PATIENCE), PAUSE):
+        result = runner(list(argv))
+        if not result.rc or not _STARTING.search(result.stderr):
+            break
+    return result
 
 
 def parse_list(stdout: str) -> dict[str, str]:

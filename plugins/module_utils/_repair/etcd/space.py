@@ -30,10 +30,10 @@ def _compact(ask: etcd.Ask, url: str, revision: str) -> None:
 
 def make_room(own: member.Local, root: Path, timeout: float) -> str | None:
     """Compact, defragment the members that answer, clear the alarm and write. Raise Refused if live data fills etcd; return a warning if it nearly does."""
-    ask, patiently = etcd.asker(root, 10), etcd.asker(root, timeout)
+    ask, patiently = etcd.asker(root, 10), etcd.patient(etcd.asker(root, timeout))
     # The defragmentation that a killed run has asked for goes on.
     revision = patiently(f"{own.client_url}/v3/kv/range", PROOF)["header"]["revision"]
-    voters = [url for one in etcd.list_members(ask, [own.client_url]) if not one["learner"] for url in one["client_urls"][:1]]
+    voters = [url for one in etcd.list_members(patiently, [own.client_url]) if not one["learner"] for url in one["client_urls"][:1]]
     urls = sorted((url for url in voters if member.agreed_members(ask, url)), key=lambda url: etcd.status(patiently, [url])["leader"])
     for url in urls:
         _compact(patiently, url, revision)
@@ -49,6 +49,7 @@ def make_room(own: member.Local, root: Path, timeout: float) -> str | None:
         )
     if size / quota >= FULL:
         raise Refused(f"NOSPACE is still raised, because {warning}, and run again")
+    ask = etcd.patient(ask)
     member.disarm(ask, own.client_url, "NOSPACE")
     ask(f"{own.client_url}/v3/kv/put", PROOF)
     ask(f"{own.client_url}/v3/kv/deleterange", PROOF)

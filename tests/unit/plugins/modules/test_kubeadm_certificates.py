@@ -17,6 +17,7 @@ import pytest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import KubeadmError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import certificate_renewal, component_restarts
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node import static_pods as pods
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certificates import PLACES, RENEWED_BY_KUBEADM, embedded_certificate, read_certificates
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import read_node_name
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import NotUp
@@ -292,7 +293,7 @@ def test_components_are_started_anew_one_after_the_other(tmp_path: Path, monkeyp
     monkeypatch.setattr(component_restarts, "outdated", lambda root: ["etcd", "kube-apiserver"])
     monkeypatch.setattr(component_restarts, "start_anew", start_anew)
     monkeypatch.setattr(component_restarts, "wait_up", lambda component, gone, timeout, root: done.append(f"wait for {component}"))
-    monkeypatch.setattr(component_restarts, "why_not_served", lambda component, root: done.append(f"ask {component}"))
+    monkeypatch.setattr(pods, "why_not_served", lambda component, root: done.append(f"ask {component}"))
     assert static_pods.bring_up(5, False, nobody, tmp_path) == ["etcd", "kube-apiserver"]
     assert done == [
         *("start etcd", "ask etcd"),
@@ -301,9 +302,9 @@ def test_components_are_started_anew_one_after_the_other(tmp_path: Path, monkeyp
     ]
     done.clear()
     assert static_pods.bring_up(5, True, nobody, tmp_path) == ["etcd", "kube-apiserver"] and done == []
-    monkeypatch.setattr(component_restarts, "why_not_served", lambda component, root: "https://198.18.64.11:2379 shows another certificate than that of /x")
+    monkeypatch.setattr(pods, "why_not_served", lambda component, root: "https://198.18.64.11:2379 shows another certificate than that of /x")
     with pytest.raises(NotUp, match="etcd runs, but https://198.18.64.11:2379 shows another"):
-        static_pods.bring_up(5, False, nobody, tmp_path)
+        static_pods.bring_up(0, False, nobody, tmp_path)
 
 
 def test_embedded_certificates_of_the_fixture_are_certificates() -> None:

@@ -347,7 +347,8 @@ def test_a_silent_api_server_does_not_prove_that_etcds_data_are_unused(kubeadm: 
     assert (kept / "etcd/member/snap/db").read_text() == "data" and (kept / "kubernetes/pki/ca.key").exists() and str(kept) in warnings[0]
 
 
-def test_a_control_plane_whose_etcd_manifest_was_moved_away_is_not_reset(kubeadm: Kubeadm, node: Node) -> None:
+def test_a_control_plane_whose_etcd_manifest_was_moved_away_is_not_reset(kubeadm: Kubeadm, node: Node, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(kubeadm_init, "PATIENCE", 0)
     root = lay_out(node("control_plane"), {"var/lib/etcd/member/snap/db": "data"})
     (root / "etc/kubernetes/manifests/etcd.yaml").unlink()
     with pytest.raises(kubeadm_init.Refused, match="it is not reset. Put the manifest back"):

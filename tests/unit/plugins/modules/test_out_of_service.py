@@ -15,6 +15,7 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint import proxied_server
 from ansible_collections.quorum.kubeadm.plugins.modules import address_handover
 
 RunModule = Callable[..., dict[str, Any]]
@@ -108,7 +109,8 @@ def serve(path: Path, said: list[str]) -> None:
 
 
 @pytest.mark.needs("linux")
-def test_a_server_is_drained_by_haproxys_socket(tmp_path: Path, run_module: RunModule) -> None:
+def test_a_server_is_drained_by_haproxys_socket(tmp_path: Path, run_module: RunModule, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(proxied_server, "RELOADING", 0)
     said: list[str] = []
     serve(tmp_path / "stats", said)
     arguments = {"state": "drained", "patience": 0.1, "socket": str(tmp_path / "stats")}
