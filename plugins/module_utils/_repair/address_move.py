@@ -30,7 +30,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl impor
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import issuing
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet_serving, static_pods
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.address import CERTIFICATES, KUBELET_FLAGS, RECORD, names_in
-from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.etcd.pods import stopped
+from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.etcd.pods import require_startable, stopped
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state import backups, kept_files
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.kubeconfig_copies import find_copies
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import KUBELET_FILES, PATCHES, located
@@ -95,10 +95,12 @@ def move_files(moves: Moves, components: Sequence[str], cluster: Mapping[str, An
     """Change the files, and restart what reads them."""
     certificates = _issued(certificate_names(moves, components, root), cluster, init, runner, root)
     files = changed_files(moves, components, root)
-    _record(moves, False, root)
     readers = {**{static_pods.manifest_of(component): component for component in components}, **clients.LOCAL}
+    restarting = sorted({component for path, component in readers.items() if (root / path).resolve() in files})
+    require_startable(restarting, runner, root)
+    _record(moves, False, root)
     # A running kubelet would wait for the former address before it replaces a static pod.
-    with stopped(sorted({component for path, component in readers.items() if (root / path).resolve() in files}), runner, root):
+    with stopped(restarting, runner, root):
         issuing.install(certificates)
         with backups.recording(files):
             for path, content in files.items():

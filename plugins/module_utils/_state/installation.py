@@ -94,3 +94,9 @@ def read_cri_socket(root: Path) -> str | None:
     """Return the socket of the node's runtime; on a machine that is no node, that of its only runtime."""
     there = [f"unix:///{path}" for path in CRI_SOCKETS if (root / path).exists()]
     return configured_cri_socket(root) or (there[0] if len(there) == 1 else None)
+
+
+def crictl(root: Path) -> list[str]:
+    """The beginning of a command; empty on a host without a runtime."""
+    socket = read_cri_socket(root)
+    return ["crictl", f"--runtime-endpoint={socket}", f"--image-endpoint={socket}", "--timeout=10s"] if socket else []

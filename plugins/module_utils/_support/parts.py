@@ -19,7 +19,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint import haproxy_socket
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import local_kubectl
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.installation import read_cri_socket
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.installation import crictl
 
 # Seconds for a command, and for a list of objects.
 SECONDS = 20
@@ -204,12 +204,6 @@ def _haproxy(root: Path) -> Iterator[Part]:
     path = root / haproxy_socket.PATH.lstrip("/")
     if path.exists():
         yield Part("haproxy.csv", "text", haproxy_socket.ask("show stat", str(path)))
-
-
-def crictl(root: Path) -> list[str]:
-    """The beginning of a command; empty on a host without a runtime."""
-    socket = read_cri_socket(root)
-    return ["crictl", f"--runtime-endpoint={socket}", f"--image-endpoint={socket}", "--timeout=10s"] if socket else []
 
 
 def _containers(root: Path) -> Iterator[Part]:

@@ -14,6 +14,7 @@ from typing import Iterator
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_if_readable
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state import installation
 from ansible_collections.quorum.kubeadm.plugins.module_utils._support import parts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._support.parts import Part
 
@@ -54,7 +55,7 @@ def _processes(root: Path) -> Iterator[Part]:
 
 def _containers(root: Path) -> Iterator[Part]:
     """A container that has crashed has a log, and no process."""
-    crictl = parts.crictl(root)
+    crictl = installation.crictl(root)
     listed = json.loads(run([*crictl, "ps", "--all", "--output=json"], timeout=parts.SECONDS).stdout)["containers"] if crictl else []
     ids = [one["id"] for one in listed if one["labels"].get("io.kubernetes.pod.namespace") in parts.NAMESPACES and one["state"] != "CONTAINER_RUNNING"]
     text = run([*crictl, "inspect", *ids], timeout=parts.SECONDS).stdout if ids else ""

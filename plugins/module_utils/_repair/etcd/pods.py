@@ -22,7 +22,8 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import why_not_ready
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet, static_pods
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import CONTROLLER_MANAGER, ETCD, KUBE_APISERVER, SCHEDULER
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import flag, read_api_server
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.installation import crictl
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import flag, image, read_api_server
 
 CLIENTS = (KUBE_APISERVER, CONTROLLER_MANAGER, SCHEDULER)
 # An application may run the same programs. These flags tell ours.
@@ -40,6 +41,20 @@ def running(component: str, root: Path) -> list[int]:
     return found
 
 
+def require_startable(components: Sequence[str], runner: Runner, root: Path) -> None:
+    """Raise Refused if the kubelet could not start these components again. A container outlives its image, so a missing one is pulled."""
+    if any(os.path.realpath(root / place / "systemd/system/kubelet.service") == os.devnull for place in ("etc", "run")):
+        raise Refused("the kubelet is masked, and would not start again, so nothing was stopped: run `systemctl unmask kubelet`, and run again")
+    runtime = crictl(root)
+    for component in components:
+        name = image(text_of(root / static_pods.manifest_of(component)))
+        # A client that is down already must not keep etcd from being repaired.
+        if runtime and name and (component == ETCD or running(component, root)) and "no such image" in runner([*runtime, "inspecti", name]).stderr:
+            if (pulled := runner([*runtime, "pull", name])).rc:
+                said = pulled.stderr.strip().rpartition("\n")[2]
+                raise Refused(f"{name} is not on this host and cannot be pulled, so nothing was stopped. Pull or import it, and run again. crictl says: {said}")
+
+
 def _kill(components: Sequence[str], root: Path) -> list[int]:
     pids = [pid for component in components for pid in running(component, root)]
     for pid in pids:
@@ -50,7 +65,7 @@ def _kill(components: Sequence[str], root: Path) -> list[int]:
 
 @contextlib.contextmanager
 def stopped(components: Sequence[str], runner: Runner, root: Path) -> Iterator[None]:
-    """Kill these components, which have nothing to finish, and keep them from starting until the block ends."""
+    """Kill these components, which have nothing to finish, and keep them from starting until the block ends. Call `require_startable` first."""
     try:
         if (done := runner(["systemctl", "stop", "kubelet.service"])).rc:
             raise Refused(f"the kubelet cannot be stopped: {done.stderr.strip()}")
@@ -70,6 +85,7 @@ def resume_api_server(runner: Runner, root: Path, restart: bool = False) -> str 
     if server is None:
         return None
     if restart:
+        require_startable(CLIENTS, runner, root)
         _kill(CLIENTS, root)
         kubelet.restart(runner)
     restarts, absent = 0, Deadline(20 if restart else 3)

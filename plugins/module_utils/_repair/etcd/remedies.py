@@ -69,10 +69,14 @@ def _move_aside(own: member.Local) -> list[str]:
 
 
 def _require_room(own: member.Local, size: int) -> None:
+    """For the new data beside the old, which must be movable. The log may have a disk of its own."""
     own.data.mkdir(mode=0o700, parents=True, exist_ok=True)
-    free, needed = shutil.disk_usage(own.data).free, size + etcd_snapshot.WAL
-    if free < needed:
-        raise Refused(f"{own.data} has {free >> 20} MiB free, and the new data needs {needed >> 20} MiB beside the old: make room there, and run again")
+    for directory, needed in ((own.data, size + etcd_snapshot.WAL), (own.wal.parent, etcd_snapshot.WAL)):
+        if directory.exists() and (free := shutil.disk_usage(directory).free) < needed:
+            raise Refused(f"{directory} has {free >> 20} MiB free, and the new data needs {needed >> 20} MiB beside the old: make room there, and run again")
+    for path in (own.data / "member", own.wal):
+        if os.path.ismount(path):
+            raise Refused(f"{path} is a mount point, so the old data cannot be moved aside: mount that disk at {path.parent}, with the data in {path.name}/")
 
 
 def _finish(own: member.Local, deadline: Deadline, runner: Runner, root: Path) -> str | None:
@@ -106,6 +110,20 @@ def _require_agreement(ask: etcd.Ask, peers: Sequence[str], members: Sequence[et
         )
 
 
+def _require_place_for_learner(ask: etcd.Ask, peers: Sequence[str], leaving: Sequence[str], root: Path) -> None:
+    """A member that runs ends when it is removed. etcd takes one learner by default, and before 3.7 none while a voter is down."""
+    takes_more = "max-learners" in text_of(root / ETCD_MANIFEST)
+    needs_all = (etcd.status(ask, peers)["version"] or "").startswith(("3.4.", "3.5.", "3.6."))
+    for _attempt in attempts(Deadline(15), PAUSE):
+        others = [one for one in etcd.list_members(ask, peers) if one["id"] not in leaving]
+        problems = [f"{one['name'] or one['id']} is a learner" for one in others if one["learner"] and not takes_more]
+        voters = [one for one in others if needs_all and not one["learner"]]
+        problems += [f"{one['name'] or one['id']} is down" for one in voters if not any(member.agreed_members(ask, url) for url in one["client_urls"])]
+        if not problems:
+            return
+    raise Refused(f"etcd would accept no learner while {' and '.join(problems)}, so nothing was changed. Bring back or remove that member, and run again")
+
+
 def _remove(ask: etcd.Ask, peers: Sequence[str], leaving: Sequence[str]) -> None:
     """Until no peer lists them: one that lags would pass the old member off as the new one."""
     problem = "it is still listed"
@@ -136,6 +154,12 @@ def rebuild(
         _require_room(own, etcd.status(ask, peers)["db_size"] or 0)
         if reader.DISAGREES in (reader.logged(own, root) or ""):
             _require_agreement(ask, peers, members, root)
+        # Their caches may hold the wrong data. An API server that has other members is in service.
+        has_others = "," in (flag(text_of(root / API_SERVER_MANIFEST), "etcd-servers") or "") and not static_pods.why_unhealthy(KUBE_APISERVER, root)
+        restarting = [ETCD, *(() if has_others else pods.CLIENTS)]
+        pods.require_startable(restarting, runner, root)
+        if pods.running(ETCD, root):
+            _require_place_for_learner(ask, peers, [*damaged, *listed], root)
         _mark(own, "rebuild")
         # A member that has lost its log must never vote again under its old ID.
         _remove(ask, peers, [*damaged, *listed])
@@ -143,9 +167,7 @@ def rebuild(
             initial = joining.announce(ask, peers, own.name, own.peer_url, Deadline(CHANGE))
         except etcd.EtcdError as error:
             raise Refused(f"etcd accepts no learner: {error}. Bring back or remove the other members that are down or learners, and run again") from None
-        # Their caches may hold the wrong data. An API server that has other members is in service.
-        has_others = "," in (flag(text_of(root / API_SERVER_MANIFEST), "etcd-servers") or "") and not static_pods.why_unhealthy(KUBE_APISERVER, root)
-        with pods.stopped([ETCD, *(() if has_others else pods.CLIENTS)], runner, root):
+        with pods.stopped(restarting, runner, root):
             _write_manifest(initial, root)
             kept = _move_aside(own)
     elif not pods.running(ETCD, root):
@@ -157,6 +179,12 @@ def rebuild(
     except etcd.EtcdError as error:
         raise Refused(f"the learner has not caught up in {deadline.seconds:g} seconds: {error}. Last log lines: {static_pods.last_words(ETCD, root)}") from None
     return kept, _finish(own, deadline, runner, root)
+
+
+def _require_unwritten(own: member.Local, before: database.Contents | None) -> None:
+    if before and database.contents(own.database) != before:
+        shutil.rmtree(own.staged)
+        raise Refused("etcd wrote to its database while that was copied, so the data was not replaced: run again")
 
 
 def _stage(own: member.Local, runner: Runner, root: Path) -> None:
@@ -176,6 +204,7 @@ def continue_alone(own: member.Local, cluster: str, gone: Sequence[str], deadlin
     Not by --force-new-cluster: that keeps the cluster's ID, and issues the revisions of lost writes again, which watchers and caches have seen.
     """
     kept, before = [], None
+    pods.require_startable([ETCD, *pods.CLIENTS], runner, root)
     if cluster and database.identity(own.wal)[1] == cluster:
         if alive := reader.answering(gone):
             raise Refused(f"a machine answers at {', '.join(alive)}, so it is not gone: nothing was changed")
@@ -186,11 +215,10 @@ def continue_alone(own: member.Local, cluster: str, gone: Sequence[str], deadlin
         if member.agreed_members(etcd.asker(root, 2), own.client_url):
             shutil.rmtree(own.staged)
             raise Refused("etcd has a quorum again: nothing was changed")
+        _require_unwritten(own, before)
     if before or (own.mark.exists() and (own.staged / "member").exists()):
         with pods.stopped([ETCD, *pods.CLIENTS], runner, root):
-            if before and database.contents(own.database) != before:
-                shutil.rmtree(own.staged)
-                raise Refused("etcd wrote to its database while that was copied, so the data was not replaced: run again")
+            _require_unwritten(own, before)
             _write_manifest(f"{own.name}={own.peer_url}", root)
             _mark(own, "continue")
             kept = _move_aside(own)

@@ -19,6 +19,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import why_not_ready
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet, kubelet_server, static_pods
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import COMPONENTS, ETCD, KUBE_APISERVER, NotUp
+from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.etcd.pods import require_startable
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.files.reader import KUBELET, PENDING
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ApiServer, read_api_server
 
@@ -109,7 +110,10 @@ def restart_running(api_servers: Sequence[str], members: Sequence[str], runner: 
     api_servers, members: the addresses of the other hosts that have one.
     """
     restarted, left = [], []
-    for component in static_pods.outdated(root) if (root / PENDING).exists() else []:
+    outdated = static_pods.outdated(root) if (root / PENDING).exists() else []
+    if outdated:
+        require_startable(outdated, runner, root)
+    for component in outdated:
         if component == ETCD and not wait_until(lambda: _etcd_can_restart(members, root), Deadline(OTHERS), 1.0):
             left.append("etcd was not restarted, because the other members would have no quorum")
         elif component == KUBE_APISERVER and not wait_until(lambda: _api_server_can_restart(api_servers, root), Deadline(OTHERS), 1.0):

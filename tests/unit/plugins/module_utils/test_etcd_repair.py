@@ -12,6 +12,7 @@ import json
 import os
 import shutil
 from pathlib import Path
+from unittest.mock import Mock
 
 import pytest
 import yaml
@@ -117,7 +118,9 @@ class World:
             {"ID": str(n), "name": f"cp{n}", "peerURLs": [f"https://198.18.79.1{n}:2380"], "clientURLs": [f"https://198.18.79.1{n}:2379"]} for n in (1, 2, 3)
         ]
         self.ids, self.done, self.alarms, self.size, self.quorum, self.kubelet = itertools.count(4), [], [], 1, True, True
+        self.has_images, self.can_pull, self.version = True, False, "3.7.0"
         self.data(self.own.data, "1 old")
+        monkeypatch.setattr(remedies.pods, "crictl", lambda _root: ["crictl"])
         monkeypatch.setattr(etcd, "asker", lambda *_arguments: self.ask)
         monkeypatch.setattr(database, "identity", lambda wal: (wal / "0.wal").read_text().split() if wal.exists() else ("", ""))
         monkeypatch.setattr(remedies.pods, "running", lambda *_arguments: [])
@@ -140,6 +143,9 @@ class World:
         self.done.append(name)
 
     def run(self, argv):
+        if argv[0] == "crictl":
+            self.has_images = self.has_images or (argv[1] == "pull" and self.can_pull)
+            return Result(0, "", "") if self.has_images else Result(1, "", f'level=fatal msg="no such image \\"{argv[2]}\\" present"')
         self.effect(argv[1])
         if argv[0] == "etcdutl":
             self.data(self.own.staged, "9 new")
@@ -164,7 +170,8 @@ class World:
         elif verb == "DEACTIVATE":
             self.alarms.remove(body["memberID"])
         alarms = [{"memberID": one, "alarm": "NOSPACE"} for one in self.alarms]
-        return {"header": {"revision": "7", "member_id": url[19]}, "leader": "1", "members": self.members, "dbSize": self.size, "alarms": alarms}
+        status = {"header": {"revision": "7", "member_id": url[19]}, "leader": "1", "dbSize": self.size, "version": self.version}
+        return {**status, "members": self.members, "alarms": alarms}
 
     def rebuild(self):
         remedies.rebuild(self.own, PEERS, ["1"], False, Deadline(0), self.run, self.root)
@@ -197,6 +204,49 @@ def test_a_remedy_checks_the_quorum_itself(tmp_path, monkeypatch, remedy, quorum
     with pytest.raises(Refused, match=why):
         remedy(world)
     assert "stop" not in world.done and os.listdir(world.own.data) == ["member"]
+
+
+def mask(unit):
+    unit.parent.mkdir(parents=True)
+    unit.symlink_to(os.devnull)
+
+
+@pytest.mark.parametrize("remedy", [World.rebuild, World.continue_alone])
+@pytest.mark.parametrize(
+    ("obstacle", "why"),
+    [
+        (lambda world, _patch: vars(world).update(has_images=False), "etcd:.* is not on this host and cannot be pulled"),
+        (lambda world, _patch: mask(world.root / "etc/systemd/system/kubelet.service"), "the kubelet is masked"),
+        (lambda _world, patch: patch.setattr(os.path, "ismount", lambda path: path.name == "member"), "member is a mount point"),
+        (lambda _world, patch: patch.setattr(shutil, "disk_usage", lambda path: Mock(free=0 if path.name == "member" else 2**40)), "has 0 MiB free"),
+    ],
+)
+def test_a_remedy_refuses_before_it_stops_or_removes_anything(tmp_path, monkeypatch, remedy, obstacle, why):
+    world = World(tmp_path, monkeypatch)
+    world.quorum = remedy is World.rebuild
+    obstacle(world, monkeypatch)
+    with pytest.raises(Refused, match=why):
+        remedy(world)
+    assert world.done == []
+
+
+def test_a_missing_image_is_pulled(tmp_path, monkeypatch):
+    world = World(tmp_path, monkeypatch)
+    world.has_images, world.can_pull = False, True
+    world.rebuild()
+    assert world.has_images and "stop" in world.done
+
+
+@pytest.mark.parametrize(("version", "learner", "why"), [("3.7.0", True, "cp4 is a learner"), ("3.6.8", False, "cp4 is down"), ("3.7.0", False, "")])
+def test_a_running_member_is_not_removed_if_etcd_would_not_take_it_back(tmp_path, monkeypatch, version, learner, why):
+    world = World(tmp_path, monkeypatch)
+    world.version = version
+    world.members.append({"ID": "14", "name": "cp4", "peerURLs": ["https://198.18.79.14:2380"], "clientURLs": [], "isLearner": learner})
+    monkeypatch.setattr(remedies.pods, "running", lambda *_arguments: ["stop"] * ("stop" not in world.done))
+    monkeypatch.setattr(remedies, "Deadline", lambda seconds: Deadline(0 if seconds == 15 else 5))
+    with pytest.raises(Refused, match=why) if why else contextlib.nullcontext():
+        world.rebuild()
+    assert (world.done == []) == bool(why)
 
 
 def test_room_is_made_with_the_leader_last_and_proved_by_a_write(tmp_path, monkeypatch):
