@@ -35,6 +35,14 @@ options:
     description: How many snapshots of this name to keep, this one included.
     type: int
     default: 2
+  keep_versions:
+    description:
+      - If O(name) is C(before-VERSION) or C(before-trial-VERSION), for how many versions to keep the snapshots of upgrades, trials and rollbacks, this one
+        included. V(0) keeps all.
+      - Those of an open trial, and from before the first release of a kept minor version, stay as well.
+    type: int
+    default: 0
+    version_added: 0.20.0
   trial:
     description: Whether to test the snapshot by restoring it into a temporary directory next to it, with C(etcdutl) from etcd's image.
     type: bool
@@ -104,10 +112,10 @@ from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcdutl, external
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcdutl, external, upgrade_snapshots
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner, run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import EtcdError, client, local_endpoints
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd_snapshot import SnapshotError, fetch, revision, surplus
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd_snapshot import TIME, SnapshotError, fetch, revision, surplus
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import BusyError, exclusively
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import read_images
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import read_external
@@ -139,6 +147,7 @@ def main() -> None:
             "directory": {"type": "path", "default": "/var/lib/quorum.kubeadm/snapshots"},
             "name": {"type": "str", "default": "etcd"},
             "keep": {"type": "int", "default": 2},
+            "keep_versions": {"type": "int", "default": 0},
             "trial": {"type": "bool", "default": False},
             "timeout": {"type": "int", "default": 60},
         },
@@ -164,7 +173,9 @@ def main() -> None:
                 written = fetch(local_endpoints(ROOT)[0], path, client(ROOT), params["timeout"], copies=2 if trial else 1)
             status = tried(path, run) if trial else None
             last = status.revision if status else revision(path) if elsewhere else None
-            old = surplus(directory, f"{params['name']}-", max(params["keep"], 1))
+            old = surplus(directory, f"{params['name']}-", max(params["keep"], 1), TIME)
+            old += upgrade_snapshots.outdated(path, params["keep_versions"], ROOT) if params["keep_versions"] > 0 else []
+            old = list(dict.fromkeys(old))
             for snapshot in old:
                 snapshot.unlink()
     except BusyError as error:

@@ -7,5 +7,6 @@
 - name: Take an etcd snapshot
   quorum.kubeadm.etcd_snapshot:
     name: "{{ plan.upgrade.snapshot }}"
+    keep_versions: 2
   when: plan.upgrade.snapshot | length > 0 and plan.inputs.etcd_topology != 'external' and inventory_hostname in walk.visits.control_planes[:1]
   register: __visit_snapshot

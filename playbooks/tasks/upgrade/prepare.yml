@@ -39,6 +39,7 @@
 - name: Take an etcd snapshot
   quorum.kubeadm.etcd_snapshot:
     name: "{{ plan.upgrade.snapshot }}"
+    keep_versions: 2
   delegate_to: "{{ node.control_plane | ternary(plan.visits[inventory_hostname].serving, inventory_hostname) }}"
   when: node.runs_etcd and inventory_hostname in walk.visits.nodes[:2] and plan.upgrade.nodes | length > 0
   register: __visit_snapshot

@@ -38,6 +38,8 @@ BRANCH = 1
 ATTEMPTS = 10
 # What etcd takes at once for its log: two segments of 64 MiB (SegmentSizeBytes in server/storage/wal/wal.go).
 WAL = 2 * 64 * 2**20
+# The time in the name of a snapshot, as a pattern of both glob and re.
+TIME = f"{'[0-9]' * 8}T{'[0-9]' * 6}Z"
 
 
 class SnapshotError(RuntimeError):
@@ -230,7 +232,10 @@ def _fetch_once(endpoint: str, path: Path, context: ssl.SSLContext, timeout: flo
     return written
 
 
-def surplus(directory: Path, prefix: str, keep: int) -> list[Path]:
-    """Return the snapshots of a directory beyond the newest ones, and the parts of others that were cut short."""
-    snapshots = sorted(directory.glob(f"{prefix}*.db"), key=lambda path: path.stat().st_mtime, reverse=True)
+def surplus(directory: Path, prefix: str, keep: int, pattern: str = "*") -> list[Path]:
+    """Return the snapshots of a directory beyond the newest ones, and the parts of others that were cut short.
+
+    pattern: what follows the prefix. With TIME, a file that the owner has named is left alone.
+    """
+    snapshots = sorted(directory.glob(f"{prefix}{pattern}.db"), key=lambda path: path.stat().st_mtime, reverse=True)
     return [*snapshots[keep:], *directory.glob(f".{prefix}*.db.partial")]

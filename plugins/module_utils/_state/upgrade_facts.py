@@ -83,6 +83,11 @@ def referring_pods(root: Path) -> list[str]:
     ]
 
 
+def previous_versions(root: Path) -> dict[str, str]:
+    """Return, for each version that this control plane was upgraded to, the one before."""
+    return {file.parent.name: emulation.version(text_of(file)) for file in (root / OLD_MANIFESTS).glob("*/kube-apiserver.yaml")}
+
+
 def read_upgrade_facts(root: Path, metrics: Callable[[], str] | None) -> UpgradeFacts:
     """Read a node; `metrics` asks the API server on it, None where there is none, and raises OSError with the reason when it does not tell."""
     problem, apis = None, []
@@ -97,6 +102,6 @@ def read_upgrade_facts(root: Path, metrics: Callable[[], str] | None) -> Upgrade
         metrics_problem=problem,
         kubelet_flags=lasting_kubelet_flags(root),
         referring_pods=referring_pods(root),
-        previous={file.parent.name: emulation.version(text_of(file)) for file in (root / OLD_MANIFESTS).glob("*/kube-apiserver.yaml")},
+        previous=previous_versions(root),
         snapshots=[f"/{SNAPSHOTS}/{file.name}" for file in sorted((root / SNAPSHOTS).glob("before-*.db"))],
     )

@@ -17,7 +17,7 @@ from pathlib import Path
 
 # Beside this file; they are in plugins/module_utils/_etcd of the collection.
 from etcd_lock import asker, turn
-from etcd_snapshot import SnapshotError, fetch, surplus
+from etcd_snapshot import TIME, SnapshotError, fetch, surplus
 
 # kubeadm lets etcd listen on the loopback address of its IP family, too, and makes this certificate for the probes of its pod
 # (cmd/kubeadm/app/phases/etcd/local.go).
@@ -69,9 +69,9 @@ def main(directory: Path, keep: int, metrics_file: Path) -> None:
         path = directory / f"{PREFIX}{time.strftime('%Y%m%dT%H%M%SZ', time.gmtime(began))}.db"
         size = fetch(endpoint, path, context).size
         now = time.time()
-    for old in surplus(directory, PREFIX, keep):
+    for old in surplus(directory, PREFIX, keep, TIME):
         old.unlink()
-    write(metrics_file, metrics(now, now - began, size, len(surplus(directory, PREFIX, 0))))
+    write(metrics_file, metrics(now, now - began, size, len(surplus(directory, PREFIX, 0, TIME))))
     print(f"{path}: {size / 2**20:.1f} MiB in {now - began:.1f} s")
 
 

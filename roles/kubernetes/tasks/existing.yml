@@ -25,6 +25,23 @@
   when: __kubernetes_replaces
   register: __kubernetes_installed
 
+- name: Existing | List the copies of earlier programs
+  ansible.builtin.find:
+    paths: "{{ __kubernetes_kept | dirname }}"
+    file_type: directory
+    patterns: '\d+\.\d+\.\d+$'
+    use_regex: true
+  when: __kubernetes_replaced | length > 0 and not ansible_check_mode
+  register: __kubernetes_copies
+
+# The first copy has the programs that the owner installed.
+- name: Existing | Delete all copies but the first and the last two
+  ansible.builtin.file:
+    path: "{{ item }}"
+    state: absent
+  loop: "{{ (__kubernetes_copies.files | default([]) | sort(attribute='mtime') | map(attribute='path') | reject('eq', __kubernetes_kept) | list)[1:-1] }}"
+  register: __kubernetes_pruned
+
 - name: Existing | Configure graceful API server shutdown
   quorum.kubeadm.config_files:
     files: "{{ __kubernetes_texts }}"
