@@ -47,6 +47,7 @@ MEANINGS = {
     "restart_pods": (NO, "Whether to restart the pods that may [depend on an old authority](operations/ca-dependents.md)."),
     "ignore_dependents": (NO, "Whether to distrust the old authorities although something is seen to depend on them."),
     "repair": ("none", "The name of the cluster, to confirm that [the remedies](operations/repair.md) are applied."),
+    "repair_discard_newer": ("`false`", "Whether etcd may continue from `repair_survivor` although a snapshot, an archive or another member has newer data."),
     "repair_gone": ("none", "The hosts with etcd members that will never start again, separated by commas."),
     "repair_survivor": ("none", "The host from whose data etcd continues after its quorum is lost for good."),
     "repair_wait": ("`180`", "Seconds that a confirmed repair waits for a cluster that may be starting."),

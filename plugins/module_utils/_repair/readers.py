@@ -15,6 +15,7 @@ from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair import activity, address, machine
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.etcd import reader as etcd
+from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.etcd import snapshots
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.objects import reader as objects
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.files import reader as files
 
@@ -32,6 +33,8 @@ def read_damage(root: Path, thorough: bool) -> dict[str, Any]:
     """Return what each reader finds. One that fails is listed under `errors`: unforeseen damage must not hide the host from every playbook."""
     with ThreadPoolExecutor() as side_by_side:
         reads = {subject: side_by_side.submit(read, root, thorough) for subject, read in READERS.items()}
+        member = None if reads["etcd"].exception() else reads["etcd"].result()
+        reads["snapshots"] = side_by_side.submit(snapshots.read, root, thorough, member)
     # The text of an exception may quote a key.
     errors = {subject: type(read.exception()).__name__ for subject, read in reads.items() if read.exception()}
     return {**{subject: read.result() for subject, read in reads.items() if subject not in errors}, **({"errors": errors} if errors else {})}

@@ -22,6 +22,13 @@ def abridged(names: Sequence[str], shown: int) -> str:
     return ", ".join(names[:shown]) + (f" and {len(names) - shown} more" if len(names) > shown else "")
 
 
+def duration(seconds: float) -> str:
+    """`1 second`, `90 seconds`, `43 minutes`, `5 hours`, `3 days`."""
+    unit, size = next((pair for pair in (("day", 86400), ("hour", 3600), ("minute", 60)) if seconds >= 2 * pair[1]), ("second", 1))
+    count = max(round(seconds / size), 0)
+    return f"{count} {unit}{'' if count == 1 else 's'}"
+
+
 def shortened(ca_hash: str | None) -> str:
     """A CA's hash as far as a person compares it."""
     return f"CA {ca_hash[:23]}…" if ca_hash else "no CA"

@@ -221,13 +221,27 @@ def archive_name(cluster: str, taken: datetime) -> str:
     return f"{cluster}-{taken:%Y%m%dT%H%M%SZ}.tar"
 
 
+def description_of(path: Path) -> Description | None:
+    """Read an archive's description, which needs no password; None if that fails."""
+    with contextlib.suppress(tarfile.TarError, OSError, EOFError, KeyError, ValueError, TypeError), tarfile.open(path, "r:") as tar:
+        file = tar.extractfile(DESCRIPTION)
+        found = json.load(file) if file else {}
+        return cast(Description, found) if "ca_hash" in found else None
+    return None
+
+
+def matches_sums(path: Path) -> bool:
+    """Check all files of an archive against its SHA256SUMS, which needs no password."""
+    with contextlib.suppress(tarfile.TarError, OSError, EOFError, KeyError), tarfile.open(path, "r:") as tar:
+        files = {one.name: file for one in tar if (file := tar.extractfile(one))}
+        listed = files.pop(SUMS).read().decode("utf-8", "replace").splitlines()
+        return set(listed) == {f"{archive.digest(file.read())}  {name}" for name, file in files.items()}
+    return False
+
+
 def _ca_hash(path: Path) -> str | None:
-    try:
-        with tarfile.open(path, "r:") as tar:
-            file = tar.extractfile(DESCRIPTION)
-            return str(json.load(file)["ca_hash"]) if file else None
-    except (tarfile.TarError, OSError, KeyError, ValueError):
-        return None
+    description = description_of(path)
+    return description["ca_hash"] if description else None
 
 
 def surplus(directory: Path, cluster: str, keep: int, newest: Path | None = None, former: Collection[str] = ()) -> list[Path]:

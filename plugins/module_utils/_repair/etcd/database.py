@@ -11,19 +11,27 @@ from __future__ import annotations
 import contextlib
 import json
 import os
+import re
 import struct
 from collections import Counter
+from itertools import islice
 from pathlib import Path
 from typing import BinaryIO, Iterator, TypedDict
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd_snapshot import ATTEMPTS, BRANCH, MAGIC, SnapshotError, revision
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.grpc_call import fields
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.shared_keys import by_hash
 
 LEAF = 2
 ALARMS = {1: "NOSPACE", 2: "CORRUPT"}
 # What parsing raises if a page is damaged, or if a running member has used it again meanwhile.
 MALFORMED = (OverflowError, struct.error, ValueError, LookupError, TypeError, RecursionError)
+# Every cluster that kubeadm has made has one of these.
+OF_A_CLUSTER = ("clusterrolebindings/kubeadm:", "deployments/", "daemonsets/")
+_LEASE = re.compile(r"/leases/kube-system/[^/]+$")
+# How many of the last changes are searched for Leases, and how many of those are compared.
+LAST_CHANGES, LAST_LEASES = 20_000, 5
 
 
 class Listed(TypedDict):
@@ -45,6 +53,15 @@ class Contents(TypedDict):
     revision: int
 
 
+class Origin(TypedDict):
+    """Which Kubernetes cluster a database is of."""
+
+    cas: list[str]
+    """The hashes of the CAs that its pods trust; none if ConfigMaps are encrypted."""
+    empty: bool
+    """Whether it certainly has nothing that kubeadm creates."""
+
+
 class _Pages:
     """The last transaction of a database."""
 
@@ -56,30 +73,35 @@ class _Pages:
         self.transaction, self._root, pages = max((number, root, pages) for magic, root, pages, number in metas if magic == MAGIC)
         self.length = pages * self._size
 
-    def read(self, place: int, length: int) -> bytes:
+    def read(self, place: int, length: int, limit: int = 4096) -> bytes:
         # In a damaged page, a length may be any number.
-        return os.pread(self._file.fileno(), min(length, 4096), place)
+        return os.pread(self._file.fileno(), min(length, limit), place)
 
     def _numbers(self, place: int, layout: str) -> tuple[int, ...]:
         return struct.unpack(layout, self.read(place, struct.calcsize(layout)))
 
-    def _below(self, page: int) -> Iterator[tuple[bytes, int, int]]:
+    def _below(self, page: int, step: int = 1) -> Iterator[tuple[bytes, int, int]]:
         flags, count = self._numbers(page + 8, "=HH")
         if flags not in (BRANCH, LEAF):
             raise ValueError
-        for element in range(page + 16, page + 16 * (count + 1), 16):
+        for element in range(page + 16, page + 16 * (count + 1), 16)[::step]:
             if flags == BRANCH:
-                yield from self._below(self._numbers(element + 8, "=Q")[0] * self._size)
+                yield from self._below(self._numbers(element + 8, "=Q")[0] * self._size, step)
             else:
                 start, key, value = self._numbers(element + 4, "=III")
                 yield self.read(element + start, key), element + start + key, value
 
-    def bucket(self, name: bytes) -> Iterator[tuple[bytes, int, int]]:
-        """Each key, with the place and the length of its value."""
+    def bucket(self, name: bytes, step: int = 1) -> Iterator[tuple[bytes, int, int]]:
+        """Each key, with the place and the length of its value. A step of -1 begins with the last."""
         for key, place, _length in self._below(self._root * self._size):
             if key == name:
                 # A small bucket has its only page behind its header.
-                yield from self._below(self._numbers(place, "=Q")[0] * self._size or place + 16)
+                yield from self._below(self._numbers(place, "=Q")[0] * self._size or place + 16, step)
+
+    def changes(self, step: int = 1) -> Iterator[tuple[str, int, int]]:
+        """The key of each revision, with the place and the length of its KeyValue."""
+        for _revision, place, length in self.bucket(b"key", step):
+            yield next(fields(self.read(place, length, 512)), (1, b""))[1].decode(errors="replace"), place, length
 
 
 def why_torn(path: Path) -> str | None:
@@ -115,6 +137,48 @@ def contents(path: Path) -> Contents | None:
     return None
 
 
+def _renewal(key_value: bytes) -> int:
+    """Return spec.renewTime of a Lease, or 0 if it is encrypted. The value is four magic bytes and a runtime.Unknown, whose field 2 is the object."""
+    with contextlib.suppress(*MALFORMED):
+        value = dict(fields(key_value))[5]
+        if value.startswith(b"k8s\0"):
+            value = value[4:]
+            for number in (2, 2, 4, 1):
+                value = dict(fields(value))[number]
+            return int(value)
+    return 0
+
+
+def last_write(path: Path) -> int | None:
+    """Return when the control plane last renewed a Lease, which it does every few seconds, in seconds since the epoch.
+
+    The file's time does not tell: a member without a quorum writes to its file, and takes new snapshots of old data.
+    """
+    for _attempt in range(ATTEMPTS):
+        with contextlib.suppress(OSError, *MALFORMED), path.open("rb") as file:
+            pages = _Pages(file)
+            leases = (pages.read(place, length) for key, place, length in islice(pages.changes(-1), LAST_CHANGES) if _LEASE.search(key))
+            return max(map(_renewal, islice(leases, LAST_LEASES)), default=0) or None
+    return None
+
+
+def origin(path: Path, deadline: Deadline) -> Origin:
+    """Read a snapshot from its beginning, where these objects usually are."""
+    cas: list[str] | None = None
+    is_cluster = False
+    with contextlib.suppress(OSError, *MALFORMED), path.open("rb") as file:
+        pages = _Pages(file)
+        for key, place, length in pages.changes():
+            is_cluster = is_cluster or any(f"/{prefix}" in key for prefix in OF_A_CLUSTER)
+            if cas is None and key.endswith("/configmaps/kube-system/kube-root-ca.crt"):
+                cas = list(by_hash(pages.read(place, length, 2**20).decode("latin-1")))
+            if (is_cluster and cas is not None) or not deadline.left:
+                break
+        else:
+            return Origin(cas=cas or [], empty=not is_cluster)
+    return Origin(cas=cas or [], empty=False)
+
+
 def identity(wal: Path) -> tuple[str, str]:
     """Return the IDs of the member and of its cluster, which are the second record in each file of the log; empty if they are not there."""
     with contextlib.suppress(FileNotFoundError, *MALFORMED), max(wal.glob("*.wal")).open("rb") as file:
@@ -138,10 +202,10 @@ def largest(path: Path, seconds: float = 20) -> str:
     deadline, whole = Deadline(seconds), False
     with contextlib.suppress(OSError, *MALFORMED), path.open("rb") as file:
         pages = _Pages(file)
-        for _revision, place, length in pages.bucket(b"key"):
+        for key, _place, length in pages.changes():
             if not deadline.left:
                 break
-            name = resource(next(fields(pages.read(place, min(length, 512))), (1, b""))[1].decode(errors="replace"))
+            name = resource(key)
             sizes[name if name in sizes or len(sizes) < 10_000 else "other keys"] += length
         else:
             whole = True

@@ -25,14 +25,14 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state i
 # A member says this also if the peer is the one that is wrong.
 DISAGREES = "found data inconsistency with peers"
 _FATAL = re.compile(r'^(?:\S+ std(?:out|err) [FP] )?(\{"level":"(?:fatal|panic)".*|panic: .*|fatal error: .*)$', re.MULTILINE)
+# Damage that leaves the database usable.
+OF_LOG = r"\bwal(?:pb)?: |failed to (?:open|read|repair) WAL|Was the raft log corrupted|state\.commit \d+ is out of range"
 _OF_DATA = re.compile(
-    r"\bwal(?:pb)?: |failed to (?:open|read|repair) WAL|failed to recover v3 backend|database file \(|invalid database|checksum error|freepages: "
+    rf"{OF_LOG}|failed to recover v3 backend|database file \(|invalid database|checksum error|freepages: "
     r"|invalid freelist page|[Pp]age expected to be|page \d+ already freed|invalid page type|unexpected type/flags|failed to unmarshal mvccpb"
-    rf"|Was the raft log corrupted|state\.commit \d+ is out of range|\bproto:|{DISAGREES}"
+    rf"|\bproto:|{DISAGREES}"
 )
 _OF_MACHINE = re.compile("no space left|quota exceeded|read-only file|permission denied|input/output error|cannot allocate|too many open|already locked")
-# Every cluster that kubeadm has made has one of these.
-OF_A_CLUSTER = ("clusterrolebindings/kubeadm:", "deployments/", "daemonsets/")
 # SSH and the kubelet, besides the peer port.
 PORTS = (22, 10250)
 
@@ -116,7 +116,7 @@ def _asked(own: member.Local, root: Path, thorough: bool) -> dict[str, Any]:
             listed = [database.Listed(id=one["id"], name=one["name"], peer_url=one["peer_urls"][0], learner=one["learner"]) for one in members]
             said.update(quorum=True, members=listed, revision=int(header["revision"]))
         if len(members) == 1 and _has(ask, own.client_url, "namespaces/"):
-            said["empty"] = not any(_has(ask, own.client_url, prefix) for prefix in OF_A_CLUSTER)
+            said["empty"] = not any(_has(ask, own.client_url, prefix) for prefix in database.OF_A_CLUSTER)
     return said
 
 
@@ -145,6 +145,9 @@ def read(root: Path, thorough: bool) -> dict[str, Any] | None:
         "unmounted": unmounted(own, root),
         "unfinished": text_of(own.mark).strip(),
     }
+    if thorough or not said["quorum"]:
+        found["written"] = database.last_write(own.database)
+        found["whole"] = not database.why_torn(own.database)
     if thorough and not said["quorum"]:
         found["answering"] = answering([one["peer_url"] for one in found.get("members", [])])
     if thorough and "CORRUPT" in found.get("alarms", {}) and said["quorum"]:

@@ -10,13 +10,12 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import NamedTuple
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.cause import Cause, Rank
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.etcd import quorum
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.etcd.members import Seen, cause, declared_gone, quorums, step
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.etcd import quorum, sources
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.etcd.members import Seen, cause, declared_gone, quorums, seen_in, step
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import Facts
 
 FOREIGN = "the etcd member belongs to another cluster"
 CORRUPT = "the etcd member's data is corrupt"
-CHOOSE = "decide whose data counts, and run quorum.kubeadm.restore with that member's database or with a snapshot (docs/operations/backup.md)"
 
 
 class Fault(NamedTuple):
@@ -24,6 +23,11 @@ class Fault(NamedTuple):
 
     title: str
     evidence: Sequence[str]
+
+
+def _choose(facts: Facts, one: Seen) -> str:
+    command = sources.restore_command(facts, sources.of_member(one).place).replace(f"{one.host}:", "HOST:", 1)
+    return f"decide whose data counts, and run `{command}` with that host, or restore a snapshot (docs/operations/backup.md)"
 
 
 def _fault(one: Seen, cluster: Sequence[Seen]) -> Fault | None:
@@ -105,7 +109,7 @@ def _is_contested(facts: Facts, seen: Sequence[Seen], cluster: Sequence[Seen]) -
     view = cluster[0]
     listed = {(view.cluster, one["id"]) for one in view.members}
     rivals = [one for one in seen if one not in cluster and not (one.damage or one.never_had_peers) and (one.quorum or (one.cluster, one.id) not in listed)]
-    if any(one.revision > view.revision for one in rivals):
+    if any(one.revision > view.revision or sources.is_newer(sources.of_member(one), sources.of_member(view)) for one in rivals):
         return True
     silent = [host for host, machine in facts.hosts.items() if machine.etcd and host in facts.silent and host not in declared_gone(facts)]
     if len(cluster) > (len(seen) + len(silent)) // 2:
@@ -127,7 +131,8 @@ def _with_quorum(facts: Facts, seen: Sequence[Seen], cluster: Sequence[Seen]) ->
         evidence = [f"it names {', '.join(named)}", *(f"{one.host}: the hash of its keys is {one.checksum}" for one in cluster if one.checksum)]
         if corrupt is None or unseen:
             compared = not unseen and sum(bool(one.checksum) for one in cluster) == len(view.voters)
-            remedy = f"no majority has the same data: {CHOOSE}" if compared else "quorum.kubeadm.repair compares the members' data once they answer"
+            later = "quorum.kubeadm.repair compares the members' data once they answer"
+            remedy = f"no majority has the same data: {_choose(facts, view)}" if compared else later
             yield cause("corrupt", [], title, evidence, remedy, refuses=True)
             return
         faults.update(corrupt)
@@ -139,9 +144,18 @@ def _with_quorum(facts: Facts, seen: Sequence[Seen], cluster: Sequence[Seen]) ->
     yield from _rebuilds(facts, seen, cluster, faults, disarm=bool(alarmed))
 
 
+def _has_only_new_machines(facts: Facts) -> bool:
+    """Whether every etcd host that answers was replaced, while other nodes still belong to the cluster."""
+    reads = [facts.damage("etcd").get(host, {}) for host in facts.found if facts.hosts[host].etcd]
+    has_nodes = any(found.get("state") in ("control_plane", "worker") for found in facts.found.values())
+    return bool(reads) and all(read.get("absent") for read in reads) and has_nodes and facts.cluster is None
+
+
 def diagnose(facts: Facts) -> Iterator[Cause]:
-    seen = [Seen(host, **read) for host, read in facts.damage("etcd").items() if facts.hosts[host].etcd and not read.get("absent")]
+    seen = seen_in(facts)
     if not seen:
+        if _has_only_new_machines(facts):
+            yield from quorum.diagnose(facts, seen)
         return
     cluster = next(iter(quorums(seen)), [])
     for one in seen:
@@ -152,13 +166,15 @@ def diagnose(facts: Facts) -> Iterator[Cause]:
     if not cluster:
         yield from quorum.diagnose(facts, seen)
     elif cluster[0].empty and cluster[0].never_had_peers:
-        evidence = ["it has no Deployment, no DaemonSet and none of kubeadm's ClusterRoleBindings"]
-        remedy = f"if there are other members, bring them back; otherwise {quorum.RESTORE}"
+        left, restore = quorum.backups(facts, seen)
+        evidence = ["it has no Deployment, no DaemonSet and none of kubeadm's ClusterRoleBindings", *left]
+        remedy = f"if there are other members, bring them back; otherwise {restore}"
         yield cause("empty", [cluster[0].host], "etcd has lost its data, and has started an empty cluster", evidence, remedy, holds_back=list(facts.hosts))
     elif cluster[0].unfinished == "continue" and len(cluster[0].voters) == 1:
         yield quorum.interrupted(facts, cluster[0])
     elif _is_contested(facts, seen, cluster):
-        evidence = [f"{one.host}: cluster {one.cluster} at revision {one.revision}, {'with' if one.quorum else 'without'} a quorum" for one in seen if one.id]
-        yield cause("two_clusters", [], "etcd's members belong to different clusters", evidence, CHOOSE, refuses=True)
+        ages = {one.host: sources.age(sources.of_member(one), facts.now) for one in seen}
+        evidence = [f"{one.host}: cluster {one.cluster} at {ages[one.host]}, {'with' if one.quorum else 'without'} a quorum" for one in seen if one.id]
+        yield cause("two_clusters", [], "etcd's members belong to different clusters", evidence, _choose(facts, cluster[0]), refuses=True)
     else:
         yield from _with_quorum(facts, seen, cluster)

@@ -39,6 +39,10 @@ class Seen:
     size: int = 0
     empty: bool | None = None
     """Whether it has nothing that kubeadm creates; None unless it is an only member that an API server has used."""
+    written: int | None = None
+    """The time of its last write, in seconds since the epoch, if the data tells."""
+    whole: bool = False
+    """Whether the database is complete, whatever the state of the write-ahead log."""
     # Only a thorough reader returns the following.
     answering: Sequence[str] | None = None
     """The peer URLs at whose address a machine answers."""
@@ -61,6 +65,10 @@ class Seen:
     def entry(self, other: Seen) -> Listed | None:
         """How this member lists the other one's host."""
         return next((one for one in self.members if one["peer_url"] == other.peer_url), None)
+
+
+def seen_in(facts: Facts) -> list[Seen]:
+    return [Seen(host, **read) for host, read in facts.damage("etcd").items() if facts.hosts[host].etcd and not read.get("absent")]
 
 
 def quorums(seen: Sequence[Seen]) -> list[list[Seen]]:

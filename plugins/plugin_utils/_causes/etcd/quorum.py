@@ -11,12 +11,15 @@ from dataclasses import replace
 from urllib.parse import urlsplit
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.etcd.database import Listed
-from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.etcd.reader import DISAGREES
+from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.etcd.reader import DISAGREES, OF_LOG
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.cause import Cause
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.etcd import sources
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.etcd.members import Seen, cause, declared_gone, step
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import Facts
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import YES
 
 RESTORE = "run quorum.kubeadm.restore with a snapshot (docs/operations/backup.md)"
+DISCARD = "repair_discard_newer"
 STARTED_ANEW = "it has started a new cluster, of which it is the only member"
 # Errors of SSH that only a running machine causes.
 _ANSWERED = re.compile("Connection refused|Permission denied|Host key verification failed|sudo", re.IGNORECASE)
@@ -41,7 +44,8 @@ def _fate(facts: Facts, voter: Listed, survivor: Seen, seen: Sequence[Seen]) -> 
             return one.host, "unknown", "its data cannot be read"
         if why and one.cluster in ("", survivor.cluster) and one.revision > survivor.revision and not one.never_had_peers:
             why += f"; its database had reached revision {one.revision}"
-        return (one.host, "destroyed", why) if why else (one.host, "intact", "; ".join([f"it has data up to revision {one.revision}", *one.damage]))
+        has = f"it has data up to {sources.age(sources.of_member(one), facts.now)}"
+        return (one.host, "destroyed", why) if why else (one.host, "intact", "; ".join([has, *one.damage]))
     machine = next((one for one in facts.hosts.values() if one.etcd and (one.address == address or one.name == voter["name"])), None)
     host = machine.host if machine else voter["name"] or voter["id"]
     if machine and host in facts.found:
@@ -57,14 +61,38 @@ def _fate(facts: Facts, voter: Listed, survivor: Seen, seen: Sequence[Seen]) -> 
     return host, "silent", "it does not answer, and may only be cut off"
 
 
+def survivors(seen: Sequence[Seen]) -> list[Seen]:
+    """The members with intact data."""
+    return [one for one in seen if one.members and not (one.torn or one.unmounted or _destroyed(one, seen))]
+
+
+def _databases(seen: Sequence[Seen]) -> list[sources.Source]:
+    """Those of members that have lost only their write-ahead log. Such a member cannot continue, but its database can be restored."""
+    return [
+        sources.of_member(one, sources.DATABASE)
+        for one in seen
+        if one.whole and one.members and _destroyed(one, seen) and not (one.never_had_peers and (one.quorum or len(seen) > 1))
+        if one.id not in one.alarms.get("CORRUPT", ()) and (not one.logged or re.search(OF_LOG, one.logged))
+    ]
+
+
+def backups(facts: Facts, seen: Sequence[Seen]) -> tuple[list[str], str]:
+    """The evidence and the remedy if no member has the data."""
+    left = sources.left(facts, _databases(seen))
+    newest = sources.newest(left)
+    return sources.evidence(facts, left, seen), f"restore the newest data that is left: {sources.restore_advice(facts, newest)}" if newest else RESTORE
+
+
 def _without_survivor(facts: Facts, seen: Sequence[Seen]) -> Iterator[Cause]:
     evidence = [f"{one.host}: {why}" for one in seen if (why := _destroyed(one, seen))]
     silent = [host for host, machine in facts.hosts.items() if machine.etcd and host in facts.silent]
     if len(evidence) == len(seen):
-        remedy = f"bring back {', '.join(silent)}, whose data may be intact; failing that, {RESTORE}" if silent else RESTORE
+        evidence += [f"{host}: it has neither a member nor data" for host, read in facts.damage("etcd").items() if facts.hosts[host].etcd and "absent" in read]
+        left, restore = backups(facts, seen)
+        remedy = f"bring back {', '.join(silent)}, whose data may be intact; failing that, {restore}" if silent else restore
         # A first member that has not started yet has no data either, and `site` continues with it.
         was_built = any(found.get("state") == "control_plane" for found in facts.found.values())
-        yield cause("no_survivor", [], "no etcd member that answers has the cluster's data", evidence, remedy, refuses=was_built)
+        yield cause("no_survivor", [], "no etcd member that answers has the cluster's data", [*evidence, *left], remedy, refuses=was_built)
 
 
 def diagnose(facts: Facts, seen: Sequence[Seen]) -> Iterator[Cause]:
@@ -73,17 +101,22 @@ def diagnose(facts: Facts, seen: Sequence[Seen]) -> Iterator[Cause]:
         if one.unfinished == "continue" and (one.torn or len(one.voters) == 1):
             yield interrupted(facts, one)
             return
-    intact = [one for one in seen if one.members and not (one.torn or one.unmounted or _destroyed(one, seen))]
+    intact = survivors(seen)
     if not intact:
         yield from _without_survivor(facts, seen)
         return
     asked = str(facts.words.get("repair_survivor") or "")
-    survivor = max(intact, key=lambda one: (one.id not in one.alarms.get("CORRUPT", ()), one.revision, one.host == asked))
+    trusted = [one for one in intact if one.id not in one.alarms.get("CORRUPT", ())] or intact
+    members = sources.newest_first(map(sources.of_member, sorted(trusted, key=lambda one: one.host != asked)))
+    chosen = asked if facts.words.get(DISCARD) in YES and asked in (one.host for one in members) else members[0].host
+    survivor = next(one for one in intact if one.host == chosen)
     fates = {voter["peer_url"]: _fate(facts, voter, survivor, seen) for voter in survivor.voters}
     states = [state for _host, state, _why in fates.values()]
     evidence = sorted(f"{host}: {why}" for host, _state, why in fates.values())
     if set(states) <= {"intact", "destroyed", "gone"} and states.count("intact") <= len(states) // 2:
-        yield _lost(facts, seen, survivor, asked, evidence, [url for url, fate in fates.items() if fate[1] == "gone"])
+        left = sources.left(facts, [*members, *_databases(seen)])
+        evidence += sources.evidence(facts, left, seen)
+        yield _lost(facts, seen, survivor, left, evidence, [url for url, fate in fates.items() if fate[1] == "gone"])
     elif survivor.answering is not None and (asked or set(states) != {"intact"} or any(one.damage for one in seen)):
         remedy = "start the other members, or restore the network between them: nothing is rebuilt while the quorum may come back"
         if "silent" in states:
@@ -92,11 +125,24 @@ def diagnose(facts: Facts, seen: Sequence[Seen]) -> Iterator[Cause]:
         yield cause("no_quorum", [], "etcd has no quorum", evidence, remedy, transient=states.count("intact") > len(states) // 2)
 
 
-def _lost(facts: Facts, seen: Sequence[Seen], survivor: Seen, asked: str, evidence: Sequence[str], gone: Sequence[str]) -> Cause:
-    host = survivor.host
-    remedy = f"continue from {host}, which has the newest intact data, and rebuild the other members from it"
-    if asked != host:
-        remedy += f". This needs a consent of its own: add -e repair_survivor={host}" + (f" instead of {asked}" if asked else "")
+def _lost(facts: Facts, seen: Sequence[Seen], survivor: Seen, left: Sequence[sources.Source], evidence: Sequence[str], gone: Sequence[str]) -> Cause:
+    host, asked, own = survivor.host, str(facts.words.get("repair_survivor") or ""), sources.of_member(survivor)
+    newest = sources.newest(left) or own
+    has_newer, has_consent = sources.is_newer(newest, own), asked == host
+    cost = f"any write after {sources.age(own, facts.now)}, the last that {host} has, is lost, even if it was acknowledged; the control plane restarts"
+    if not has_newer:
+        remedy = f"continue from {host}, which has the newest intact data, and rebuild the other members from it"
+        if not has_consent:
+            remedy += f". This needs a consent of its own: add -e repair_survivor={host}" + (f" instead of {asked}" if asked else "")
+    elif has_consent and facts.words.get(DISCARD) in YES:
+        remedy = f"continue from {host} and rebuild the other members from it, although {newest.name} has newer data"
+    else:
+        has_consent = False
+        gone_hosts = f" -e repair_gone={','.join(declared_gone(facts))}" if gone else ""
+        remedy = f"restore the {newest.kind}{newest.host and f' on {newest.host}'}, which has newer data than {host}: {sources.restore_advice(facts, newest)}"
+        instead = f"To continue from {host} instead, and lose the newer data, run `{facts.command} -e repair_survivor={host}{gone_hosts} -e {DISCARD}=yes`"
+        remedy += f". {instead}"
+        cost = f"with the restore, any write after {sources.age(newest, facts.now)} is lost; all control planes are set up again"
     continued = step(facts, host, {"remedy": "continue", "cluster": survivor.cluster, "gone": gone}, stale=True)
     # The damaged members have no task, but a full or read-only disk there must hold the step back.
     continued = replace(continued, hosts=list(dict.fromkeys([*continued.hosts, *(one.host for one in seen if one.damage)])))
@@ -106,9 +152,9 @@ def _lost(facts: Facts, seen: Sequence[Seen], survivor: Seen, asked: str, eviden
         "etcd has lost its quorum for good",
         evidence,
         remedy,
-        cost=f"any write after revision {survivor.revision}, the last that {host} has, is lost, even if it was acknowledged; the control plane restarts",
+        cost=cost,
         refuses=True,
-        step=continued if asked == host else None,
+        step=continued if has_consent else None,
     )
 
 

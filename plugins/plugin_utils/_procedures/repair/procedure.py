@@ -9,6 +9,7 @@ from collections.abc import Iterator
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.etcd.quorum import DISCARD
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import of_situation, planned
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.membership_checks import check_there
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.visits.procedure_checks import check_words
@@ -41,7 +42,8 @@ REPAIR = Procedure(
     playbook="quorum.kubeadm.repair",
     # A host that is silent and a procedure that is running are causes, and so no reasons to refuse the plan.
     aspects=frozenset({"description", "one cluster", "unchanged", "diagnosing"}),
-    words=(CONFIRM, SURVIVOR, "repair_gone", WAIT, TAKEOVER, "verify_image"),
+    words=(CONFIRM, SURVIVOR, DISCARD, "repair_gone", WAIT, TAKEOVER, "verify_image"),
+    switches=(DISCARD,),
     numbers=(WAIT,),
     checks=(check_there, check_words, check_consents, check_name),
     # The shared warnings would repeat symptoms of the causes in every round.

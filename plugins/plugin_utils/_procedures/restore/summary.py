@@ -9,8 +9,9 @@ from collections.abc import Iterator
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.replaced_node import KEPT
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import verb
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import of_situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore import edited_containerd, rotations
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore import edited_containerd, newer_data, rotations
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore.restoration import lost
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.site.summary import summary as site_summary
 
@@ -37,6 +38,7 @@ def warnings(situation: Situation) -> Iterator[str]:
             f"snapshot, run again when this run has ended, with -e restore_over={situation.inputs.name}."
         )
     elif situation.request.restoration.snapshot:
+        yield from newer_data.warnings(of_situation(situation), situation.request.restoration.snapshot)
         yield from rotations.warnings(situation.request, situation.request.restoration.snapshot)
         if tried := [one["new"] for node in situation.request.found.values() for one in node.get("trial", {}).values()]:
             yield f"The restore ends the trial of Kubernetes {tried[0]}."

@@ -1,0 +1,27 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Warn if newer data is left than what is restored."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from datetime import datetime
+
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.etcd import sources
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.etcd.members import seen_in
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.etcd.quorum import survivors
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import Facts
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.restoration import Snapshot
+
+
+def warnings(facts: Facts, snapshot: Snapshot) -> Iterator[str]:
+    """Not for a cluster that still serves: whoever replaces it wants older data."""
+    if any(one.quorum and not one.never_had_peers for one in seen_in(facts)):
+        return
+    left = sources.left(facts, [sources.of_member(one) for one in survivors(seen_in(facts)) if not one.empty], verify=False)
+    taken = datetime.fromisoformat(snapshot["taken"]).timestamp()
+    named = sources.Source(sources.SNAPSHOT, snapshot.get("url", snapshot["path"]), snapshot["host"], snapshot["revision"], taken)
+    chosen, newest = next((one for one in left if one.place == named.place), named), sources.newest(left)
+    if newest and sources.is_newer(newest, chosen):
+        yield f"Newer data is left: {newest.name} has data up to {sources.age(newest, facts.now)}. To restore that instead, use -e restore={newest.place}."
