@@ -133,6 +133,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state i
     read_images,
 )
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import last_words
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.certificate_renewal import renew
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certificates import ETCD_CLIENT
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import read_external
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.old_manifests import OLD_MANIFESTS
@@ -241,7 +242,7 @@ def renew_etcd_client(params: Mapping[str, Any], runner: Runner, root: Path) -> 
     if authority.signs_for({"etcd": {"external": read_external(root)}}, root) and params["configuration"].get("certificateRenewal", True):
         lifetime = {"certificateValidityPeriod": params["certificate_validity"]} if params["certificate_validity"] else {}
         given = [config.init_configuration({}), config.cluster_configuration({**lifetime, "kubernetesVersion": f"v{params['version']}"})]
-        kubeadm(runner, ["certs", "renew", ETCD_CLIENT], given)
+        renew([ETCD_CLIENT], given, runner, root)
 
 
 def drop_pause_flag(root: Path, version: str) -> None:

@@ -78,6 +78,7 @@ from pathlib import Path
 from typing import Any, Callable, Mapping
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import RESTART, KubectlError
@@ -129,7 +130,7 @@ def main() -> None:
         required_if=[("step", "issue", ["name"]), *(("step", step, ["trust"]) for step in ("follow", "distrust", "record"))],
         supports_check_mode=True,
     )
-    answer(module, partial(work, warn=module.warn), KubectlError, NoControlPlane, NotUp)
+    answer(module, partial(work, warn=module.warn), KubectlError, NoControlPlane, NotUp, Refused)
 
 
 if __name__ == "__main__":

@@ -74,6 +74,7 @@ from pathlib import Path
 from typing import Any, Mapping
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import answer
 from ansible_collections.quorum.kubeadm.plugins.module_utils._rotation import record
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.issuing import kubelet_client
@@ -107,7 +108,7 @@ def main() -> None:
         },
         supports_check_mode=True,
     )
-    answer(module, work)
+    answer(module, work, Refused)
 
 
 if __name__ == "__main__":

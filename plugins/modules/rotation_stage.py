@@ -83,7 +83,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods i
 from ansible_collections.quorum.kubeadm.plugins.module_utils._rotation import config_maps, files, progress, record
 from ansible_collections.quorum.kubeadm.plugins.module_utils._rotation.host import Host
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.config_files import SilentModule
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.authorities import CHAIN, read_rotation
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.authorities import CHAIN, read_rotation, stage_mark
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import located
 
 ROOT = Path("/")
@@ -110,7 +110,7 @@ def work(params: Mapping[str, Any], check_mode: bool, runner: Runner, root: Path
     """Do what the options ask for."""
     changed = not check_mode and change(params, runner, root)
     rotation = read_rotation(root)
-    since = text_of(progress.mark(rotation, progress.DISTRUST if rotation["at_once"] else progress.ISSUE, root)) if rotation else ""
+    since = text_of(stage_mark(rotation, progress.DISTRUST if rotation["at_once"] else progress.ISSUE, root)) if rotation else ""
     return {"changed": changed, "since": since, "kubeconfigs": files.dependent_kubeconfigs(rotation, root) if rotation else []}
 
 

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import ipaddress
 from datetime import datetime, timedelta, timezone
 
 from cryptography import x509
@@ -19,13 +20,14 @@ class Issued:
         self.private = private or ec.generate_private_key(ec.SECP256R1())
         self.subject = x509.Name([x509.NameAttribute(x509.NameOID.COMMON_NAME, name)])
         signer, public = issuer or self, self.private.public_key()
+        self.identifier = x509.SubjectKeyIdentifier.from_public_key(public)
         begin, end = (datetime.now(timezone.utc) + timedelta(days=count) for count in days)
         builder = x509.CertificateBuilder(signer.subject, self.subject, public, x509.random_serial_number(), begin, end)
         for extension in {type(one): one for one in (x509.BasicConstraints(True, None), *extensions)}.values():
             builder = builder.add_extension(extension, True)
         if identified:
-            builder = builder.add_extension(x509.SubjectKeyIdentifier.from_public_key(public), False)
-        builder = builder.add_extension(x509.AuthorityKeyIdentifier.from_issuer_public_key(signer.private.public_key()), False)
+            builder = builder.add_extension(self.identifier, False)
+        builder = builder.add_extension(x509.AuthorityKeyIdentifier.from_issuer_subject_key_identifier(signer.identifier), False)
         self.certificate = builder.sign(signer.private, hashes.SHA256()).public_bytes(serialization.Encoding.PEM).decode()
         self.key = self.key_as("PKCS8").decode()
         self.issuers = issuer.chain if issuer else ""
@@ -35,6 +37,12 @@ class Issued:
     def key_as(self, form, encoding="PEM", password=None):
         encryption = serialization.BestAvailableEncryption(password) if password else serialization.NoEncryption()
         return self.private.private_bytes(getattr(serialization.Encoding, encoding), getattr(serialization.PrivateFormat, form), encryption)
+
+
+def constraints(permitted=(), excluded=()):
+    """Name constraints, of domains and networks."""
+    sides = ([x509.IPAddress(ipaddress.ip_network(name)) if "/" in name else x509.DNSName(name) for name in side] for side in (permitted, excluded))
+    return x509.NameConstraints(*(side or None for side in sides))
 
 
 ROOT = Issued("root")

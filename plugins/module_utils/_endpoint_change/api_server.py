@@ -13,16 +13,13 @@ import socket
 import time
 from collections.abc import Mapping, Sequence
 from pathlib import Path
-from tempfile import TemporaryDirectory
 from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import yaml_reader
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import replace
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, wait_until
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_config
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import kubeadm, own_version
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import issuing
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import static_pods
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.reconfiguration import BACK, Failed
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import KUBE_APISERVER, NotUp
@@ -47,25 +44,14 @@ def certificate_files(root: Path) -> tuple[Path, Path]:
 
 
 def sign(names: Sequence[str], cluster: Mapping[str, Any], init: Mapping[str, Any], runner: Runner, root: Path) -> None:
-    """Replace key and certificate by ones that kubeadm makes for these names and its usual ones. It works beside them, so a failure changes nothing."""
+    """Replace key and certificate by ones that kubeadm makes for these names and its usual ones. A failure changes nothing."""
     key, certificate = certificate_files(root)
-    with TemporaryDirectory(dir=certificate.parent, prefix=".quorum-") as work:
-        for name in ("ca.crt", "ca.key"):
-            Path(work, name).symlink_to(certificate.with_name(name))
-        fields = {**cluster, "kubernetesVersion": own_version(runner), "certificatesDir": work, "apiServer": {"certSANs": list(names)}}
-        own = {name: value for name, value in init.items() if name not in ("patches", "skipPhases")}
-        kubeadm(runner, ["init", "phase", "certs", "apiserver"], [kubeadm_config.init_configuration(own), kubeadm_config.cluster_configuration(fields)])
-        made = alternative_names(Path(work, "apiserver.crt").read_text(encoding="utf-8"))
-        lacking = [name for name in names if name.lower() not in map(str.lower, made)]
-        if lacking:
-            raise Refused(f"kubeadm leaves {', '.join(lacking)} out of the new certificate, so {certificate} stays as it is")
-        for target, new in ((key, Path(work, "apiserver.key")), (certificate, Path(work, "apiserver.crt"))):
-            status = target.stat()
-            os.chown(new, status.st_uid, status.st_gid)
-            new.chmod(status.st_mode & 0o777)
-        # Between the two, the API server finds no matching pair, and keeps the old one.
-        replace(Path(work, "apiserver.key"), key)
-        replace(Path(work, "apiserver.crt"), certificate)
+    new_key, new = issuing.issue(["apiserver"], {**cluster, "apiServer": {"certSANs": list(names)}}, init, runner, root).values()
+    lacking = [name for name in names if name.lower() not in map(str.lower, alternative_names(new))]
+    if lacking:
+        raise Refused(f"kubeadm leaves {', '.join(lacking)} out of the new certificate, so {certificate} stays as it is")
+    # Between the two, the API server finds no matching pair, and keeps the old one.
+    issuing.install({key: new_key, certificate: new})
 
 
 def wait_served(root: Path) -> None:

@@ -7,23 +7,28 @@ from __future__ import annotations
 
 import os
 import re
+import shutil
 from base64 import b64decode
 from datetime import datetime, timezone
 from pathlib import Path
-from typing import Any, Callable, Mapping, TypedDict
+from tempfile import TemporaryDirectory
+from typing import Any, Callable, Mapping, Sequence, TypedDict
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import yaml_reader
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import issuing
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_config as config
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result, Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import KubeadmError, kubeadm, own_version
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.authorities import serving_authority
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.kubeconfig_copies import update_copies
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.kubelet_serving import SELF_SIGNED
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certificates import (
     ETCD_CLIENT,
     KUBELET_CLIENT,
     KUBELET_SERVER,
+    PLACES,
     RENEWED_BY_KUBEADM,
     Certificate,
     has_expired,
@@ -37,10 +42,12 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state i
     KEY_DATA,
     KUBELET_CERTIFICATE,
     KUBELET_KUBECONFIG,
+    KUBERNETES,
+    PKI,
     located,
     read_node_name,
 )
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import replace
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import replace, text_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.authority import as_stacked
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import is_dedicated, read_external
 
@@ -77,6 +84,49 @@ def wanted(certificates: list[Certificate], every: bool, now: datetime, due: Due
     return [one["name"] for one in certificates if one["name"] in RENEWED_BY_KUBEADM and (every or due(one, now))]
 
 
+def renew(names: Sequence[str], given: Sequence[config.Document], runner: Runner, root: Path) -> list[Result]:
+    """Run `kubeadm certs renew` on copies of the certificates, and install them if clients accept all. Raise Refused otherwise.
+
+    kubeadm renews kubeconfigs only in place. No component reads them before it restarts, so they are written back in that case.
+    """
+    kubeconfigs = {root / place.path: text_of(root / place.path) for place in PLACES if place.path.endswith(".conf")}
+    with TemporaryDirectory(dir=root / KUBERNETES, prefix=".quorum-") as work:
+        copies = _copy_certificates(Path(work), root)
+        staged = [{**one, "certificatesDir": work} if one["kind"] == "ClusterConfiguration" else one for one in given]
+        results = [kubeadm(runner, ["certs", "renew", name], staged) for name in names]
+        made = {path: text_of(copy) for path, copy in copies.items() if text_of(copy) != text_of(path)}
+    rewritten = {path: old for path, old in kubeconfigs.items() if text_of(path) != old}
+    try:
+        for place in PLACES:
+            path = located(root, place.path)
+            if path in rewritten:
+                issuing.verify(place.name, *issuing.credentials_in(text_of(path)), root)
+            elif path in made:
+                signer = serving_authority(root) if place.name == "apiserver" else None
+                issuing.verify(place.name, made[path], made.get(path.with_suffix(".key"), ""), root, signer)
+    except Refused:
+        issuing.install(rewritten, back_up=False)
+        raise
+    issuing.install(made, back_up=False)
+    return results
+
+
+def _copy_certificates(work: Path, root: Path) -> dict[Path, Path]:
+    """Return the copies by their originals, each key before its certificate. The CAs are only linked."""
+    copies = {}
+    (work / "etcd").mkdir()
+    for place in (place for place in PLACES if place.path.startswith(f"{PKI}/")):
+        for suffix in (".key", ".crt"):
+            original, copy = located(root, place.path).with_suffix(suffix), (work / Path(place.path).relative_to(PKI)).with_suffix(suffix)
+            if place.authority:
+                copy.symlink_to(original)
+            else:
+                copies[original] = copy
+                if original.exists():
+                    shutil.copy(original, copy)
+    return copies
+
+
 def renew_kubelet_client(given: list[config.Document], runner: Runner, root: Path) -> None:
     """Write a client certificate for this node's kubelet where the kubelet itself puts it; the CA's key on this control plane signs it.
 
@@ -91,6 +141,7 @@ def renew_kubelet_client(given: list[config.Document], runner: Runner, root: Pat
     pem = "".join(b64decode(yaml_reader.first(made.stdout, part) or "").decode() for part in (CERTIFICATE_DATA, KEY_DATA))
     if made.rc != 0 or "BEGIN CERTIFICATE" not in pem or not _PEM_KEY.search(pem):
         raise KubeadmError("kubeadm " + " ".join(arguments), Result(made.rc or 1, "", made.stderr))
+    issuing.verify(KUBELET_CLIENT, pem, pem, root)
     store_kubelet_client(pem, root)
 
 
@@ -134,8 +185,7 @@ def certificates(params: Mapping[str, Any], check_mode: bool, runner: Runner, ro
     if not check_mode:
         given = documents(params, runner) if names or renew_client else []
         given = as_stacked(given) if signs_for_etcd else given
-        for name in ["all"] if names and every and signs else names:
-            result = kubeadm(runner, ["certs", "renew", name], given)
+        for result in renew(["all"] if every and signs else names, given, runner, root) if names else ():
             stdout, stderr = stdout + result.stdout, stderr + result.stderr
         if renew_client:
             renew_kubelet_client(given, runner, root)

@@ -13,9 +13,10 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import last_c
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet, kubelet_serving, static_pods
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state import kept_files
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import issuing
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_config import Document
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import Difference
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import KubeadmError, kubeadm
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import KubeadmError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import KUBELET_FILES, PKI, located
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import COMPONENTS, KUBE_APISERVER, NotUp
 
@@ -115,10 +116,12 @@ class Trial:
         return started
 
     def _make_certificate(self, documents: Sequence[Document]) -> None:
-        """Let kubeadm make the API server's certificate, which it does only where there is none."""
-        for path in API_SERVER_CERTIFICATE:
-            located(self.root, path).unlink(missing_ok=True)
-        kubeadm(self.runner, ["init", "phase", "certs", "apiserver"], documents)
+        """Replace the API server's certificate by one that clients accept."""
+        init, cluster = (next((one for one in documents if one["kind"] == kind), {}) for kind in ("InitConfiguration", "ClusterConfiguration"))
+        try:
+            issuing.install(issuing.issue(["apiserver"], cluster, init, self.runner, self.root), back_up=False)
+        except Refused as error:
+            raise NotUp(str(error)) from None
 
     def _write(self, files: Sequence[Difference]) -> None:
         for file in files:

@@ -152,12 +152,16 @@ def _time(tag: int, text: str) -> datetime:
 def alternative_names(pem: str) -> list[str]:
     """Return the DNS names and addresses of the extension subjectAltName, in its order; none when there is none."""
     der = der_certificate(pem)
+    return [name for entry in _extension(der, _ALTERNATIVE_NAMES) for name in _general_name(der, entry)]
+
+
+def _extension(der: bytes, identifier: bytes) -> list[_Element]:
+    """Return the items of an extension whose value is a sequence; none if the certificate does not have it."""
     extensions = [field for field in _to_be_signed(der)[6:] if field.tag == _EXPLICIT_EXTENSIONS]
     for extension in _children(der, _element(der, extensions[0].content)) if extensions else ():
         parts = list(_children(der, extension))
-        if der[parts[0].start : parts[0].end] != _ALTERNATIVE_NAMES or parts[-1].tag != _OCTET_STRING:
-            continue
-        return [name for entry in _children(der, _element(der, parts[-1].content)) for name in _general_name(der, entry)]
+        if der[parts[0].start : parts[0].end] == identifier and parts[-1].tag == _OCTET_STRING:
+            return list(_children(der, _element(der, parts[-1].content)))
     return []
 
 

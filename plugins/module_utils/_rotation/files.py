@@ -16,8 +16,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._dependents.credent
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import CONTROLLER_MANAGER, has
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.key_pairs import decoded, public_blocks
 from ansible_collections.quorum.kubeadm.plugins.module_utils._rotation.progress import DISTRUST, TRUST
-from ansible_collections.quorum.kubeadm.plugins.module_utils._rotation.record import key_file
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.authorities import AUTHORITIES, CHAIN, CLUSTER, SIGNER, Rotation, with_signer
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.authorities import AUTHORITIES, CHAIN, CLUSTER, SIGNER, Rotation, key_file, with_signer
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.kubeconfig_copies import PLACES, find_copies
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import CA_CERTIFICATE, KUBERNETES, PKI, located
 

@@ -28,7 +28,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.files.remed
 from ansible_collections.quorum.kubeadm.plugins.module_utils._rotation import files, progress
 from ansible_collections.quorum.kubeadm.plugins.module_utils._rotation.progress import DISTRUST, ISSUE, SERVE, TRUST, Leaf, is_before
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state import backups, kept_files, old_manifests
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.authorities import AUTHORITIES, CLUSTER, SERVICE_ACCOUNT, SIGNER, Rotation
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.authorities import AUTHORITIES, CLUSTER, SERVICE_ACCOUNT, SIGNER, Rotation, stage_mark
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.kubeconfig_copies import update_copies
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import CERTIFICATE_DATA, KEY_DATA, KUBELET_KUBECONFIG, MANIFESTS, located
 
@@ -57,7 +57,7 @@ class Host(NamedTuple):
         if not rotation["at_once"] and progress.STAGES.index(stage) - progress.STAGES.index(reached) > 1:
             raise Refused(f"this host has not completed the stage before `{stage}`")
         for later in progress.STAGES[progress.STAGES.index(stage) :]:
-            progress.mark(rotation, later, root).unlink(missing_ok=True)
+            stage_mark(rotation, later, root).unlink(missing_ok=True)
         due = self.write(stage)
         if stage == SERVE:
             self._wait_served()
@@ -68,7 +68,7 @@ class Host(NamedTuple):
         if is_before(progress.stage_of_files(rotation, root), stage):
             left = ", ".join(leaf.name for leaf in progress.to_issue(rotation["new"], stage != ISSUE, root))
             raise Refused(f"the new CA has not signed {left}: replace that by hand if something else issues it")
-        kept_files.write(progress.mark(rotation, stage, root), progress.now().encode(), 0o600)
+        kept_files.write(stage_mark(rotation, stage, root), progress.now().encode(), 0o600)
         return True
 
     def write(self, stage: str) -> list[Leaf]:
@@ -93,7 +93,7 @@ class Host(NamedTuple):
             # The owner may have added names by hand.
             keeps_names = leaf.name in SANS and is_certificate(leaf.certificate)
             cluster = _extended(self.cluster, SANS[leaf.name], alternative_names(leaf.certificate)) if keeps_names else self.cluster
-            made = issuing.issue([leaf.name], cluster, self.init, self.runner, self.root)
+            made = issuing.issue([leaf.name], cluster, self.init, self.runner, self.root, ends_old_serving=True)
             if leaf.path.suffix == ".conf":
                 credentials = {part: decoded(yaml_reader.first(made[leaf.path], part) or "") for part in (CERTIFICATE_DATA, KEY_DATA)}
                 made = {leaf.path: files.with_embedded(text_of(leaf.path), credentials)}

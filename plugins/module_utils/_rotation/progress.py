@@ -18,21 +18,22 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._node.kubelet_servi
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certificates import KUBELET_SERVER, PLACES, TIME_FORMAT
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import validity
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.key_pairs import decoded, is_certificate, is_foreign, public_blocks
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state import authorities
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.authorities import (
     AUTHORITIES,
     CLUSTER,
     ETCD,
     FRONT_PROXY,
-    ROTATION,
     SERVICE_ACCOUNT,
     Rotation,
     read_authorities,
     read_rotation,
+    stage_mark,
 )
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import CERTIFICATE_DATA, KEY_DATA, MANIFESTS, PKI, STATIC_PODS, located
 
 # `serve` begins the last stage: until then, clients that know only the old CA accept the API servers and kubelets.
-STAGES = BEFORE, TRUST, ISSUE, SERVE, DISTRUST = "before", "trust", "issue", "serve", "distrust"
+STAGES = BEFORE, TRUST, ISSUE, SERVE, DISTRUST = "before", "trust", "issue", authorities.SERVE, "distrust"
 SERVING = ("apiserver", KUBELET_SERVER)
 # The flags that a rotation relies on, and the files in certificatesDir that they may name.
 FLAGS: dict[str, dict[str, tuple[str, ...]]] = {
@@ -120,15 +121,10 @@ def stage_of_files(rotation: Rotation, root: Path) -> str:
     return ISSUE if left else SERVE if any(len(trusted) > 1 for _wanted, trusted in files) else DISTRUST
 
 
-def mark(rotation: Rotation, stage: str, root: Path) -> Path:
-    """Return the file which says that the processes have loaded the files of a stage, and since when."""
-    return located(root, ROTATION) / f"{'reverted-' if rotation['reverted'] else ''}{stage}.done"
-
-
 def reached(rotation: Rotation, root: Path) -> str:
     """Return the last stage that both the files and the processes are in."""
     # What is taken back to has been trusted all along.
-    loaded = [TRUST if rotation["reverted"] else BEFORE, *(stage for stage in STAGES if mark(rotation, stage, root).exists())]
+    loaded = [TRUST if rotation["reverted"] else BEFORE, *(stage for stage in STAGES if stage_mark(rotation, stage, root).exists())]
     return min(loaded[-1], stage_of_files(rotation, root), key=STAGES.index)
 
 

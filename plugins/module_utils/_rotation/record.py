@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-import hashlib
 import json
 import shutil
 from collections.abc import Mapping, Sequence
@@ -21,16 +20,11 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_ru
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.key_pairs import is_certificate, public_blocks
 from ansible_collections.quorum.kubeadm.plugins.module_utils._rotation.progress import DISTRUST, reached
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state import authorities, kept_files
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.authorities import AUTHORITIES, CLUSTER, RECORD, RETIRED, ROTATION, Rotation
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.authorities import AUTHORITIES, CLUSTER, RECORD, RETIRED, ROTATION, Rotation, key_file
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import KUBERNETES, PKI, located
 
 # Of `kubeadm init phase certs`.
 PHASES = dict(zip(AUTHORITIES, ("ca", "etcd-ca", "front-proxy-ca", "sa")))
-
-
-def key_file(public: str, root: Path) -> Path:
-    """Return where the key of a certificate, or of a public key, is kept during the rotation."""
-    return located(root, ROTATION) / f"{hashlib.sha256(public.encode()).hexdigest()[:16]}.key"
 
 
 def _generate(name: str, cluster: Mapping[str, Any], init: Mapping[str, Any], runner: Runner, root: Path) -> list[str]:

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import hashlib
 import json
 import re
 from pathlib import Path
@@ -40,6 +41,8 @@ ROTATION = node_state.ROTATION
 RECORD = f"{ROTATION}/record.json"
 # The controller manager refuses to sign with a file of two certificates (kubeadm#1350).
 SIGNER = f"{ROTATION}/signer.crt"
+# The stage in which servers get certificates of the new CA.
+SERVE = "serve"
 
 
 class Rotation(TypedDict):
@@ -87,6 +90,25 @@ def read_rotation(root: Path) -> Rotation | None:
     except ValueError:
         return None
     return record
+
+
+def stage_mark(rotation: Rotation, stage: str, root: Path) -> Path:
+    """Return the file which says that the processes have loaded the files of a stage, and since when."""
+    return located(root, ROTATION) / f"{'reverted-' if rotation['reverted'] else ''}{stage}.done"
+
+
+def key_file(public: str, root: Path) -> Path:
+    """Return where the key of a certificate, or of a public key, is kept during the rotation."""
+    return located(root, ROTATION) / f"{hashlib.sha256(public.encode()).hexdigest()[:16]}.key"
+
+
+def serving_authority(root: Path) -> str | None:
+    """Return the CA that has to sign the API server's certificate during a rotation, while clients may know no other; None at other times."""
+    rotation = read_rotation(root)
+    if rotation is None or CLUSTER not in rotation["new"] or rotation["at_once"] or (not rotation["reverted"] and stage_mark(rotation, SERVE, root).exists()):
+        return None
+    original = rotation["new" if rotation["reverted"] else "old"][CLUSTER]
+    return original if original in public_blocks(text_of(located(root, AUTHORITIES[CLUSTER].trusted))) else None
 
 
 def read_authorities(root: Path) -> Authorities:

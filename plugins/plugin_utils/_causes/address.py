@@ -13,13 +13,16 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import ETCD_CLIENTS
+from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.constraints import forbidden
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.address import NODE_IP, PEER
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.authorities import CLUSTER, ETCD
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import url_host
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.cause import ETCD_LINES, NODE_LINES, Cause, Rank, Step
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import Facts, Machine
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import ENDPOINT_TYPES, EndpointType
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model import address_choice
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.authorities.lineage import signer
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.former_addresses import former, gone, in_files
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import runs_pods
 
@@ -78,6 +81,9 @@ def _obstacles(facts: Facts, moves: Moves, host: str) -> Iterator[str]:
             yield f"set cluster_{name} to {new}: the endpoint is this host's address"
         if unsigned := [path for path, names in read["without_ca_key"].items() if old in names and new not in names and (machine.etcd or "etcd/" not in path)]:
             yield f"put the CA's key on {host}, or have your CA issue {listed(unsigned)} for {new}"
+        signers = [one for name, signs in ((CLUSTER, machine.control_plane), (ETCD, machine.etcd)) if signs for one in signer(facts.found[host], name)]
+        if new and forbidden(signers, [new]):
+            yield f"the name constraints of the cluster's CAs do not allow {new}: give {host} its former address {old}, or another one that they allow"
     vip = facts.inputs.get("endpoint_address")
     if vip and machine.proxy and _endpoint_type(facts).floating and not any(str(one.ip) != vip and ipaddress.ip_address(vip) in one.network for one in own):
         yield f"give {host} an address in the network of the virtual IP {vip}"

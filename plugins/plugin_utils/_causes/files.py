@@ -1,7 +1,7 @@
 # Copyright: Quorum contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Manifests, certificates, keys and kubeconfigs that are missing, damaged or expired, and the peers that can help."""
+"""Manifests, certificates, keys and kubeconfigs that are missing, damaged or rejected by clients, and the peers that can help."""
 
 from __future__ import annotations
 
@@ -10,6 +10,8 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.issuing import authority_of
+from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.constraints import forbidden
+from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.verification import EARLY, LACKS_NAME, REJECTED
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.files.formats import MISSING
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.files.reader import (
     AUTHORITIES,
@@ -17,18 +19,23 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.files.reade
     EXPIRED,
     FOREIGN,
     KUBELET_CONF,
+    PREMATURE,
     EtcdRole,
     Fault,
     Files,
     ours,
 )
+from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.files.remedy import SANS
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.authorities import CLUSTER, ETCD
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import FILE as ENCRYPTION_FILE
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import API_SERVER_FILES, ETCD_MANIFEST, MANIFESTS, PKI
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed, remove_command
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.cause import ETCD_LINES, NODE_LINES, Cause, Rank, Step
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import Facts, Machine
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.machine import APART
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.machine import diagnose as machine_causes
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.authorities import rotation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.authorities.lineage import signer
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.api_server_fields import PATHS
 
 LINES = ("No certificate", "The cluster is what", "The endpoint answers")
@@ -77,6 +84,9 @@ def _faults(facts: Facts, read: Mapping[str, Files], host: str) -> list[Fault]:
     wrong = [stem for stem in AUTHORITIES if any(fault["name"] == f"{stem}.crt" for fault in faults)]
     faults = [fault for fault in faults if fault["problem"] != FOREIGN or authority_of(fault["name"]) not in wrong]
     faults = ours(faults, _etcd_role(facts, host))
+    # By a clock that is behind, a good certificate is not valid yet.
+    if max(facts.found[host].get("clock_ahead", [0])) < -APART:
+        faults = [fault for fault in faults if not fault["problem"].startswith(EARLY)]
 
     def is_wanted(key: str) -> bool:
         """The owner may keep a CA's key that no component reads on one host, or on none."""
@@ -100,6 +110,18 @@ def _without_copy(facts: Facts, fault: Fault) -> str:
         f"no host has an intact {fault['path']}, and it is never generated: put it on one control plane, from a backup or decrypted from an archive, "
         "or run `ansible-playbook quorum.kubeadm.restore` with an archive"
     )
+
+
+def _unsignable(facts: Facts, files: Files, machine: Machine, name: str) -> str:
+    """What to do if a serving certificate needs a name that its CA may not sign."""
+    if name not in SANS:
+        return ""
+    authority = signer(facts.found[machine.host], CLUSTER if name == "apiserver" else ETCD)[:1]
+    if own := forbidden(authority, filter(None, (machine.name, machine.address))):
+        return f"the CA may not sign {listed(own)}: run `{remove_command([machine.host])}`, and join the machine with a name and an address that it allows"
+    if used := forbidden(authority, files.get("names", {}).get(name, [])):
+        return f"the CA may not sign {listed(used)}, by which clients connect: write a name that it allows into the kubeconfigs in /etc/kubernetes"
+    return ""
 
 
 def _runs_alike(path: str, one: Machine, other: Machine) -> bool:
@@ -132,6 +154,8 @@ def _work(facts: Facts, read: Mapping[str, Files], host: str) -> Work:
             keepers = [one for one in read if facts.hosts[one].control_plane and all(other["name"] != key for other in read[one]["faults"])]
             if not signers and not keepers:
                 work.obstacles.append(f"no host has an intact {key}: put it on one control plane, or replace {fault['path']} with the help of your CA")
+            elif obstacle := _unsignable(facts, read[host], machine, name):
+                work.obstacles.append(obstacle)
             elif name == KUBELET_CONF and not machine.control_plane:
                 work.of((signers or keepers)[0])["node"] = machine.name
         elif fault["source"] == "rendered":
@@ -191,13 +215,23 @@ def _cost(facts: Facts, machine: Machine, work: Work) -> str:
     return "; ".join(parts)
 
 
+def _title(faults: list[Fault]) -> str:
+    problems = [fault["problem"] for fault in faults if not fault["problem"].startswith(EXPIRED)]
+    if not problems:
+        return "certificates have expired"
+    is_rejected = all(problem.startswith((*REJECTED, PREMATURE)) for problem in problems)
+    return "clients reject certificates" if is_rejected else "files of Kubernetes are missing or damaged"
+
+
 def _cause(facts: Facts, files: Files, machine: Machine, work: Work, step: Step) -> Cause:
-    broken = [fault for fault in work.faults if not fault["problem"].startswith(EXPIRED)]
+    broken = [fault for fault in work.faults if not fault["problem"].startswith((EXPIRED, EARLY))]
+    # A killed reconfigure may have removed the API server's certificate, and issues it when it is repeated. It also adds missing names.
+    is_reissued = all(fault["name"] == "apiserver" and (files["reconfiguring"] or fault["problem"].startswith(LACKS_NAME)) for fault in broken)
     is_worker = not (machine.control_plane or machine.etcd)
     return Cause(
         kind="files",
         hosts=[machine.host],
-        title="files of Kubernetes are missing or damaged" if broken else "certificates have expired",
+        title=_title(work.faults),
         evidence=[f"{fault['path']} {fault['problem']}" for fault in work.faults],
         remedy=f"{'; '.join(dict.fromkeys(work.obstacles))} ({PAGE})" if work.obstacles else _remedy(work),
         cost="" if work.obstacles else _cost(facts, machine, work),
@@ -205,8 +239,7 @@ def _cause(facts: Facts, files: Files, machine: Machine, work: Work, step: Step)
         explains=(*(NODE_LINES if is_worker else ETCD_LINES), *LINES),
         # The procedures have their own checks of expiry.
         refuses=any(fault["needed"] for fault in broken),
-        # A killed reconfigure may have removed the API server's certificate, and issues it when it is repeated.
-        handled_by=("reconfigure",) if files["reconfiguring"] and all(fault["name"] == "apiserver" for fault in broken) else (),
+        handled_by=("reconfigure",) if is_reissued else (),
         step=None if work.obstacles else step,
     )
 

@@ -8,7 +8,6 @@
 
 from __future__ import annotations
 
-import ipaddress
 import re
 import textwrap
 from collections.abc import Iterable, Iterator, Sequence
@@ -16,6 +15,7 @@ from datetime import datetime
 from functools import lru_cache
 from typing import TYPE_CHECKING, Any, NamedTuple
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._pki import constraints
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import validity
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.encodings import decoded
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_kinds import Fault
@@ -217,24 +217,9 @@ def strict_faults(authority: Authority) -> Iterator[str]:
             yield f"{_name(one)} is signed with SHA-1"
 
 
-def _is_within(name: str, subtrees: Iterable[Any] | None) -> list[bool]:
-    """For each constraint on the name's kind, whether it matches (RFC 5280, section 4.2.1.10)."""
-    try:
-        address = ipaddress.ip_address(name)
-    except ValueError:
-        domains = [one.value.lower() for one in subtrees or () if type(one).__name__ == "DNSName"]
-        return [domain in ("", name.lower()) or name.lower().endswith(f".{domain.lstrip('.')}") for domain in domains]
-    return [address in one.value for one in subtrees or () if type(one).__name__ == "IPAddress"]
-
-
 def forbidden(authority: Authority, names: Iterable[str]) -> list[str]:
     """The DNS names and addresses that the name constraints of the CA or its issuers do not allow."""
-    rules = [rule for one in _chain(authority) if (rule := _extension(one, "NameConstraints")) is not None]
-    return [
-        name
-        for name in dict.fromkeys(names)
-        if any(any(_is_within(name, rule.excluded_subtrees)) or not any(_is_within(name, rule.permitted_subtrees) or [True]) for rule in rules)
-    ]
+    return constraints.forbidden(constraints.certificates_in(authority.certificate + authority.issuers), names)
 
 
 def is_below(authority: Authority, certificate: str) -> bool:

@@ -28,6 +28,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.mem
     check_there,
     check_unfinished,
 )
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.name_constraints import check_name_constraints, check_renewed_names
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.own_authorities import check_own_authorities, warn_of_authorities
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.rotation_checks import check_no_rotation, check_none_missed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory import encryption_checks, endpoint_checks
@@ -149,6 +150,8 @@ CHECKS: tuple[tuple[Aspect, Check], ...] = (
     ("building", check_own_authorities),
     ("building", machine_checks.check_named_files),
     ("building", etcd_checks.check_client_files),
+    ("one cluster", check_name_constraints),
+    ("one cluster", check_renewed_names),
     ("one cluster", check_clusters),
     ("one cluster", etcd_checks.check_hosts),
     ("one cluster", check_no_rotation),
@@ -193,6 +196,7 @@ OF_ENDPOINT_TYPE = (
 )
 # What reports only symptoms once check_damage has named a cause, with advice that would do more harm than the repair.
 OF_DAMAGE = (
+    check_renewed_names,
     check_registered,
     check_outside_etcd,
     check_serving,

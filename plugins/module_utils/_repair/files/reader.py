@@ -1,13 +1,12 @@
 # Copyright: Quorum contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Find the manifests, certificates, keys and kubeconfigs of a member that are missing, damaged or expired."""
+"""Find the manifests, certificates, keys and kubeconfigs of a member that are missing, damaged, or rejected by clients."""
 
 from __future__ import annotations
 
 import hashlib
 import re
-from datetime import datetime, timezone
 from pathlib import Path
 from typing import Callable, Iterable, Literal, TypedDict
 
@@ -15,17 +14,18 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files im
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.membership import actual_membership
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.kubelet_serving import SELF_SIGNED, SIGNED_BY_CLUSTER, requests_certificate
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import CONTROLLER_MANAGER, ETCD, KUBE_APISERVER, SCHEDULER, manifest_of
-from ansible_collections.quorum.kubeadm.plugins.module_utils._pki import key_pairs
-from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import public_key_pin, validity
-from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.files import formats
+from ansible_collections.quorum.kubeadm.plugins.module_utils._pki import key_pairs, verification
+from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import public_key_pin
+from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.files import formats, served_names
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state import encryption_at_rest, kept_files, node_state
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.authorities import CHAIN
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.authorities import CHAIN, serving_authority
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import is_dedicated
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.installation import read_kubelet_setup
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import KUBELET_CERTIFICATE, KUBELET_FILES, KUBERNETES
 
 KUBELET, KUBELET_CONF = "kubelet", "kubelet.conf"
-EXPIRED, MISMATCHED, FOREIGN = "expired on", "does not match its key", "is not signed by the CA"
+EXPIRED, MISMATCHED, FOREIGN = verification.EXPIRED, verification.MISMATCHED, verification.FOREIGN
+PREMATURE = "is not signed by the CA that clients expect before the last stage of the rotation"
 # Says that static pods, or also the kubelet, have to restart for repaired files. A reboot restarts them all, and removes it.
 PENDING = "run/quorum.kubeadm.repaired"
 AUTHORITIES = ("ca", "front-proxy-ca", "etcd/ca")
@@ -69,6 +69,8 @@ class Files(TypedDict):
     """The CAs that have signed none of the host's readable certificates."""
     pending: list[str]
     reconfiguring: bool
+    names: dict[str, list[str]]
+    """By serving certificate, the names by which its clients connect."""
 
 
 def ours(faults: Iterable[Fault], etcd: EtcdRole) -> list[Fault]:
@@ -79,8 +81,8 @@ def ours(faults: Iterable[Fault], etcd: EtcdRole) -> list[Fault]:
 
 
 def _expiry(certificate: str) -> str:
-    end = validity(certificate).not_after
-    return f"{EXPIRED} {end:%Y-%m-%d %H:%M} UTC" if end <= datetime.now(timezone.utc) else ""
+    problem = verification.out_of_date(certificate)
+    return problem if problem.startswith(EXPIRED) else ""
 
 
 def _is_key(text: str) -> bool:
@@ -96,6 +98,7 @@ class _Inspection:
         self.shared: dict[str, str] = {}
         self.manifests: dict[str, str] = {}
         self.signed: dict[str, list[bool]] = {}
+        self.names: dict[str, list[str]] = {}
 
     def add(self, name: str, path: Path, problem: str, source: Source, needed: bool = True) -> None:
         shown = f"/{path.relative_to(self.root)}"
@@ -121,21 +124,29 @@ class _Inspection:
         renamed = next((text for text in others if formats.document(text).get("metadata", {}).get("name") == component), "")
         self.manifests[component] = renamed or self.whole("", path, formats.is_manifest, "rendered")
 
-    def judge(self, certificate: str, key: str, authority: str) -> str:
-        if key_pairs.is_mismatched(certificate, key):
-            return MISMATCHED
+    def judge(self, name: str, certificate: str, key: str, authority: str) -> str:
         trusted = text_of(self.pki / f"{authority}.crt") if authority else ""
-        if key_pairs.is_certificate(trusted):
-            self.signed.setdefault(authority, []).append(not key_pairs.is_foreign(certificate, key, trusted, self.thorough))
-            if not self.signed[authority][-1]:
-                return FOREIGN
-        return _expiry(certificate)
+        if not key_pairs.is_certificate(trusted):
+            return MISMATCHED if key_pairs.is_mismatched(certificate, key) else _expiry(certificate)
+        if names := served_names.of(name, self.manifests, self.root):
+            self.names[name] = names
+        problem = verification.rejection(certificate, key, trusted, verification.usages_of(name), names, self.thorough)
+        if problem != MISMATCHED:
+            self.signed.setdefault(authority, []).append(problem != FOREIGN)
+        return problem
+
+    def premature(self) -> None:
+        """Clients outside the cluster may not know a rotation's new CA yet, but the cluster itself works."""
+        path, signer = self.pki / "apiserver.crt", serving_authority(self.root)
+        is_intact = signer and self.uses(KUBE_APISERVER, path) and all(fault["name"] != "apiserver" for fault in self.faults)
+        if is_intact and key_pairs.is_foreign(text_of(path), text_of(path.with_suffix(".key")), signer, self.thorough):
+            self.add("apiserver", path, PREMATURE, "issued", needed=False)
 
     def pair(self, name: str, path: Path, key_path: Path, authority: str, source: Source = "issued", needed: bool = True) -> None:
         certificate = self.whole(name, path, key_pairs.is_certificate, source, needed)
         key = self.whole(name, key_path, _is_key, source, needed) if certificate or key_path != path else ""
         if certificate and key:
-            self.add(name, path, self.judge(certificate, key, authority), source, needed)
+            self.add(name, path, self.judge(name, certificate, key, authority), source, needed)
 
     def kubeconfig(self, name: str, needed: bool = True) -> None:
         path, rotated = self.root / KUBERNETES / name, self.root / KUBELET_CERTIFICATE
@@ -146,7 +157,7 @@ class _Inspection:
             self.pair(name, rotated, rotated, "ca")
         elif found.certificate is not None and found.key is not None:
             readable = key_pairs.is_certificate(found.certificate) and _is_key(found.key)
-            self.add(name, path, self.judge(found.certificate, found.key, "ca") if readable else formats.INCOMPLETE, "issued", needed)
+            self.add(name, path, self.judge(name, found.certificate, found.key, "ca") if readable else formats.INCOMPLETE, "issued", needed)
 
     def authority(self, stem: str, with_key: bool) -> None:
         """Call after the certificates: they tell which half of a mismatched pair is right."""
@@ -238,6 +249,7 @@ class _Inspection:
             self.kubeconfig("super-admin.conf", needed=False)
         if self.uses(KUBE_APISERVER, self.pki / "front-proxy-ca.crt"):
             self.authority("front-proxy-ca", True)
+        self.premature()
         self.service_accounts()
         self.chain()
         self.api_server_files()
@@ -264,4 +276,5 @@ def read(root: Path, thorough: bool) -> Files | None:
         seen.authority("ca", state == "control_plane")
     seen.kubelet()
     unused = [authority for authority, signed in seen.signed.items() if not any(signed)]
-    return Files(faults=seen.faults, shared=seen.shared, unused=unused, pending=text_of(root / PENDING).split(), reconfiguring=kept_files.is_keeping(root))
+    pending = text_of(root / PENDING).split()
+    return Files(faults=seen.faults, shared=seen.shared, unused=unused, pending=pending, reconfiguring=kept_files.is_keeping(root), names=seen.names)

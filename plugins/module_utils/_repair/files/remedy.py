@@ -6,12 +6,14 @@
 from __future__ import annotations
 
 import contextlib
+import functools
 import json
+import operator
 import re
 from datetime import datetime, timezone
 from pathlib import Path
 from tempfile import TemporaryDirectory
-from typing import Any, Mapping, NamedTuple, Sequence, TypedDict
+from typing import Any, Mapping, NamedTuple, Sequence, TypedDict, cast
 from urllib.parse import urlsplit
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import yaml_reader
@@ -27,10 +29,12 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods i
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki import key_pairs
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import alternative_names
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import on_host
+from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.constraints import certificates_in, forbidden
+from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.verification import EARLY
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.files import formats, reader, settings
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.files.reader import KUBELET, KUBELET_CONF, Fault
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state import backups, emulation, encryption_at_rest, node_state
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.authorities import with_signer
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.authorities import serving_authority, with_signer
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.kubeconfig_copies import update_copies
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import CERTIFICATE_DATA, KEY_DATA, KUBELET_CERTIFICATE, KUBERNETES, PKI, located
 
@@ -93,7 +97,7 @@ def offer(host: Host, wanted: Mapping[str, Any]) -> Offer:
             rendered = {path: text for path, text in _rendered_despite_damage(host).items() if f"/{path}" in wanted["edited"]}
             made["edited"] = {f"/{path}": [text, text] for path, text in rendered.items()}
             made["edited"].update({one["path"]: [one["wanted"], one["there"] or ""] for one in kubeadm_render.compare(rendered, host.root)})
-    except (KubeadmError, OSError) as error:
+    except (KubeadmError, OSError, Refused) as error:
         made["problem"] = str(error)
     return made
 
@@ -113,9 +117,11 @@ def _with_server(kubeconfig: str, other: str) -> str:
     return re.sub(r"(?m)(?<=^    server: ).*", lambda _old: server, kubeconfig) if server else kubeconfig
 
 
-def _extended(fields: Mapping[str, Any], path: Sequence[str], names: Sequence[str]) -> dict[str, Any]:
+def _extended(fields: Mapping[str, Any], path: Sequence[str], names: Sequence[str], without: Sequence[str] = ()) -> dict[str, Any]:
     there = fields.get(path[0])
-    return {**fields, path[0]: _extended(there or {}, path[1:], names) if path[1:] else list(dict.fromkeys([*(there or []), *names]))}
+    if path[1:]:
+        return {**fields, path[0]: _extended(there or {}, path[1:], names, without)}
+    return {**fields, path[0]: [name for name in dict.fromkeys([*(there or []), *names]) if name not in without]}
 
 
 class Remedy:
@@ -127,12 +133,15 @@ class Remedy:
         self.written: list[str] = []
         self.notes: list[str] = []
 
-    def faults(self, *sources: reader.Source) -> list[Fault]:
-        """Return what is damaged now."""
+    def _read(self) -> reader.Files:
         found = reader.read(self.root, True)
         if found is None:
             raise Refused("this host is not a member of a cluster: run `ansible-playbook quorum.kubeadm.site`")
-        return [fault for fault in reader.ours(found["faults"], self.etcd) if not sources or fault["source"] in sources]
+        return found
+
+    def faults(self, *sources: reader.Source) -> list[Fault]:
+        """Return what is damaged now."""
+        return [fault for fault in reader.ours(self._read()["faults"], self.etcd) if not sources or fault["source"] in sources]
 
     def write_described(self, paths: Sequence[str], files: Mapping[str, str]) -> None:
         """Write the API server's documents that no peer has from the inventory."""
@@ -196,11 +205,7 @@ class Remedy:
     def _issue(self, name: str, fault: Fault) -> None:
         path, cluster = self.root / fault["path"][1:], self.host.described.cluster
         if name in SANS:
-            old = text_of(path.with_suffix(".crt"))
-            is_known = key_pairs.is_certificate(old) and fault["problem"] != reader.FOREIGN
-            cluster = _extended(cluster, SANS[name], alternative_names(old) if is_known else self.names.get(name, []))
-            if not is_known:
-                self.notes.append(f"{name} has the names of the inventory and those that its peers share; others that it had are not known")
+            cluster = self._with_names(name, text_of(path.with_suffix(".crt")) if fault["problem"] != reader.FOREIGN else "")
         given = next((one["kubeconfig"] for one in self.offers if one["kubeconfig"]), "")
         if name == KUBELET_CONF and given:
             made = {self.root / KUBERNETES / name: given}
@@ -208,7 +213,7 @@ class Remedy:
             made = issuing.issue([name], cluster, self.host.described.init, self.host.runner, self.root)
         else:
             return
-        if name.endswith(".conf") and fault["problem"].startswith(reader.EXPIRED):
+        if name.endswith(".conf") and fault["problem"].startswith((reader.EXPIRED, EARLY)):
             made = {file: _with_server(text, text_of(file)) for file, text in made.items()}
         if name == KUBELET_CONF:
             made = {file: self._with_rotation(text) for file, text in made.items()}
@@ -216,6 +221,23 @@ class Remedy:
         self._install(made)
         if name == "admin.conf":
             update_copies(self.root)
+
+    def _with_names(self, name: str, old: str) -> Mapping[str, Any]:
+        """Return the ClusterConfiguration for a serving certificate. Names that the CA may not sign are left out, unless clients connect by them."""
+        is_known = key_pairs.is_certificate(old)
+        if not is_known:
+            self.notes.append(f"{name} has the names of the inventory and those that its peers share; others that it had are not known")
+        needed = self._read()["names"].get(name, [])
+        cluster = _extended(self.host.described.cluster, SANS[name], [*(alternative_names(old) if is_known else self.names.get(name, [])), *needed])
+        endpoint = urlsplit(f"//{cluster.get('controlPlaneEndpoint', '')}").hostname if name == "apiserver" else None
+        names = [*functools.reduce(operator.getitem, SANS[name], cast(Any, cluster)), *filter(None, [endpoint])]
+        signer = serving_authority(self.root) if name == "apiserver" else None
+        authority = certificates_in(signer or text_of(self.host.shared(f"{issuing.authority_of(name)}.crt")))[:1]
+        left_out = [one for one in forbidden(authority, names) if one not in needed]
+        if left_out:
+            self.notes.append(f"{name} was issued without {', '.join(left_out)}, which the CA may not sign: remove that from the inventory if it is there")
+        cluster = {field: value for field, value in cluster.items() if field != "controlPlaneEndpoint" or endpoint not in left_out}
+        return _extended(cluster, SANS[name], [], left_out)
 
     def _with_rotation(self, kubeconfig: str) -> str:
         """Store a kubelet's credentials as it does itself (client-go/util/certificate, FileStore), and return the kubeconfig that names them."""

@@ -24,6 +24,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server im
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import read_control_plane
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError, KubernetesObject, Reference
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_config
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.issuing import with_all_authorities
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import Described, documents, render_shared
 from ansible_collections.quorum.kubeadm.plugins.module_utils._recovery import exemptions
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.objects import catalogue as known
@@ -57,6 +58,7 @@ def super_admin(kubectl: Kubectl, version: str, runner: Runner, root: Path) -> I
         status, text, errors = runner(["kubeadm", "kubeconfig", "user", *options], kubeadm_config.render(given))
         if status:
             raise Refused(f"`kubeadm kubeconfig user` failed: {errors.strip()}")
+        text = with_all_authorities(text, key.parent)
     with os.fdopen(os.memfd_create("super-admin"), "wb", buffering=0) as file:
         file.write(text.encode())
         yield Kubectl(f"/proc/{os.getpid()}/fd/{file.fileno()}", kubectl.deadline.anew(), server=server.url)

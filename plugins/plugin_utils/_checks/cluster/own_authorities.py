@@ -13,6 +13,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.key_pairs impo
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.authorities import AUTHORITIES, CLUSTER, ETCD
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.name_constraints import all_names
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.authority import REISSUE, forbidden, strict_faults
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.own_authorities import INPUT, PURPOSES, own_authorities, problems
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.authorities.chain import creates_authorities
@@ -20,26 +21,9 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.authorities.
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.authorities.rotation import ROTATE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.etcd import dedicated
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.kubeadm_documents import node_addresses, with_local_etcd
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.kubelet_certificates import kubelet_certificates
 
 # The usual life of the certificates that kubeadm issues. It does not end them with their CA.
 SOON = timedelta(days=365)
-
-
-def _served_names(situation: Situation) -> dict[str, list[str]]:
-    """What the servers' certificates are issued for, by their CAs."""
-    configuration, service = with_local_etcd(situation), "kubernetes.default.svc"
-    cluster = ["kubernetes", "kubernetes.default", service, f"{service}.{situation.inputs.dns_domain}", situation.endpoint_host]
-    cluster += [str(network.network_address + 1) for name, network in situation.subnets if name == "cluster_service_subnets"][:1]
-    cluster += configuration["apiServer"].get("certSANs") or []
-    cluster += [name for host in situation.control_planes for name in (host.name, str(host.address or ""))]
-    if kubelet_certificates(situation)["requested"]:
-        cluster += [name for host in situation.nodes for name in (host.name, *node_addresses(host, situation))]
-    local = (configuration.get("etcd") or {}).get("local") or {}
-    etcd = ["localhost", "127.0.0.1", "::1", *(local.get("serverCertSANs") or ()), *(local.get("peerCertSANs") or ())]
-    etcd += [name for host in situation.etcd_members for name in (host.name, str(host.address or ""))]
-    return {CLUSTER: cluster, ETCD: etcd}
 
 
 def unusable(situation: Situation, names: Collection[str] = tuple(PURPOSES)) -> Iterator[Problem]:
@@ -47,7 +31,7 @@ def unusable(situation: Situation, names: Collection[str] = tuple(PURPOSES)) -> 
     given = situation.inputs.certificate_authorities
     yield from problems(given, situation.request.now, names)
     for name, authority in own_authorities(given).items():
-        if name in names and (outside := forbidden(authority, filter(None, _served_names(situation).get(name, ())))):
+        if name in names and (outside := forbidden(authority, all_names(situation, name))):
             yield Problem(f"{INPUT}.{name}", f"its name constraints do not allow {', '.join(outside)}", f"{REISSUE} so that they do")
     if ETCD in given and ETCD in names and not (situation.etcd.dedicated or situation.etcd.beside_api_servers):
         yield Problem(f"{INPUT}.{ETCD}", "is set, but this cluster uses an etcd that others run", "leave it out")

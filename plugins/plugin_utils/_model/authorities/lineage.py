@@ -7,16 +7,29 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterable
 from functools import cache
+from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import public_key_pin
+from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.constraints import with_issuers
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.key_pairs import is_certificate, public_blocks
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.authorities import Authorities
+from ansible_collections.quorum.kubeadm.plugins.module_utils._rotation.progress import DISTRUST, SERVE
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.authorities import CLUSTER, Authorities
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Node
 
 
 def authorities_of(found: Node | None) -> Authorities:
     """What a host has of them; nothing if it did not answer."""
     return (found.get("authorities") if found else None) or Authorities(trusted={}, chain=None, retired="", rotation=None)
+
+
+def signer(found: Any, name: str) -> list[str]:
+    """The CA with which a host signs serving certificates, followed by its known issuers; nothing if the host has none."""
+    own = authorities_of(found)
+    rotation, text = own["rotation"], own["trusted"].get(name, "")
+    if rotation and name == CLUSTER and name in rotation["new"] and not rotation["at_once"]:
+        has_switched = found.get("rotation", {}).get("reached") in (SERVE, DISTRUST)
+        text = rotation["new" if rotation["reverted"] or has_switched else "old"][name]
+    return with_issuers(text, (own["chain"] or "") if name == CLUSTER else "")
 
 
 def pins(pem: str) -> set[str]:

@@ -7,11 +7,13 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.constraints import forbidden, with_issuers
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.key_pairs import is_foreign, public_blocks
-from ansible_collections.quorum.kubeadm.plugins.module_utils._rotation.progress import DISTRUST, ISSUE, TRUST, is_before
+from ansible_collections.quorum.kubeadm.plugins.module_utils._rotation.progress import DISTRUST, ISSUE, SERVE, TRUST, is_before
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.authorities import AUTHORITIES, CLUSTER, ETCD
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed, remove_command, verb
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.name_constraints import all_names
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.own_authorities import unusable
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.visits.left_behind import limit_without
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.own_authorities import own_authorities
@@ -27,7 +29,16 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.authorities.
     titles,
 )
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.rotate_ca.step import CATCH_UP, NOTHING, REVIVE, expired, next_step, requested, trusted
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.rotate_ca.step import (
+    CATCH_UP,
+    NOTHING,
+    REVIVE,
+    behind,
+    expired,
+    next_step,
+    requested,
+    trusted,
+)
 
 CHOICES = f"write all, or some of {', '.join(AUTHORITIES)}, separated by commas"
 OWN = "cluster_certificate_authorities"
@@ -125,6 +136,21 @@ def check_new(situation: Situation) -> Iterator[Problem]:
         if name in step.names and same:
             write = f"write a CA with a new key there; remove the entry to get a self-signed one; or leave {name} out of -e {ROTATE}"
             yield Problem(f"{OWN}.{name}", f"has the key of {titles(same)} that is in use, so its credentials would stay valid", write)
+
+
+def check_names(situation: Situation) -> Iterator[Problem]:
+    """The inventory may have got further names since the rotation began."""
+    step = next_step(situation)
+    if step.rotation is None:
+        return
+    for name, stage in ((CLUSTER, SERVE), (ETCD, ISSUE)):
+        if name in step.names and behind(step, stage, situation) and (name == ETCD or step.kind in (DISTRUST, REVIVE)):
+            # What is taken back to has signed for this cluster before, whatever its issuers allow.
+            issuers = step.rotation["issuers"] if name == CLUSTER and not step.rotation["reverted"] else ""
+            if outside := forbidden(with_issuers(step.rotation["new"][name], issuers), all_names(situation, name)):
+                back = "" if step.rotation["reverted"] else f", or take the rotation back with `{COMMAND} -e {REVERT}=yes`"
+                wrong = f"the name constraints of the one that stays do not allow {listed(outside)}"
+                yield Problem(titles([name]), wrong, f"remove that from the inventory{back}")
 
 
 def check_expiry(situation: Situation) -> Iterator[Problem]:

@@ -55,6 +55,7 @@ ROTATE_CA: Procedure = Procedure(
         checks.check_hosts,
         checks.check_files,
         checks.check_new,
+        checks.check_names,
         checks.check_proxy_certificate,
     ),
     refuses_clock=signs_too_early,

@@ -8,6 +8,7 @@ from __future__ import annotations
 import os
 from collections.abc import Mapping, Sequence
 from pathlib import Path
+from unittest.mock import Mock
 
 import pytest
 
@@ -43,6 +44,7 @@ class Node:
         monkeypatch.setattr(static_pods, "wait_up", self.wait_up)
         monkeypatch.setattr(static_pods, "start_anew", self.start_anew)
         monkeypatch.setattr(kubelet, "wait_up", self.wait_kubelet)
+        monkeypatch.setattr(reconfiguration.issuing, "issue", self.issue)
 
     def write(self, path: str, text: str, mode: int = 0o600) -> None:
         target = self.root / path
@@ -75,11 +77,11 @@ class Node:
         if argv[:2] == ["systemctl", "restart"]:
             until_signed = self.root / kubelet_serving.UNTIL_SIGNED
             self.served.append(until_signed.read_text() if "serverTLSBootstrap" in self.text(CONFIGURATION) and until_signed.exists() else "")
-        if argv[:5] == ["kubeadm", "init", "phase", "certs", "apiserver"]:
-            assert not any((self.root / path).exists() for path in reconfiguration.API_SERVER_CERTIFICATE)
-            for path in reconfiguration.API_SERVER_CERTIFICATE:
-                self.write(path, "new certificate")
         return Result(0, "", "")
+
+    def issue(self, names, *_rest):
+        self.done.append(f"kubeadm init phase certs {names[0]}")
+        return {self.root / path: "new certificate" for path in reconfiguration.API_SERVER_CERTIFICATE}
 
     def change(self, files: Mapping[str, str], certificate: bool = False, others: Sequence[str] = (), timeout: float = 5) -> list[str]:
         change = Change(
@@ -189,6 +191,13 @@ def test_a_certificate_with_other_names(node: Node) -> None:
     assert node.change({}, certificate=True) == ["kube-apiserver"]
     assert node.done[:3] == ["kubeadm init phase certs apiserver", "etcd is well", "kube-apiserver starts anew"]
     assert node.text(reconfiguration.API_SERVER_CERTIFICATE[0]) == "new certificate"
+
+
+def test_a_certificate_that_clients_would_reject_is_not_installed(node: Node, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(reconfiguration.issuing, "issue", Mock(side_effect=reconfiguration.Refused("clients would reject it")))
+    with pytest.raises(Failed, match="clients would reject it\nThe old settings are back"):
+        node.change({API_SERVER: "new"}, certificate=True)
+    assert (node.text(API_SERVER), node.text(reconfiguration.API_SERVER_CERTIFICATE[0])) == ("old kube-apiserver", "old certificate")
 
 
 def test_other_files_go_back_too(node: Node) -> None:

@@ -24,9 +24,10 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster import mem
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_render
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import kubeadm
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet_server, kubelet_serving, restored_node, static_pods
-from ansible_collections.quorum.kubeadm.plugins.module_utils._pki import certificates, key_pairs
+from ansible_collections.quorum.kubeadm.plugins.module_utils._pki import certificates, key_pairs, verification
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.files import formats, reader, remedy, restarts, settings
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state import backups, encryption_at_rest, node_state
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.authorities import read_authorities
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import STANDALONE_KUBELET
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import API_SERVER_MANIFEST, ETCD_MANIFEST, KUBELET_CERTIFICATE, PKI
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import Facts, Machine
@@ -76,7 +77,10 @@ def edit(path, old, new):
 def fixture_built(tmp_path_factory):
     need("bundle", "root")
     root = tmp_path_factory.mktemp("built") / "cp1"
-    documents = kubeadm_render.documents(host(root, certificatesDir=str(root / PKI), apiServer={"certSANs": ["hand.test"]}).described, version(), None)
+    # The other control planes are copies of this one.
+    etcd = {"local": {"serverCertSANs": list(ADDRESSES.values()), "peerCertSANs": list(ADDRESSES.values())}}
+    described = host(root, certificatesDir=str(root / PKI), apiServer={"certSANs": ["hand.test"]}, etcd=etcd).described
+    documents = kubeadm_render.documents(described, version(), None)
     kubeadm(run_in(""), ["init", "phase", "certs", "all"], documents)
     kubeadm(run_in(""), ["init", "phase", "kubeconfig", "all", f"--kubeconfig-dir={root}/etc/kubernetes"], documents)
     rendered = host(root).rendered()
@@ -121,7 +125,11 @@ def problems(root, thorough=False):
 
 def causes(*roots, etcd=True):
     machines = {one.name: Machine(one.name, one.name, ADDRESSES[one.name], one.name != "w1", etcd=etcd and one.name != "w1") for one in roots}
-    return list(diagnose(Facts(machines, {root.name: {"api_ready": True, "damage": {"files": reader.read(root, False)}} for root in roots})))
+    return list(diagnose(Facts(machines, {root.name: found(root) for root in roots})))
+
+
+def found(root):
+    return {"api_ready": True, "authorities": read_authorities(root), "damage": {"files": reader.read(root, False)}}
 
 
 def repair(root, *peers):
@@ -236,7 +244,7 @@ def test_the_cluster_is_read_on_an_undamaged_control_plane():
 
 
 def test_expired_control_planes_share_a_step_and_refuse_nothing(make, monkeypatch):
-    monkeypatch.setattr(reader, "datetime", type("Later", (), {"now": lambda zone: datetime.now(zone) + timedelta(days=400)}))
+    monkeypatch.setattr(verification, "datetime", type("Later", (), {"now": lambda zone: datetime.now(zone) + timedelta(days=400)}))
     first, second = causes(make("cp1"), make("cp2"))
     assert (first.title, first.refuses, len(first.evidence)) == ("certificates have expired", False, 12)
     assert first.step.hosts == second.step.hosts == ["cp1", "cp2"]

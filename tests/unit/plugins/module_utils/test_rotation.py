@@ -14,13 +14,16 @@ import yaml
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import yaml_reader
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change import api_server
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import issuing
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node import certificate_renewal
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import alternative_names, common_name
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.key_pairs import decoded, is_foreign, public_blocks
 from ansible_collections.quorum.kubeadm.plugins.module_utils._rotation import config_maps, files, host, progress, record
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state import backups
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.authorities import AUTHORITIES, CHAIN, ROTATION, SIGNER, read_authorities
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import CA_CERTIFICATE, KUBELET_CERTIFICATE, KUBERNETES, MANIFESTS, PKI
+from ansible_collections.quorum.kubeadm.tests.unit.company import Issued, constraints
 from ansible_collections.quorum.kubeadm.tests.unit.needs import BUNDLE, need
 
 CLUSTER = {"encryptionAlgorithm": "ECDSA-P256", "kubernetesVersion": "v1.37.2", "controlPlaneEndpoint": "api.lab.test:16443"}
@@ -138,6 +141,47 @@ def test_a_kubeconfig_that_is_issued_meanwhile_trusts_both(root):
     advance(rotation, root, "trust")
     (made,) = issuing.issue(["admin.conf"], CLUSTER, INIT, runner, root).values()
     assert embedded(made) == [rotation["old"]["cluster"], rotation["new"]["cluster"]]
+
+
+def issued_by(rotation, root):
+    """Which side signs a certificate for the API server outside the rotation's own stages."""
+    key, certificate = issuing.issue(["apiserver"], CLUSTER, INIT, runner, root).values()
+    return [side for side in ("old", "new") if not is_foreign(certificate, key, rotation[side]["cluster"], True)]
+
+
+def test_the_old_ca_signs_for_api_servers_until_the_last_stage(root):
+    rotation = begin(root, ["cluster"])
+    sides = [advance(rotation, root, stage) and issued_by(rotation, root) for stage in ("trust", "issue", "serve", "distrust")]
+    assert sides == [["old"], ["old"], ["new"], ["new"]]
+
+
+def test_the_original_ca_signs_for_api_servers_once_a_rotation_is_taken_back(root):
+    rotation = begin(root, ["cluster"])
+    advance(rotation, root, "trust", "issue", "serve")
+    begin(root, revert=True)
+    assert issued_by(rotation, root) == ["old"]
+
+
+def test_a_renewal_in_the_second_stage_changes_nothing(root):
+    advance(begin(root, ["cluster"]), root, "trust", "issue")
+    before, given = set(progress.leaves(root)), certificate_renewal.documents({"cluster_configuration": CLUSTER}, runner)
+    with pytest.raises(Refused, match="apiserver was not installed"):
+        certificate_renewal.renew(["etcd-peer", "apiserver"], given, runner, root)
+    assert set(progress.leaves(root)) == before
+    certificate_renewal.renew(["etcd-peer"], given, runner, root)
+    assert [leaf.name for leaf in set(progress.leaves(root)) - before] == ["etcd-peer"]
+
+
+def test_a_name_that_the_ca_may_not_sign_is_not_installed(root):
+    own = Issued("company", None, constraints(excluded=["other.test"]))
+    advance(begin(root, ["cluster"], given={"cluster": [own.certificate, own.key, ""]}, at_once=True), root, "distrust")
+    (root / MANIFESTS / "kube-apiserver.yaml").write_text(f"- --tls-cert-file=/{PKI}/apiserver.crt\n- --tls-private-key-file=/{PKI}/apiserver.key\n")
+    before = set(progress.leaves(root))
+    with pytest.raises(Refused, match="clients would reject it: it has names that its CA may not sign: api.other.test"):
+        api_server.sign(["api.other.test"], CLUSTER, INIT, runner, root)
+    assert set(progress.leaves(root)) == before
+    api_server.sign(["api.new.test"], CLUSTER, INIT, runner, root)
+    assert "api.new.test" in alternative_names((root / PKI / "apiserver.crt").read_text())
 
 
 def test_a_ca_that_the_owner_added_to_a_kubeconfig_stays(root):

@@ -47,9 +47,9 @@ def certificate(
     return builder.sign(issuer.key if issuer else key, hashes.SHA256())
 
 
-def authority(name: str) -> Authority:
+def authority(name: str, days: int = 10) -> Authority:
     key = ec.generate_private_key(ec.SECP256R1())
-    return Authority(key, certificate(name, key, None, [], 10))
+    return Authority(key, certificate(name, key, None, [], days))
 
 
 def served(subject: str, issuer: Authority, names: list[str], days: int = 1) -> str:

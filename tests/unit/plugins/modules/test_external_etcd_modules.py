@@ -147,7 +147,7 @@ def test_no_member_is_started_over_what_a_host_has(tmp_path, path, said):
 def test_the_client_certificate_is_renewed_unless_it_is_someone_elses(tmp_path, has_key):
     machine = Machine(tmp_path)
     (tmp_path / ETCD_MANIFEST).unlink(missing_ok=True)
-    lay_out(tmp_path, {API_SERVER_MANIFEST: API_SERVER, ETCD_CA: CA, **({ETCD_CA_KEY: "key"} if has_key else {})})
+    lay_out(tmp_path, {API_SERVER_MANIFEST: API_SERVER, **({ETCD_CA_KEY: "key"} if has_key else {})})
     assert ("apiserver-etcd-client" in machine.certificates()["renewed"]) is has_key
 
     ran = []

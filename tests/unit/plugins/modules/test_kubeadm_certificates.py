@@ -19,7 +19,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_ru
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import certificate_renewal, component_restarts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import static_pods as pods
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certificates import PLACES, RENEWED_BY_KUBEADM, embedded_certificate, read_certificates
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import read_node_name
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import PKI, read_node_name
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import NotUp
 from ansible_collections.quorum.kubeadm.plugins.modules import kubeadm_certificates, kubelet_bootstrap, static_pods
 
@@ -36,11 +36,14 @@ class Machine:
 
     def __init__(self, root: Path) -> None:
         self.root = root
-        self.authority: Authority = authority("kubernetes")
+        self.authority: Authority = authority("kubernetes", 3650)
+        self.signers: dict[str, Authority] = {}
         self.ran: list[str] = []
         self.given: list[str] = []
         for path, text in CAPTURED["files"].items():
             self.write(path, text)
+        for name in ("ca", "etcd/ca", "front-proxy-ca"):
+            self.write(f"{PKI}/{name}.crt", self.authority.pem)
         for name in RENEWED_BY_KUBEADM:
             self.renew(name, -1)
         self.write("etc/kubernetes/pki/ca.key", "key")
@@ -70,7 +73,7 @@ class Machine:
             return Result(0, "v1.37.2\n", "")
         if words.startswith("kubeadm certs renew "):
             for name in RENEWED_BY_KUBEADM if argv[3] == "all" else [argv[3]]:
-                self.renew(name)
+                self.renew(name, pki=re.search('"certificatesDir": "(.*?)"', stdin)[1])
             return Result(0, "certificate for serving the Kubernetes API renewed\n", "")
         if words.startswith("kubeadm kubeconfig user "):
             pem = served("system:node:cp1", self.authority, [], 365)
@@ -78,16 +81,20 @@ class Machine:
             return Result(0, f"users:\n- user:\n    client-certificate-data: {certificate}\n    client-key-data: {key}\n", "")
         return Result(0, "", "")
 
-    def renew(self, name: str, days: int = 365) -> None:
-        pem = served("new", self.authority, ["cp1"], days)
-        path = PATHS[name]
+    def renew(self, name: str, days: int = 365, pki: str = PKI) -> None:
+        pem = served("new", self.signers.get(name, self.authority), ["cp1"], days)
+        key, certificate = re.split(r"(?=-----BEGIN CERTIFICATE)", pem)
+        path = PATHS[name].replace(PKI, pki)
         if name == "admin.conf":
-            pem = admin_conf(self.authority.pem, pem)
+            self.write(path, admin_conf(self.authority.pem, pem))
         elif path.endswith(".conf"):
-            old = (self.root / path).read_text()
-            new = re.sub(r"(client-certificate-data: ).*", rf"\g<1>{base64.b64encode(pem.encode()).decode()}", old)
-            pem = re.sub(r"(client-key-data: ).*", r"\g<1>bmV3", new)
-        self.write(path, pem)
+            text = (self.root / path).read_text()
+            for field, part in (("certificate", certificate), ("key", key)):
+                text = re.sub(rf"(client-{field}-data: ).*", rf"\g<1>{base64.b64encode(part.encode()).decode()}", text)
+            self.write(path, text)
+        else:
+            self.write(path, certificate)
+            self.write(path.replace(".crt", ".key"), key)
 
     def certificates(self, renew: str = "due", check_mode: bool = False) -> certificate_renewal.Outcome:
         self.ran.clear()
@@ -113,6 +120,15 @@ def test_all_that_is_due_is_renewed_once(machine: Machine) -> None:
     assert before < after == read_certificates(machine.root)[1]["not_after"]
     again = machine.certificates()
     assert (again["changed"], again["renewed"], again["copies"], machine.ran) == (False, [], [], [])
+
+
+@pytest.mark.parametrize("name", ["apiserver", "etcd-peer", "scheduler.conf"])
+def test_nothing_is_installed_if_clients_would_reject_one_certificate(machine: Machine, name: str) -> None:
+    before = {path: path.read_bytes() for path in machine.root.rglob("*") if path.is_file()}
+    machine.signers[name] = authority("another")
+    with pytest.raises(kubeadm_certificates.Refused, match=f"certificate {name} was not installed, .* it is not signed by the CA"):
+        machine.certificates()
+    assert {path: path.read_bytes() for path in machine.root.rglob("*") if path.is_file()} == before
 
 
 def test_only_what_is_due(machine: Machine) -> None:

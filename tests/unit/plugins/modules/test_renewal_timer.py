@@ -43,8 +43,6 @@ class Host(Machine):
         self.write(ETCD_MANIFEST, "    - --name=cp1\n")
         self.write(status.SETTINGS, json.dumps({"schedule": "daily", "interval": 0, "etcd_prefix": "/own", "configuration": {}}))
         (root / renewer.OUT_OF_SERVICE).parent.mkdir(parents=True)
-        for name in ("ca", "etcd/ca", "front-proxy-ca"):
-            self.write(f"etc/kubernetes/pki/{name}.crt", (root / "var/lib/kubelet/pki/kubelet.crt").read_text())
         self.leave(50)
         kubectl = Mock(return_value=Mock(side_effect=self.write_lease, objects=self.objects))
         for owner, values in {
