@@ -3,3 +3,7 @@ bugfixes:
   - Procedures no longer stop at one closed TLS handshake of a component that has just restarted, or at one failed request to etcd, HAProxy or the container
     runtime.
   - Drains, admission checks, pod restarts and the rewrite of Secrets repeat a request that a starting or busy API server refuses.
+  - A control plane component gets five minutes for a restart in every procedure, and more if kubeadm's
+    ``timeouts.controlPlaneComponentHealthCheck`` has lengthened its startup probe.
+  - A rollback that is only slow no longer returns the node to the version on trial.
+  - A new etcd member is waited for as long as it receives data, and the timeout of a defragmentation grows with the database.

@@ -15,6 +15,7 @@ description:
   - Gives the manifests of the API server, the controller manager and the scheduler the image of O(version), the flag C(--emulated-version) with their
     present minor version, and the label C(quorum.kubeadm/trial-from) with their present release. Nothing else in them changes.
   - Waits until the components are healthy. If one is not, the module restores the previous manifests.
+    With O(state=absent), it does not if the component runs and is only slow.
   - Run it on one control plane at a time, inside the role R(quorum.kubeadm.node_maintenance,ansible_collections.quorum.kubeadm.node_maintenance_role).
 extends_documentation_fragment: quorum.kubeadm.attributes.changes
 attributes: {diff_mode: {support: full}}
@@ -32,9 +33,9 @@ options:
     type: bool
     default: false
   timeout:
-    description: Seconds until each component must be healthy.
+    description: Seconds until each component must be healthy. A longer startup probe or grace period than kubeadm's default adds to that.
     type: int
-    default: 180
+    default: 300
 seealso:
   - module: quorum.kubeadm.kubeadm_upgrade
 """
@@ -94,7 +95,8 @@ def work(params: Mapping[str, Any], check_mode: bool, _runner: Runner, root: Pat
     if not check_mode:
         # What a killed run has put on trial has not been seen to work either.
         previous = {name: there[name] if name in changed else emulation.reverted(there[name]) for name in wanted}
-        upgrade_trial.replace_components(wanted, wanted if params["only_unhealthy"] else previous, params["timeout"], root)
+        fallback = wanted if params["only_unhealthy"] else previous
+        upgrade_trial.replace_components(wanted, fallback, params["timeout"], root, keep_slow=params["state"] == "absent")
     return {
         "changed": bool(changed),
         "images": [emulation.image(wanted[name]) for name in changed],
@@ -109,7 +111,7 @@ def main() -> None:
             "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
             "version": {"type": "str"},
             "only_unhealthy": {"type": "bool", "default": False},
-            "timeout": {"type": "int", "default": 180},
+            "timeout": {"type": "int", "default": 300},
         },
         required_if=[("state", "present", ["version"])],
         supports_check_mode=True,

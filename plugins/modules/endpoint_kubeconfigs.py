@@ -71,7 +71,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.kubeconfig_c
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ADMIN_KUBECONFIG, KUBELET_KUBECONFIG, read_api_server
 
 # Seconds for each component.
-PATIENCE = 180
+PATIENCE = static_pods.RESTARTING
 
 
 def to_change(server: str, root: Path) -> dict[Path, str]:

@@ -25,7 +25,7 @@ options:
     type: int
     default: 100
   timeout:
-    description: Seconds that etcd may take.
+    description: Seconds that etcd may take. It gets at least one for each 10 MiB of its database.
     type: float
     default: 300
 """
@@ -64,6 +64,8 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.etcd import
 
 ROOT = Path("/")
 MEBIBYTE = 2**20
+# Bytes that a slow disk rewrites in a second.
+SLOWEST = 10 * MEBIBYTE
 
 
 def give_back(ask: etcd.Ask, endpoints: list[str], above: int, check_mode: bool) -> dict[str, Any]:
@@ -82,9 +84,11 @@ def give_back(ask: etcd.Ask, endpoints: list[str], above: int, check_mode: bool)
 
 def work(endpoints: list[str], above: int, timeout: float, check_mode: bool, warn: Callable[[str], None]) -> dict[str, Any]:
     """Defragment this member, or all if etcd has no room."""
-    ask, own = etcd.patient(etcd.asker(ROOT, timeout)), member.local(ROOT)
     # Its status lists the alarms of all members, and needs no quorum.
-    if "NOSPACE" not in str(ask(f"{endpoints[0]}/v3/maintenance/status", {}).get("errors")):
+    status = etcd.patient(etcd.asker(ROOT, timeout))(f"{endpoints[0]}/v3/maintenance/status", {})
+    timeout = max(timeout, int(status.get("dbSize", 0)) / SLOWEST)
+    ask, own = etcd.patient(etcd.asker(ROOT, timeout)), member.local(ROOT)
+    if "NOSPACE" not in str(status.get("errors")):
         return give_back(ask, endpoints, above, check_mode)
     if own is None:
         raise Refused("etcd has raised NOSPACE, and its manifest on this host names no data directory: run this on another member")

@@ -26,9 +26,11 @@ options:
     type: str
     required: true
   timeout:
-    description: Seconds until the member must be ready. The old one gets as long when it is restored.
+    description:
+      - Seconds until the member must be ready. The old one gets as long when it is restored.
+      - A longer startup probe or grace period than kubeadm's default adds to that.
     type: int
-    default: 180
+    default: 300
 seealso:
   - module: quorum.kubeadm.kubeadm_upgrade
 """
@@ -112,7 +114,7 @@ def replace(old: str, new: str, timeout: float, root: Path) -> None:
 
 def main() -> None:
     """Entry point."""
-    module = AnsibleModule(argument_spec={"image": {"type": "str", "required": True}, "timeout": {"type": "int", "default": 180}}, supports_check_mode=True)
+    module = AnsibleModule(argument_spec={"image": {"type": "str", "required": True}, "timeout": {"type": "int", "default": 300}}, supports_check_mode=True)
     answer(module, upgrade, NotUp, Refused, Stopped)
 
 

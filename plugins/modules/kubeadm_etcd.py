@@ -46,7 +46,7 @@ options:
     type: bool
     default: false
   timeout:
-    description: Seconds until the member must be a ready voter.
+    description: Seconds until the member must be a ready voter. They begin again while it receives data.
     type: int
     default: 300
 """
@@ -151,7 +151,8 @@ def work(params: Mapping[str, Any], check_mode: bool, runner: Runner, root: Path
         if is_new:
             start(params, peer_url, deadline, runner, root)
         # A learner is not ready, and does not answer for the members.
-        promoted = bool(params["peers"]) and joining.promote(etcd.asker(root), [*params["peers"], *etcd.local_endpoints(root)], peer_url, deadline)
+        endpoints = [*params["peers"], *etcd.local_endpoints(root)]
+        promoted = bool(params["peers"]) and joining.promote(etcd.asker(root), endpoints, peer_url, deadline, data=root / ETCD_DATA)
     except etcd.EtcdError as error:
         log = f". Last log lines: {static_pods.last_words(ETCD, root)}" if static_pods.has(ETCD, root) else ""
         raise Refused(f"the member has not joined etcd within {params['timeout']} seconds: {error}{log}") from None

@@ -189,6 +189,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kub
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import wait_ready
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import RESTART
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.replaced_node import keep_unfinished
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import start_limit
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import CertificateError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.config_files import SilentModule
@@ -340,7 +341,7 @@ def initialise(params: Mapping[str, Any], check_mode: bool, runner: Runner, root
         )
     server = read_api_server(root)
     if state == "control_plane" and server:
-        reason = wait_ready(root, server, 0 if check_mode else RESTART)
+        reason = wait_ready(root, server, 0 if check_mode else start_limit(RESTART, root))
         if reason:
             raise Refused(
                 f"this node is a control plane already, but its API server is not ready: {reason}. "

@@ -66,9 +66,11 @@ options:
     type: dict
     default: {}
   ready_timeout:
-    description: How many seconds a control plane's API server may take until its C(/readyz) answers.
+    description:
+      - How many seconds a control plane's API server may take until its C(/readyz) answers.
+      - A longer startup probe or grace period than kubeadm's default adds to that.
     type: int
-    default: 120
+    default: 300
   cleanup_timeout:
     description: Timeout in seconds for finding the etcd member that an interrupted join left behind.
     type: int
@@ -149,6 +151,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kub
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import wait_ready
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.given_authorities import write_public
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.replaced_node import keep_unfinished
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import start_limit
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import CertificateError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.config_files import SilentModule
@@ -252,7 +255,7 @@ def join(
             result = kubeadm(runner, ["join"], [document])
         stdout, stderr = result.stdout, result.stderr
     server = read_api_server(root) if not (needed and check_mode) else None
-    patience = 0 if check_mode else params["ready_timeout"]
+    patience = 0 if check_mode else start_limit(params["ready_timeout"], root)
     reason = wait_ready(root, server, patience) if server else None
     if reason:
         raise Refused(f"the node has joined, but its API server is not ready after {patience} seconds: {reason}")
@@ -294,7 +297,7 @@ def main() -> None:
             "credentials": {"type": "dict", "required": True, "options": credentials},
             "control_plane": {"type": "bool", "default": False},
             "configuration": {"type": "dict", "default": {}},
-            "ready_timeout": {"type": "int", "default": 120},
+            "ready_timeout": {"type": "int", "default": 300},
             "cleanup_timeout": {"type": "int", "default": 60},
             "reset": {"type": "bool", "default": False},
             "kubeconfig": {"type": "path"},

@@ -123,7 +123,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state i
 
 ROOT = Path("/")
 # For how many seconds each component may come up.
-PATIENCE = 180
+PATIENCE = static_pods.RESTARTING
 
 
 class Outcome(TypedDict):

@@ -114,6 +114,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster import procedure_lease
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import authority, etcd_snapshot, etcdutl
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import restored_node, restored_trust, static_pods
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import RESTARTING, start_limit
 from ansible_collections.quorum.kubeadm.plugins.module_utils._recovery import exemptions
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_config as config
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import wait_ready
@@ -126,7 +127,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state i
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import ETCD_PEERS
 
 ROOT = Path("/")
-READY_SECONDS = 120
+READY_SECONDS = RESTARTING
 # By this name the Lease of the procedures says what is at work.
 PROCEDURE = "restore"
 # etcd's data are there already, and so are CoreDNS and kube-proxy, as somebody may have changed them.
@@ -241,9 +242,9 @@ def start(params: Mapping[str, Any], check_mode: bool, runner: Runner, root: Pat
             warn(warning)
         results.append(kubeadm(runner, arguments, skipping(LOCAL_PHASES, wanted)))
         server = read_api_server(root)
-        reason = wait_ready(root, server, READY_SECONDS) if server else "it has no manifest"
+        reason = wait_ready(root, server, start_limit(READY_SECONDS, root)) if server else "it has no manifest"
         if reason:
-            raise KubectlError(f"the API server is not ready after {READY_SECONDS} seconds: {reason}")
+            raise KubectlError(f"the API server is not ready after {start_limit(READY_SECONDS, root):g} seconds: {reason}")
         if has_snapshot:
             own = {**wanted[0], "skipPhases": params["init_configuration"].get("skipPhases", [])}
             kubeadm(runner, ["init", "phase", *NOTED.split("/")], [own, *wanted[1:]])

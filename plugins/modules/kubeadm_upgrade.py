@@ -50,9 +50,11 @@ options:
     type: bool
     default: false
   ready_timeout:
-    description: How many seconds the new API server may take until it says that it is ready; the old one gets as long when it is put back.
+    description:
+      - How many seconds the new API server may take until it says that it is ready; the old one gets as long when it is put back.
+      - A longer startup probe or grace period than kubeadm's default adds to that.
     type: int
-    default: 180
+    default: 300
   snapshot:
     description: Where a snapshot of etcd from before this run is, for the message of a failure.
     type: str
@@ -132,8 +134,8 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state i
     read_api_server,
     read_images,
 )
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import last_words
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.certificate_renewal import renew
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import last_words, start_limit
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certificates import ETCD_CLIENT
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import read_external
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.old_manifests import OLD_MANIFESTS
@@ -217,7 +219,7 @@ def stop(problem: str, result: Result, root: Path, old: Mapping[str, str], param
     stays = "etcd" in old and wait_until(lambda: member_answers(root), Deadline(min(params["ready_timeout"], etcd.PATIENCE)), etcd.PAUSE)
     back = old_manifests.put_back(root, old, [name for name in old if name != "etcd" or not stays])
     server = read_api_server(root)
-    reason = wait_ready(root, server, params["ready_timeout"]) if server else None
+    reason = wait_ready(root, server, start_limit(params["ready_timeout"], root)) if server else None
     manifests = f"The old manifests of {', '.join(back)} are back on this node" if back else "The manifests on this node are the old ones"
     said = [f"{manifests}, and {'its API server serves again' if reason is None else f'its API server is still not ready: {reason}'}."]
     if stays and old_manifests.read_manifests(root).get("etcd") != old.get("etcd"):
@@ -317,10 +319,10 @@ def run_kubeadm(
         if read_images(root):
             stop("\n".join([*reasons, str(error)]), error.result, root, old, params)
         raise Stopped(str(error), error.result) from None
-    server = read_api_server(root)
-    reason = wait_ready(root, server, params["ready_timeout"]) if server else None
+    server, limit = read_api_server(root), start_limit(params["ready_timeout"], root)
+    reason = wait_ready(root, server, limit) if server else None
     if reason:
-        stop(f"kubeadm has upgraded this node, but after {params['ready_timeout']} seconds {reason}.", result, root, old, params)
+        stop(f"kubeadm has upgraded this node, but after {limit:g} seconds {reason}.", result, root, old, params)
     return result
 
 
@@ -332,7 +334,7 @@ def main() -> None:
             "version": {"type": "str", "required": True},
             "configuration": {"type": "dict", "default": {}},
             "own_etcd": {"type": "bool", "default": False},
-            "ready_timeout": {"type": "int", "default": 180},
+            "ready_timeout": {"type": "int", "default": 300},
             "snapshot": {"type": "str", "default": ""},
             "certificate_validity": {"type": "str", "default": ""},
             "keep_etcd_copy": {"type": "bool", "default": False},

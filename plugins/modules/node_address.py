@@ -89,7 +89,7 @@ def run_stage(params: Mapping[str, Any], runner: Runner, root: Path) -> str:
 
     def wait_for(*awaited: str) -> None:
         for component in (one for one in awaited if static_pods.has(one, root)):
-            static_pods.wait_up(component, [], address_move.PATIENCE, root)
+            static_pods.wait_up(component, [], static_pods.RESTARTING, root)
 
     if stage == "files":
         address_move.move_files(moves, components, params["cluster_configuration"], params["init_configuration"], runner, root)

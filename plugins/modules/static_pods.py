@@ -28,9 +28,9 @@ options:
     default: false
     version_added: 0.17.0
   timeout:
-    description: How many seconds each component may take to be well again.
+    description: How many seconds each component may take to be well again. A longer startup probe or grace period than kubeadm's default adds to that.
     type: int
-    default: 120
+    default: 300
 seealso:
   - module: quorum.kubeadm.kubeadm_certificates
   - module: quorum.kubeadm.node_info
@@ -60,7 +60,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods i
 
 def main() -> None:
     """Entry point."""
-    arguments = {"timeout": {"type": "int", "default": 120}, "keep_quorum": {"type": "bool", "default": False}}
+    arguments = {"timeout": {"type": "int", "default": 300}, "keep_quorum": {"type": "bool", "default": False}}
     module = AnsibleModule(argument_spec=arguments, supports_check_mode=True)
     try:
         started = bring_up(module.params["timeout"], module.check_mode, run, keep_quorum=module.params["keep_quorum"])

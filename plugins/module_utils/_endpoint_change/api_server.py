@@ -30,7 +30,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state i
 # Seconds. An API server watches its certificate, and sets up a watch that has failed again each minute (dynamic_serving_content.go of k8s.io/apiserver).
 RELOAD = 90.0
 # Seconds for a restart.
-PATIENCE = 180.0
+PATIENCE = static_pods.RESTARTING
 # Seconds that requests get to complete after the API server has closed its port.
 IN_FLIGHT = 3.0
 ENDS_WATCHES = "--shutdown-watch-termination-grace-period="
@@ -98,7 +98,7 @@ def _restart(manifest: str, root: Path) -> float:
         return [one for one in static_pods.processes(KUBE_APISERVER, root) if one.pid in [process.pid for process in old]]
 
     kept_files.write(path, manifest.encode(), path.stat().st_mode & 0o777)
-    closed = wait_until(lambda: server is None or not remaining() or not _listens(server), Deadline(PATIENCE), 0.1)
+    closed = wait_until(lambda: server is None or not remaining() or not _listens(server), Deadline(static_pods.start_limit(PATIENCE, root)), 0.1)
     began = time.monotonic()
     # Without this flag it waits for its watches, which never end, until the kubelet kills it after 30 seconds. It accepts no connection meanwhile.
     lingers = closed and not any(word.startswith(ENDS_WATCHES) for process in old for word in process.command)

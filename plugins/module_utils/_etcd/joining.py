@@ -6,13 +6,17 @@
 from __future__ import annotations
 
 import time
+from pathlib import Path
 from typing import Callable, Sequence
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, Progress, attempts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.upgrade_facts import size_mb
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import Ask, EtcdError, Member
 
 PAUSE = 1.0
+# MiB by which a learner's data has to grow to count as progress: the size of one file of etcd's log.
+STEP = 64
 
 
 def _own(members: Sequence[Member], peer_url: str) -> Member | None:
@@ -47,11 +51,15 @@ def announce(ask: Ask, peers: Sequence[str], name: str, peer_url: str, deadline:
     return ",".join(f"{name if url == peer_url else member['name'] or member['id']}={url}" for member in members for url in member["peer_urls"])
 
 
-def promote(ask: Ask, endpoints: Sequence[str], peer_url: str, deadline: Deadline, sleep: Callable[[float], None] = time.sleep) -> bool:
-    """Make the member a voter, and return whether it was a learner."""
-    promoted = []
+def promote(
+    ask: Ask, endpoints: Sequence[str], peer_url: str, deadline: Deadline, sleep: Callable[[float], None] = time.sleep, *, data: Path | None = None
+) -> bool:
+    """Make the member a voter, and return whether it was a learner. The deadline begins again while its `data` directory grows."""
+    promoted, progress = [], Progress(deadline)
 
     def step() -> list[Member] | None:
+        if data:
+            progress.note({"received": size_mb(data) // STEP})
         members = etcd.list_members(ask, endpoints)
         own = _own(members, peer_url)
         if own is None:

@@ -25,7 +25,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import (
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.node_serving import behind, node_problems, when_booted, when_started
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import KUBELET_KUBECONFIG
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import COMPONENTS, has, started, why_unhealthy
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import COMPONENTS, has, start_limit, started, why_unhealthy
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.unit_files import unit_properties
 
 ROOT = Path("/")
@@ -63,6 +63,7 @@ def booted() -> float:
 
 def wait_until_back(node: str, control_plane: bool, timeout: float, version: str = "") -> float:
     """Return how many seconds it took, or raise Refused."""
+    timeout = start_limit(timeout, ROOT, COMPONENTS)
     deadline = Deadline(timeout)
     # A kubelet may read its own node.
     kubectl = local_kubectl(deadline) if control_plane else Kubectl(str(ROOT / KUBELET_KUBECONFIG), deadline)

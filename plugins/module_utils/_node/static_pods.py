@@ -16,6 +16,7 @@ import time
 from pathlib import Path
 from typing import Callable, NamedTuple, Sequence
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import yaml_reader
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import FAILURES, client_context, request, tls_socket, unverified
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts, wait_until
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import has_read, why_not_ready
@@ -42,6 +43,9 @@ PAUSE = 0.2
 ENDED_TOO_OFTEN = 3
 # Seconds that a component may need from its start until it is ready, on a slow machine.
 STARTING = 120
+# Seconds that the kubelet gives a component by default: to stop, and to start. With the 20 in which it notices a manifest, they make up a restart.
+GRACE, STARTUP_PROBE = 30, 250
+RESTARTING = 20 + GRACE + STARTUP_PROBE
 # Seconds for a healthy component to show its certificates. An API server loads a new one within a minute.
 SERVED = 90
 
@@ -70,6 +74,27 @@ def _manifest(component: str, root: Path) -> str:
         return (root / manifest_of(component)).read_text(encoding="utf-8", errors="replace")
     except OSError:
         return ""
+
+
+def _number(component: str, root: Path, *path: str, default: int) -> int:
+    found = [entry.value for entry in yaml_reader.scalars(_manifest(component, root)) if entry.path[-len(path) :] == path]
+    return max((int(value) for value in found if value.isdecimal()), default=default)
+
+
+def _extra_time(component: str, root: Path) -> int:
+    """Return how many more seconds than kubeadm's defaults a manifest gives its component to stop and to start.
+
+    kubeadm derives the startup probe from timeouts.controlPlaneComponentHealthCheck (StartupProbe in cmd/kubeadm/app/util/staticpod of v1.37.2).
+    """
+    fields = {"initialDelaySeconds": 0, "failureThreshold": 3, "periodSeconds": 10}
+    delay, failures, period = (_number(component, root, "startupProbe", name, default=default) for name, default in fields.items())
+    grace = _number(component, root, "terminationGracePeriodSeconds", default=GRACE)
+    return max(0, delay + failures * period - STARTUP_PROBE) + max(0, grace - GRACE)
+
+
+def start_limit(timeout: float, root: Path, components: Sequence[str] = (KUBE_APISERVER,)) -> float:
+    """Return a timeout with the extra time that the manifests give these components. 0, for a single look, stays 0."""
+    return timeout and timeout + max(_extra_time(component, root) for component in components)
 
 
 def started(pid: int, root: Path = Path("/")) -> float:
@@ -251,11 +276,16 @@ class NotUp(Exception):
     """A component did not come up."""
 
 
+class StillStarting(NotUp):
+    """A component has started and does not keep exiting, but was not well in time."""
+
+
 def wait_up(component: str, gone: Sequence[int], timeout: float, root: Path = Path("/"), sleep: Callable[[float], None] = time.sleep) -> None:
-    """Wait until a component runs in a process that is none of these, and is well; raise NotUp with what it said last."""
+    """Wait until a component runs in a process that is none of these, and is well; raise NotUp with what it said last. See `start_limit`."""
     before = set(_logs(component, root))
     starts: set[Path] = set()
-    for _attempt in attempts(Deadline(timeout), PAUSE, sleep):
+    limit, has_begun = start_limit(timeout, root, [component]), False
+    for _attempt in attempts(Deadline(limit), PAUSE, sleep):
         # One that does not know a flag lives for some milliseconds, in which nobody sees it, so its logs are counted. The runtime makes a log before the
         # process: read in this order, only a start with an empty log can still be without one.
         new = set(_logs(component, root)) - before
@@ -271,10 +301,10 @@ def wait_up(component: str, gone: Sequence[int], timeout: float, root: Path = Pa
         elif any(one.pid in gone for one in running):
             reason = "the old process has not exited"
         else:
-            reason = why_unhealthy(component, root)
+            reason, has_begun = why_unhealthy(component, root), True
         if reason is None:
             return
-    raise NotUp(f"{component} is not up after {timeout:g} seconds: {reason}. Last log lines: {last_words(component, root)}")
+    raise (StillStarting if has_begun else NotUp)(f"{component} is not up after {limit:g} seconds: {reason}. Last log lines: {last_words(component, root)}")
 
 
 def _tell_to_end(component: str, root: Path) -> list[Process]:

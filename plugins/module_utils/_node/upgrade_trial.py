@@ -73,11 +73,13 @@ def _run(wanted: Mapping[str, str], timeout: float, root: Path) -> None:
         static_pods.wait_up(name, pids, timeout, root)
 
 
-def replace_components(wanted: Mapping[str, str], fallback: Mapping[str, str], timeout: float, root: Path) -> None:
-    """Run these manifests. If a component does not start, run the fallback, and raise Stopped."""
+def replace_components(wanted: Mapping[str, str], fallback: Mapping[str, str], timeout: float, root: Path, keep_slow: bool = False) -> None:
+    """Run these manifests. If a component does not start, run the fallback, and raise Stopped. With `keep_slow`, one that is only slow keeps them."""
     try:
         _run(wanted, timeout, root)
     except static_pods.NotUp as error:
+        if keep_slow and isinstance(error, static_pods.StillStarting):
+            raise Stopped(f"{error}\nThe node keeps the old version. When it is ready, run the same command again.", restored=False) from None
         if fallback == wanted:
             raise Stopped(str(error), restored=False) from None
         try:

@@ -8,7 +8,7 @@ control_plane_join_kubelet_extra_args: []
 control_plane_join_ignore_preflight_errors: []
 control_plane_join_timeouts: {}
 control_plane_join_configuration: {}
-control_plane_join_ready_timeout: 120
+control_plane_join_ready_timeout: 300
 control_plane_join_reset: false
 control_plane_join_root_kubeconfig: true
 

@@ -67,7 +67,7 @@ argument_specs:
       control_plane_join_ready_timeout:
         description: How many seconds to wait for the new API server to become ready.
         type: int
-        default: 120
+        default: 300
       control_plane_join_reset:
         description:
           - Whether to reset the node, including its CA, after an interrupted kubeadm init, so that it can join.

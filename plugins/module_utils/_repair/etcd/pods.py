@@ -89,7 +89,7 @@ def resume_api_server(runner: Runner, root: Path, restart: bool = False) -> str 
         _kill(CLIENTS, root)
         kubelet.restart(runner)
     restarts, absent = 0, Deadline(20 if restart else 3)
-    for _attempt in attempts(Deadline(static_pods.STARTING), 0.3):
+    for _attempt in attempts(Deadline(static_pods.start_limit(static_pods.RESTARTING, root)), 0.3):
         reason = why_not_ready(root, server, 10)
         if reason is None:
             break

@@ -175,7 +175,7 @@ def rebuild(
     if disarm:
         member.disarm(ask, peers[0], "CORRUPT")
     try:
-        joining.promote(ask, peers, own.peer_url, deadline, lambda _pause: time.sleep(PAUSE))
+        joining.promote(ask, peers, own.peer_url, deadline, lambda _pause: time.sleep(PAUSE), data=own.database.parent)
     except etcd.EtcdError as error:
         raise Refused(f"the learner has not caught up in {deadline.seconds:g} seconds: {error}. Last log lines: {static_pods.last_words(ETCD, root)}") from None
     return kept, _finish(own, deadline, runner, root)

@@ -24,8 +24,8 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.files.reade
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ApiServer, read_api_server
 
 # Seconds. A kubelet whose API server waits for etcd needs two minutes to start that etcd (see kubelet_server).
-STARTS = 240.0
-READY = 90.0
+STARTS = static_pods.RESTARTING
+READY = static_pods.STARTUP_PROBE
 OTHERS = 30.0
 
 
