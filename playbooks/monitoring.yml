@@ -40,6 +40,8 @@
       vars:
         # The inventory's variable would override the keyword.
         ansible_become: false
+        # Connection variables may use it, and the implicit localhost has none.
+        inventory_dir: "{{ hostvars[inventory_hostname].inventory_dir }}"
       block:
         - name: Create the directory
           ansible.builtin.file:

@@ -62,6 +62,7 @@ ansible_ssh_executable: ./ssh
 ansible_python_interpreter: python3
 ansible_pipelining: true
 ansible_become: false
+ansible_remote_tmp: "{{ inventory_dir }}/.tmp"
 """
 HOOK = "- command: echo {{ hook_name }} {{ hook_node }} {{ hook_procedure }} {{ hook_drains }} {{ hook_removes }} {{ hook_control_plane }}"
 MANUAL_HOOK = re.findall(r"(?s)```yaml\n(- .*?)```", (ROOT / "docs/operations/gates.md").read_text(encoding="utf-8"))[0]

@@ -16,6 +16,9 @@
       ansible.builtin.set_fact:
         __progress: "{{ __wave_checked.progress }}"
       delegate_to: localhost
+      vars: &directory
+        # Connection variables may use it, and the implicit localhost has none.
+        inventory_dir: "{{ hostvars[inventory_hostname].inventory_dir }}"
       delegate_facts: true
   rescue:
     - name: Record the failure
@@ -24,4 +27,5 @@
           halted: "{{ ansible_failed_result.reason | default(ansible_failed_result | quorum.kubeadm.why_failed) }}"
           is_clean: false
       delegate_to: localhost
+      vars: *directory
       delegate_facts: true

@@ -67,6 +67,9 @@
         state: directory
         mode: "0755"
       delegate_to: localhost
+      vars:
+        # Connection variables may use it, and the implicit localhost has none.
+        inventory_dir: "{{ hostvars[inventory_hostname].inventory_dir }}"
       become: false
       register: __drill_directory
 

@@ -56,6 +56,9 @@
       delegate_to: "{{ item }}"
       become: "{{ __drill_own_means }}"
       loop: "{{ __drill_where }}"
+      vars: &directory
+        # Connection variables may use it, and the implicit localhost has none.
+        inventory_dir: "{{ hostvars[inventory_hostname].inventory_dir }}"
       register: __drill_broken
 
     - name: Round | Wait until the target host is reachable
@@ -75,6 +78,7 @@
       delegate_to: "{{ item }}"
       become: "{{ __drill_own_means }}"
       loop: "{{ __drill_where }}"
+      vars: *directory
       when: __drill_returns
 
     - name: Round | Wait until the cluster is healthy
@@ -91,6 +95,7 @@
       delegate_to: "{{ item }}"
       become: "{{ __drill_own_means }}"
       loop: "{{ __drill_where }}"
+      vars: *directory
       register: __drill_mended
 
     - name: Round | Stop the load

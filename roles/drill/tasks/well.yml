@@ -28,5 +28,8 @@
   ansible.builtin.wait_for:
     timeout: 10
   delegate_to: localhost
+  vars:
+    # Connection variables may use it, and the implicit localhost has none.
+    inventory_dir: "{{ hostvars[inventory_hostname].inventory_dir }}"
   become: false
   when: drill_foreign_proxies
