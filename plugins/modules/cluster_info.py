@@ -187,7 +187,8 @@ cluster:
         - C(unmanaged) has the pods without a controller, by node.
         - C(protected) has an entry for each C(budget) and C(node) with pods of it - how many of them are C(ready), how many the budget can C(spare), and
           the C(destinations), up to 20 nodes that accept their replacements, or the C(reason) why there is none. The pods are C(pinned) if their selector,
-          affinity or volumes allow no other node. The budget is C(operated) if it has a controller, and C(released) if an operator lifts it at the cordon.
+          affinity or volumes allow no other node. The budget is C(operated) if it has a controller, and C(released) if an operator lifts it at the cordon or
+          moves the pods when their eviction is requested. They are C(skewed) if topology spread constraints keep too many replacements Pending.
       returned: with O(drain_facts)
       type: dict
       sample: {unmanaged: {w1: [shop/debug]}, protected: [{budget: shop/web, node: w1, ready: 2, spare: 1, destinations: [w2], pinned: false, operated: false}]}
@@ -214,7 +215,7 @@ cluster:
       type: bool
 """
 
-from typing import Any, Sequence
+from typing import Any, Iterator, Sequence
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
@@ -225,8 +226,11 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.drain_fact
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.local_volumes import read_local_volumes
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import denial
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube import operators
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError, KubernetesObject
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.topology_spread import strict_constraints
 from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads import feature_use
+from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads.survey import ACTIVE
 
 # Seconds for a page of pods, at least.
 PODS_TIMEOUT = 120
@@ -241,15 +245,33 @@ etcd_members = cluster_reading.etcd_members
 calico_pools = cluster_reading.calico_pools
 
 
+def _pods_of(kubectl: Kubectl, nodes: Sequence[str]) -> Iterator[KubernetesObject]:
+    """The pods of some nodes, and all others that their topology spread constraints may count."""
+    namespaces = set()
+    for name in dict.fromkeys(nodes):
+        for pod in kubectl.pages("/api/v1/pods", f"spec.nodeName={name},{ACTIVE}", PODS_PAGE):
+            namespaces.update([pod["metadata"]["namespace"]] if strict_constraints(pod) else [])
+            yield pod
+    for namespace in sorted(namespaces):
+        yield from (pod for pod in kubectl.pages(f"/api/v1/namespaces/{namespace}/pods", ACTIVE, PODS_PAGE) if pod["spec"].get("nodeName") not in nodes)
+
+
 def drain_facts(kubectl: Kubectl, obstacles_only: bool = False, drained: Sequence[str] = ()) -> DrainFacts:
     """Read what would stop the drain of a node."""
-    nodes, active = all_nodes(kubectl), "status.phase!=Succeeded,status.phase!=Failed"
-    budgets = list(kubectl.pages(BUDGETS))
+    nodes, budgets = all_nodes(kubectl), list(kubectl.pages(BUDGETS))
     # A switchover depends on the pods of other nodes.
     by_node = 0 < len(drained) <= len(nodes) * FEW and not may_switch_over(budgets)
-    selectors = [f"spec.nodeName={name},{active}" for name in dict.fromkeys(drained)] if by_node else [active]
-    pods = (pod for selector in selectors for pod in kubectl.pages("/api/v1/pods", selector, PODS_PAGE))
-    return read_drain_facts(nodes, pods, budgets, obstacles_only, kubectl.pages("/api/v1/persistentvolumes") if budgets else ())
+    pods = _pods_of(kubectl, drained) if by_node else kubectl.pages("/api/v1/pods", ACTIVE, PODS_PAGE)
+    owners = [owner for one in budgets if not one.get("status", {}).get("disruptionsAllowed") for owner in one["metadata"].get("ownerReferences", [])]
+    return read_drain_facts(
+        nodes,
+        pods,
+        budgets,
+        obstacles_only,
+        kubectl.pages("/api/v1/persistentvolumes") if budgets else (),
+        webhooks=operators.eviction_webhooks(kubectl.pages(operators.WEBHOOKS) if owners else ()),
+        machines=kubectl.pages(operators.MACHINES) if any(operators.is_machine(one["kind"], one["apiVersion"]) for one in owners) else (),
+    )
 
 
 def main() -> None:

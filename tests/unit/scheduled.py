@@ -8,6 +8,7 @@ from __future__ import annotations
 HOSTNAME, ZONE = "kubernetes.io/hostname", "topology.kubernetes.io/zone"
 REQUIRED = "requiredDuringSchedulingIgnoredDuringExecution"
 GROUPS = {"Job": "batch/v1", "Cluster": "postgresql.cnpg.io/v1", "InstanceManager": "longhorn.io/v1beta2"}
+GROUPS |= {"VirtualMachineInstance": "kubevirt.io/v1", "StrimziPodSet": "core.strimzi.io/v1", "Kafka": "kafka.strimzi.io/v1"}
 
 
 def metadata(name, owner=""):

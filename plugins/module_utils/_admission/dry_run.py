@@ -94,8 +94,8 @@ def objection(request: Request, answer: Answer) -> Objection | None:
     status = _status(answer)
     message = " ".join(status["message"].split())
     if re.search("denied (the )?request", message):
-        # By 429 a webhook asks to try again, as some do while they move a pod's work elsewhere.
-        return Objection(message, certain=answer.status != 429)
+        # By 429 a webhook asks to try again, as some do while they move a pod's work elsewhere. Strimzi's says so with 500.
+        return Objection(message, certain=answer.status != 429 and "will be rolled by the Strimzi" not in message)
     causes = {cause.get("reason") for cause in status.get("details", {}).get("causes", [])}
     # 409 comes from the storage, after admission. Budgets have checks of their own. What is being deleted need not come back.
     if answer.status in (404, 409) or causes & {"DisruptionBudget", "NamespaceTerminating"} or (request.replaces and _fits_without_the_old_one(message)):

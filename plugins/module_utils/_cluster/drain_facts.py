@@ -6,13 +6,14 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from itertools import islice
 from typing import Any, NamedTuple, TypedDict
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import strict_budgets
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.node_drain import controller, is_ready, leaves, lost_for_ever
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import KubernetesObject
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.operators import hears_evictions, is_machine, is_stuck
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster import placement as scheduling
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.placement import Needs, Placement, is_instance_manager, occupies
 
@@ -39,9 +40,11 @@ class ProtectedPods(TypedDict):
     operated: bool
     """Whether the budget has a controller, which may change it during the drain."""
     released: bool
-    """Whether their operator is expected to lift a budget that allows no eviction, once the node is cordoned."""
+    """Whether their operator is expected to lift a budget that allows no eviction, at the cordon or when an eviction is requested."""
+    skewed: bool
+    """Whether topology spread constraints keep so many replacements Pending that the budget lets no further pod go."""
     reason: str
-    """Why there is no destination, in the scheduler's words."""
+    """Why there is no destination, or why they are skewed, in the scheduler's words."""
 
 
 class DrainFacts(TypedDict):
@@ -77,8 +80,19 @@ def _switches_over(budget: KubernetesObject, pods: Sequence[_Pod], ready_on: Map
     return len(pods) == 1 and pods[0].ready and pods[0].owner.get("uid") == uid and len(ready_on.get(uid, ())) > 1
 
 
-def _protected(budget: KubernetesObject, there: Sequence[_Pod], spare: int, placement: Placement, switches_over: bool) -> ProtectedPods:
+def _is_moved(budget: KubernetesObject, pod: _Pod, webhooks: Collection[str], stuck: Collection[str]) -> bool:
+    """KubeVirt migrates a machine, and Strimzi restarts a broker, when its eviction is requested. Their budgets only keep the API server from doing it."""
+    if is_machine(pod.owner.get("kind", ""), pod.owner.get("apiVersion", "")):
+        return pod.owner["uid"] not in stuck and pod.owner["uid"] == (controller(budget) or {}).get("uid")
+    status = budget.get("status", {})
+    is_whole = status.get("currentHealthy", 0) >= status.get("expectedPods", 0)
+    return is_whole and bool(budget["metadata"].get("ownerReferences")) and hears_evictions(pod.owner, webhooks)
+
+
+def _protected(budget: KubernetesObject, there: Sequence[_Pod], spare: int, placement: Placement, switches_over: bool, moved: bool) -> ProtectedPods:
     needs, operated = [pod.needs for pod in there], controller(budget) is not None
+    ready = [pod.needs for pod in there if pod.ready]
+    pending, skewed = placement.rehearse(ready if 0 < spare < len(ready) else [], spare)
     if operated or not spare:
         # Such a budget waits for an operator rather than for replacements. It is hopeless only if the application may use no other node.
         needs = [one._replace(with_volumes=one.selected, requests={}, ports=[], anti_affinity=[]) for one in needs]
@@ -91,8 +105,9 @@ def _protected(budget: KubernetesObject, there: Sequence[_Pod], spare: int, plac
         destinations=list(destinations)[:ENOUGH_DESTINATIONS],
         pinned=all(pod.pinned for pod in there),
         operated=operated,
-        released=switches_over or all(pod.ready and is_instance_manager(pod.owner) for pod in there),
-        reason="" if destinations else placement.explain(needs[0]),
+        released=switches_over or (moved and bool(destinations)) or all(pod.ready and is_instance_manager(pod.owner) for pod in there),
+        skewed=skewed,
+        reason=placement.explain(pending[0], skewed=True) if skewed else "" if destinations else placement.explain(needs[0]),
     )
 
 
@@ -102,8 +117,15 @@ def read_drain_facts(
     budgets: Iterable[KubernetesObject],
     obstacles_only: bool = False,
     volumes: Iterable[KubernetesObject] = (),
+    *,
+    webhooks: Collection[str] = (),
+    machines: Iterable[KubernetesObject] = (),
 ) -> DrainFacts:
-    """Read the Nodes, and the Pods and PodDisruptionBudgets of all namespaces. `obstacles_only` leaves out the pods that their budget lets go."""
+    """Read the Nodes, and the Pods and PodDisruptionBudgets of all namespaces. `obstacles_only` leaves out the pods that their budget lets go.
+
+    `webhooks` are the names of those for evictions, and `machines` are KubeVirt's VirtualMachineInstances.
+    """
+    stuck = {machine["metadata"]["uid"] for machine in machines if is_stuck(machine)}
     placement, budgets = Placement(nodes, volumes), list(budgets)
     unmanaged: dict[str, list[str]] = {}
     evicted: dict[str, _Pod] = {}
@@ -125,8 +147,9 @@ def read_drain_facts(
             by_node.setdefault(kept.needs.node, []).append(kept)
         status = budget.get("status", {})
         spare = max(0, status.get("expectedPods", 0) - status.get("desiredHealthy", 0))
+        moved = not spare and all(_is_moved(budget, pod, webhooks, stuck) for pod in covered)
         protected += [
-            _protected(budget, there, spare, placement, _switches_over(budget, covered, ready_on))
+            _protected(budget, there, spare, placement, _switches_over(budget, covered, ready_on), moved)
             for there in by_node.values()
             if not obstacles_only or strict_budgets([budget]) or sum(one.ready for one in there) > spare
         ]

@@ -3,7 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Whether another node can run a pod's replacement, and if not, why, in the scheduler's words.
 
-Where in doubt, it can: pod affinity, topology spread, devices and the anti-affinity of other pods are left to the scheduler.
+Where in doubt, it can: pod affinity, devices and the anti-affinity of other pods are left to the scheduler. Topology spread depends on the pods that
+leave together, so only `rehearse` judges it.
 A set of nodes is an int with one bit for each node, because there is such a set for each of tens of thousands of pods.
 """
 
@@ -11,7 +12,7 @@ from __future__ import annotations
 
 from bisect import bisect_right
 from collections import Counter, defaultdict
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import cache
 from itertools import accumulate
 from math import ceil
@@ -23,6 +24,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.node_drain
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import KubernetesObject
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.label_selectors import selects
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.quantities import quantity
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.topology_spread import Constraint, Spread, strict_constraints
 
 CORDON = "node.kubernetes.io/unschedulable"
 # The taints by which the control plane keeps pods from a node that is down.
@@ -36,6 +38,8 @@ SELECTOR = "node(s) didn't match Pod's node affinity/selector"
 PORTS = "node(s) didn't have free ports for the requested pod ports"
 VOLUME = "node(s) didn't match PersistentVolume's node affinity"
 ANTI_AFFINITY = "node(s) didn't match pod anti-affinity rules"
+SPREAD = "node(s) didn't match pod topology spread constraints"
+NO_DOMAIN = f"{SPREAD} (missing required label)"
 
 
 class Needs(NamedTuple):
@@ -56,7 +60,17 @@ class Needs(NamedTuple):
     selected: int
     with_volumes: int
     in_doubt: bool
-    """Whether it has a required pod affinity or topology spread, which only the scheduler judges."""
+    """Whether it has a required pod affinity or topology spread, which `places` does not judge."""
+    spread: Sequence[Constraint] = ()
+
+
+class Rehearsal(NamedTuple):
+    """What topology spread constraints do to the drain of a node."""
+
+    pending: list[Needs]
+    """The pods whose replacements they keep Pending."""
+    blocks: bool
+    """Whether so many replacements are Pending that the other pods may not leave."""
 
 
 @cache
@@ -151,6 +165,7 @@ class Placement:
         # Answers, by their question: the pods of a workload all ask the same.
         self._known: dict[object, int] = {}
         self._rivals: dict[object, tuple[int, Counter[str]]] = {}
+        self._spreads: dict[object, tuple[Spread, Counter[str]]] = {}
         self._by_room: dict[object, tuple[list[int], list[int]]] = {}
         self._claims = {
             (spec["claimRef"].get("namespace"), spec["claimRef"].get("name")): self._selected(spec.get("nodeAffinity", {}).get("required"))
@@ -219,6 +234,7 @@ class Placement:
         for volume in spec.get("volumes", []):
             if "persistentVolumeClaim" in volume:
                 with_volumes &= self._claims.get((namespace, volume["persistentVolumeClaim"]["claimName"]), self._all)
+        spread = strict_constraints(pod)
         return Needs(
             name=f"{namespace}/{pod['metadata'].get('name')}",
             node=spec.get("nodeName", ""),
@@ -233,8 +249,8 @@ class Placement:
             tolerated=self._tolerated(spec.get("tolerations", [])),
             selected=selected,
             with_volumes=with_volumes,
-            in_doubt=bool(affinity.get("podAffinity", {}).get(REQUIRED))
-            or any(one["whenUnsatisfiable"] == "DoNotSchedule" for one in spec.get("topologySpreadConstraints", [])),
+            in_doubt=bool(affinity.get("podAffinity", {}).get(REQUIRED) or spread),
+            spread=spread,
         )
 
     def add(self, pod: KubernetesObject) -> Needs:
@@ -293,6 +309,8 @@ class Placement:
             for (other, priority), nodes in self._listening[protocol, port].items():
                 if priority >= needs.priority and (address == other or ANY_ADDRESS in (address, other)):
                     yield PORTS, ~nodes
+        for constraint in needs.spread:
+            yield NO_DOMAIN, self._matching(constraint.key, "Exists")
         for term in needs.anti_affinity:
             yield ANTI_AFFINITY, ~self._repelling(term, needs)
         for resource, amount in needs.requests.items() if room else ():
@@ -310,23 +328,88 @@ class Placement:
         own = self._bit.get(needs.node, 0)
         return self._members(self.places(needs) & ~own | (own & needs.tolerated & needs.selected if needs.tolerates_cordon else 0))
 
+    def _domain(self, key: str, node: str) -> int:
+        return self._matching(key, "In", self.labels[node][key]) if key in self.labels.get(node, {}) else 0
+
+    def _spread(self, constraint: Constraint, needs: Needs, gone: int) -> tuple[Spread, int]:
+        """The spread once the pod's node is cordoned, and the eligible nodes. By default a cordoned node stays eligible, and its domain empties."""
+        eligible = (needs.selected if constraint.honors_affinity else self._all) & ~gone
+        if constraint.honors_taints:
+            eligible &= needs.tolerated & ~self._cordoned
+        for one in needs.spread:
+            eligible &= self._matching(one.key, "Exists")
+        key, question = constraint.key, (constraint.key, repr(constraint.selector), needs.namespace, eligible)
+        if question not in self._spreads:
+            by_node = Counter(one.node for one in self.pods(needs.namespace, constraint.selector))
+            counts, levels = Counter[str](), defaultdict[int, int](int)
+            for node in self._members(eligible):
+                counts[self.labels[node][key]] += by_node[node]
+            for node in self._members(eligible):
+                levels[counts[self.labels[node][key]]] |= self._bit[node]
+            self._spreads[question] = Spread(levels, len(counts)), by_node
+        (spread, by_node), own = self._spreads[question], self._bit.get(needs.node, 0)
+        if constraint.honors_taints and own & eligible:
+            domain = self._domain(key, needs.node)
+            return spread.changed(domain, -by_node[needs.node]).without(own, domain), eligible & ~own
+        return spread, eligible
+
+    def rehearse(self, pods: Sequence[Needs], at_once: int, gone: int = 0) -> Rehearsal:
+        """Evict pods of one node while fewer than `at_once` lack a replacement, and place the replacements. The nodes that are `gone` no longer exist."""
+        # A pod that tolerates the cordon returns to its node.
+        waiting = [pod for pod in pods if not pod.tolerates_cordon]
+        if not any(pod.spread for pod in waiting):
+            return Rehearsal([], False)
+        places = {pod.name: self.places(pod) & ~gone & ~self._bit.get(pod.node, 0) for pod in waiting}
+        spreads = {(pod.name, number): self._spread(one, pod, gone) for pod in waiting for number, one in enumerate(pod.spread)}
+
+        def count(moved: Needs, node: str, change: int) -> None:
+            for pod in (*waiting, *pending):
+                for number, one in enumerate(pod.spread):
+                    spread, eligible = spreads[pod.name, number]
+                    if eligible & self._bit.get(node, 0) and pod.namespace == moved.namespace and selects(one.selector, moved.labels):
+                        spreads[pod.name, number] = spread.changed(self._domain(one.key, node), change), eligible
+
+        def destination(pod: Needs) -> str | None:
+            nodes, own = places[pod.name], [spreads[pod.name, number][0] for number in range(len(pod.spread))]
+            for one, spread in zip(pod.spread, own):
+                nodes &= spread.accepting(one, selects(one.selector, pod.labels))
+            for spread in own if nodes else ():
+                nodes = spread.emptiest(nodes)
+            return next(self._members(nodes), None)
+
+        pending: list[Needs] = []
+        blocks = False
+        while waiting:
+            blocks = blocks or len(pending) >= at_once
+            for pod in waiting[: max(1, at_once - len(pending))]:
+                pending.append(waiting.pop(0))
+                count(pod, pod.node, -1)
+            while found := next(((pod, node) for pod in pending if (node := destination(pod))), None):
+                pending.remove(found[0])
+                count(*found, 1)
+        skewed = [pod for pod in pending if places[pod.name]]
+        return Rehearsal(skewed, blocks and bool(skewed))
+
     def is_bound(self, needs: Needs, without: int = 0) -> bool:
         """Tell whether a pod's own selector, node affinity or volumes allow no node other than its own and those `without`."""
         allowed = needs.selected & needs.with_volumes
         return allowed != self._all and not allowed & ~(without | self._bit.get(needs.node, 0))
 
-    def reasons(self, needs: Needs, without: int = 0) -> Counter[str]:
-        """Return how many nodes each reason rules out; nothing if a node other than the pod's own and those `without` accepts it."""
+    def reasons(self, needs: Needs, without: int = 0, skewed: bool = False) -> Counter[str]:
+        """Return how many nodes each reason rules out; nothing if a node other than the pod's own and those `without` accepts it.
+
+        `skewed` is for a pod that `rehearse` has left Pending.
+        """
         left, found = self._all, Counter[str]()
         elsewhere = ~(without | self._bit.get(needs.node, 0))
-        for reason, passing in () if self.places(needs) & elsewhere else [(UNSCHEDULABLE, elsewhere), *self._filters(needs)]:
+        for reason, passing in () if self.places(needs) & elsewhere and not skewed else [(UNSCHEDULABLE, elsewhere), *self._filters(needs), (SPREAD, 0)]:
             found[reason] += bin(left & ~passing).count("1")
             left &= passing
         return +found
 
-    def explain(self, needs: Needs, without: int = 0) -> str:
+    def explain(self, needs: Needs, without: int = 0, skewed: bool = False) -> str:
         """Return the `reasons` as in the scheduler's event FailedScheduling."""
-        found = sorted(f"{count} {reason}" for reason, count in self.reasons(needs, without).items())
+        found = sorted(f"{count} {reason}" for reason, count in self.reasons(needs, without, skewed).items())
         return f"0/{len(self._names)} nodes are available: {', '.join(found)}" if found else ""
 
     def why_not(self, pod: KubernetesObject, without: Iterable[str] = ()) -> str:

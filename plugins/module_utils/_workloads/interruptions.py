@@ -6,11 +6,11 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 from typing import NamedTuple, TypedDict
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.placement import Placement
-from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads.model import Owner
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.placement import Needs, Placement
+from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads.model import Owner, tolerance
 from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads.survey import Reading, Replica
 
 # The causes for which ready pods stop before their replacements run.
@@ -37,7 +37,7 @@ class Interruption(TypedDict):
     reason: str
 
 
-def _cause(owner: Owner, pod: Replica, ready: int, visits: Visits, placement: Placement, gone: int) -> str:
+def _cause(owner: Owner, pod: Replica, ready: int, visits: Visits, placement: Placement, gone: int, skewed: bool) -> str:
     if owner.is_job:
         return "job"
     # What is broken already is not interrupted, but it can still lose its only node.
@@ -51,18 +51,33 @@ def _cause(owner: Owner, pod: Replica, ready: int, visits: Visits, placement: Pl
         return "bound" if placement.is_bound(pod.needs, gone) else "no_place"
     if not visits.drain:
         return "not_drained"
+    if skewed:
+        return "no_place"
     if ready == 1 and pod.may_replace_first:
         return "replaced_first" if visits.replace_first else "replaceable"
     return "single" if ready == 1 else ""
 
 
-def _of_workload(owner: Owner, replicas: Sequence[Replica], visits: Visits, placement: Placement, gone: int) -> Iterator[Interruption]:
+def _skewed(owner: Owner, reading: Reading, visits: Visits, gone: int) -> set[str]:
+    """The pods whose replacements topology spread constraints keep Pending."""
+    by_node: dict[str, list[Needs]] = {}
+    for pod in reading.workloads[owner]:
+        if pod.ready and pod.needs.spread and pod.needs.node in visits.nodes:
+            by_node.setdefault(pod.needs.node, []).append(pod.needs)
+    return {pod.name for pods in by_node.values() for pod in reading.placement.rehearse(pods, tolerance(reading.lookup(owner)), gone).pending}
+
+
+def _of_workload(owner: Owner, reading: Reading, visits: Visits, gone: int) -> Iterator[Interruption]:
+    replicas, placement, skewed = reading.workloads[owner], reading.placement, _skewed(owner, reading, visits, gone)
     ready = sum(pod.ready for pod in replicas)
     affected: dict[str, list[Replica]] = {}
     for pod in (one for one in replicas if one.needs.node in visits.nodes):
         # An emptyDir on disk survives a reboot.
         loses_data = bool(pod.empty_dirs) if visits.drain or visits.remove else "Memory" in pod.empty_dirs
-        for cause in filter(None, [_cause(owner, pod, ready, visits, placement, gone), "empty_dir" if loses_data else ""]):
+        stops = _cause(owner, pod, ready, visits, placement, gone, pod.needs.name in skewed)
+        if stops == "single" and reading.migrates(owner):
+            continue
+        for cause in filter(None, [stops, "empty_dir" if loses_data else ""]):
             affected.setdefault(cause, []).append(pod)
     # The pods that are missing at the same time: those of one node, or of all that are removed.
     missing = Counter("" if visits.remove else pod.needs.node for cause in _STOPPING for pod in affected.get(cause, []) if pod.ready)
@@ -73,12 +88,11 @@ def _of_workload(owner: Owner, replicas: Sequence[Replica], visits: Visits, plac
             nodes=sorted({pod.needs.node for pod in pods}),
             pods=len(pods),
             down=cause in _STOPPING and ready in missing.values(),
-            reason=placement.explain(pods[0].needs, gone) if cause in ("bound", "no_place") else "",
+            reason=placement.explain(pods[0].needs, gone, pods[0].needs.name in skewed) if cause in ("bound", "no_place") else "",
         )
 
 
 def find_interruptions(reading: Reading, visits: Visits) -> list[Interruption]:
     """Judge each node as if it were the only one out of service, except that removed nodes stay away."""
-    placement = reading.placement
-    gone = placement.bits(visits.nodes) if visits.remove else 0
-    return [found for owner in sorted(reading.workloads) for found in _of_workload(owner, reading.workloads[owner], visits, placement, gone)]
+    gone = reading.placement.bits(visits.nodes) if visits.remove else 0
+    return [found for owner in sorted(reading.workloads) for found in _of_workload(owner, reading, visits, gone)]

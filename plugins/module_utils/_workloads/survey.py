@@ -13,6 +13,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._admission.dry_run 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.node_drain import controller, leaves
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.placement import Needs, Placement, occupies, runs_alone
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import KubernetesObject
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.operators import MACHINES, is_machine, migrates
 from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads.model import Owner, may_replace_first, serves, tolerance, top_of, workload_of
 
 ZONE = "topology.kubernetes.io/zone"
@@ -116,6 +117,14 @@ class Reading:
     def _access_modes(self) -> dict[tuple[str, str], list[str]]:
         claims = self._pages("/api/v1/persistentvolumeclaims")
         return {(one["metadata"]["namespace"], one["metadata"]["name"]): one["spec"].get("accessModes", []) for one in claims}
+
+    @cached_property
+    def _migrating(self) -> set[tuple[str, str]]:
+        return {(one["metadata"]["namespace"], one["metadata"]["name"]) for one in self._pages(MACHINES) if migrates(one)}
+
+    def migrates(self, owner: Owner) -> bool:
+        """Tell whether a workload is a virtual machine that keeps running while it moves."""
+        return is_machine(owner.kind, owner.api_version) and (owner.namespace, owner.name) in self._migrating
 
     def lookup(self, owner: Owner) -> KubernetesObject | None:
         """Return what the model needs of a built-in controller: its owners, and a Deployment's replicas and strategy."""

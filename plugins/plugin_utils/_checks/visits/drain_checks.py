@@ -17,6 +17,10 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure im
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 
 SHOWN_PODS = 10
+SPREAD_ADVICE = (
+    "a cordoned node still counts for their topologySpreadConstraints: write `nodeTaintsPolicy: Honor` there, with a minDomains that the other nodes "
+    "satisfy, or `whenUnsatisfiable: ScheduleAnyway`; or let the budget allow {ready} unavailable pods"
+)
 
 
 def _facts(situation: Situation) -> DrainFacts | None:
@@ -51,12 +55,14 @@ def _without_destination(situation: Situation, drained: Sequence[Host]) -> Itera
         if (situation.said(DESPITE_BUDGETS) and not pods["spare"]) or pods.get("released"):
             continue
         has_nowhere = usable.isdisjoint(pods["destinations"]) and len(pods["destinations"]) < ENOUGH_DESTINATIONS
-        if pods["node"] in hosts and pods["ready"] > pods["spare"] and has_nowhere:
+        if pods["node"] in hosts and pods["ready"] > pods["spare"] and (has_nowhere or pods.get("skewed")):
             yield hosts[pods["node"]], pods
 
 
 def _may_be_released(situation: Situation, host: Host, pods: ProtectedPods) -> bool:
     """Rook's budget lets one OSD go, and is then replaced by budgets that let the others of its node go too."""
+    if pods.get("skewed"):
+        return pods["operated"]
     return bool(pods.get("pinned") and (pods["operated"] or pods["spare"]) and host not in situation.leaving)
 
 
@@ -72,11 +78,12 @@ def check_destinations(situation: Situation, drained: Sequence[Host]) -> Iterato
         if not _may_be_released(situation, host, pods):
             wrong = f"cannot be drained: {_allowance(pods)}, and no other node can run their replacements"
             wrong += f" ({pods['reason']})" if pods.get("reason") else ""
-            yield Problem(host.host, wrong, pinned if pods.get("pinned") else movable)
+            advice = SPREAD_ADVICE.format(ready=pods["ready"]) if pods.get("skewed") else pinned if pods.get("pinned") else movable
+            yield Problem(host.host, wrong, advice)
 
 
 def strict_budgets(situation: Situation, drained: Sequence[Host]) -> list[Budget]:
-    """The budgets that allow no eviction now, and have a pod on a node that is drained; not those that an operator lifts at the cordon."""
+    """The budgets that allow no eviction now, and have a pod on a node that is drained; not those that an operator lifts during the drain."""
     facts, living = _facts(situation), situation.request.cluster
     names = {host.name for host in drained if host.in_run and not situation.said(SKIP_DRAIN)}
     strict = living["strict_budgets"] if living and names else []
@@ -94,8 +101,6 @@ def warn_of_budgets(situation: Situation, drained: Sequence[Host]) -> Iterator[s
             "are required). If that persists, the drain of a node with one of its pods fails after cluster_drain_timeout."
         )
     for host, pods in _without_destination(situation, drained):
-        if _may_be_released(situation, host, pods) and not pods["operated"]:
-            yield (
-                f"{host.host}: {_allowance(pods)}, and they can run on no other node. Unless an operator changes the budget, the drain fails after "
-                "cluster_drain_timeout."
-            )
+        if _may_be_released(situation, host, pods) and (pods.get("skewed") or not pods["operated"]):
+            why = "their topologySpreadConstraints keep the replacements Pending" if pods.get("skewed") else "they can run on no other node"
+            yield f"{host.host}: {_allowance(pods)}, and {why}. Unless an operator changes the budget, the drain fails after cluster_drain_timeout."
