@@ -12,7 +12,8 @@ short_description: Test whether a host reaches its package repositories
 version_added: 0.2.0
 author: Quorum contributors (@quorum)
 description:
-  - Sends a request to each repository, through the given HTTP proxy, or else the one that APT or the environment sets.
+  - Sends a request to each repository, through the given HTTP proxy, or else the one that APT or the environment sets. It follows redirects of the
+    repository to other hosts.
   - Any response from the server counts as success. A repository is skipped if APT has the package in its cache, or if the package manager's proxy cannot be
     determined.
 extends_documentation_fragment:
@@ -131,7 +132,8 @@ def main() -> None:
     of_distribution = distribution_urls(given["packages"], once, ROOT)
     mirrors.update(dict.fromkeys(of_distribution, "the sources of apt"))
     proxies = Proxies(given["http"], given["https"] or given["http"])
-    tried = {url: routes(url, proxies, given["exceptions"], run, ROOT) for url in mirrors}
+    routes_to = functools.partial(routes, given=proxies, exceptions=given["exceptions"], runner=run, root=ROOT)
+    tried = {url: routes_to(url) for url in mirrors}
     # urllib would bypass a proxy that the package manager is configured to use.
     os.environ["no_proxy"] = ""
     blocked = [
@@ -142,7 +144,7 @@ def main() -> None:
             "advice": (url in of_distribution and given["bundle_advice"])
             or f"repair the network or DNS there, set or correct cluster_http_proxy, or name a mirror in {mirrors[url]}",
         }
-        for url, reason in unreachable(tried, given["timeout"]).items()
+        for url, reason in unreachable(tried, given["timeout"], routes_to).items()
     ]
     lacking = apt_cannot_get(given["packages"], proxies, given["exceptions"], given["timeout"], once, ROOT)
     lacking.update(dnf_cannot_get(given["packages"], proxies, run, ROOT))

@@ -122,6 +122,23 @@ def _places(registry: str, root: Path) -> str:
     return registry
 
 
+def coredns_advice(image: str) -> str:
+    """Return what to do if CoreDNS is not found directly below a repository; empty for any other image."""
+    found = re.fullmatch(r"(.+(?<!/coredns))/coredns(:[^/]+)?", image)
+    if not found:
+        return ""
+    return (
+        f"kubeadm asks for CoreDNS at {found[1]}/coredns, but a copy or proxy with the paths of registry.k8s.io has it at {found[1]}/coredns/coredns; "
+        f"write `dns: {{imageRepository: {found[1]}/coredns}}` into cluster_kubeadm_config"
+    )
+
+
+def _not_found(image: str) -> str:
+    """Return what to do if a repository of the site lacks one of kubeadm's images."""
+    found = re.fullmatch(r"(?!registry\.k8s\.io/)(.+)/(kube-(apiserver|controller-manager|scheduler|proxy)|etcd|pause|coredns):[^/]+", image)
+    return coredns_advice(image) or (f"{found[1]} lacks an image of Kubernetes; correct the path, or push the images of this version there" if found else "")
+
+
 def advice(said: str, root: Path = Path("/")) -> str:
     """Return what to do about images that could not be pulled, a line for each registry; empty where a text tells of none.
 
@@ -131,6 +148,8 @@ def advice(said: str, root: Path = Path("/")) -> str:
     for line in said.splitlines():
         images = _PULLED.findall(line)
         cause = next((one for one in CAUSES if re.search(one.words, line)), None)
+        if images and not cause and re.search("(?i)not ?found|(manifest|name) unknown", line) and (what := _not_found(images[0].rstrip(":"))):
+            lines[what] = f"cluster_image_repository: {what}"
         if images and cause:
             # As in github.com/distribution/reference: what has neither dot nor port is no host.
             host = images[0].partition("/")[0]

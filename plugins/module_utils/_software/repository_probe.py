@@ -9,11 +9,12 @@ import re
 import ssl
 import threading
 import urllib.request
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
+from contextlib import suppress
 from http.client import HTTPException
 from pathlib import Path
 from urllib.error import URLError
-from urllib.parse import urlsplit
+from urllib.parse import urljoin, urlsplit
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
@@ -24,6 +25,7 @@ APT_GET, APT_CACHE = "usr/bin/apt-get", "var/cache/apt/archives"
 # What a proxy or a gateway answers in the place of a server that it does not reach, or may not.
 NOT_FORWARDED = (407, 500, 502, 503, 504)
 ATTEMPTS = 2
+REDIRECTS = 5
 
 
 def without_login(url: str) -> str:
@@ -67,36 +69,57 @@ def routes(url: str, given: Proxies, exceptions: Sequence[str], runner: Runner, 
     return found if all(one == DIRECT or one.startswith("http://") for one in found) else []
 
 
-def _ask(url: str, proxy: str, timeout: float) -> str:
-    """Return why there is no answer. Any status of the server itself is one, and so is a certificate that only the package manager may trust."""
+def _moved(url: str, location: str) -> str:
+    """Return where a redirect has the same directory. One to a login page or a portal says nothing about the repository's files."""
+    with suppress(ValueError):
+        target = urlsplit(urljoin(f"{url}/", location))
+        if location and target.scheme in ("http", "https") and target.path.rstrip("/").endswith(f"/{url.rstrip('/').rpartition('/')[2]}"):
+            return without_login(f"{target.scheme}://{target.netloc}{target.path.rstrip('/')}")
+    return ""
+
+
+def _ask(url: str, proxy: str, timeout: float) -> tuple[str, str]:
+    """Return why there is no answer, and where it redirects. Any status of the server itself is one, and so is a certificate that only APT or DNF may trust."""
     opener = urllib.request.OpenerDirector()
     proxies = {} if proxy == DIRECT else {"http": proxy, "https": proxy}
     for handler in (urllib.request.ProxyHandler(proxies), urllib.request.HTTPHandler(), urllib.request.HTTPSHandler()):
         opener.add_handler(handler)
     try:
         with opener.open(without_login(url) + "/", timeout=timeout) as answer:
-            return f"HTTP status {answer.status}" if answer.status in NOT_FORWARDED else ""
+            location = answer.headers.get("Location", "") if 300 <= answer.status < 400 else ""
+            return f"HTTP status {answer.status}" if answer.status in NOT_FORWARDED else "", _moved(without_login(url), location)
     except (OSError, HTTPException) as error:
         cause = error.reason if isinstance(error, URLError) else error
-        return "" if isinstance(cause, ssl.SSLError) else str(getattr(cause, "strerror", None) or cause)
+        return "" if isinstance(cause, ssl.SSLError) else str(getattr(cause, "strerror", None) or cause), ""
 
 
-def _why_not(url: str, proxies: Sequence[str], timeout: float) -> str:
+def _why_not(url: str, proxies: Sequence[str], timeout: float) -> tuple[str, str]:
     reason = ""
     for proxy in list(proxies) * ATTEMPTS:
-        reason = _ask(url, proxy, timeout / ATTEMPTS / len(proxies))
+        reason, target = _ask(url, proxy, timeout / ATTEMPTS / len(proxies))
         if not reason:
-            return ""
+            return "", target
         reason += "" if proxy == DIRECT else ", through the HTTP proxy"
-    return reason
+    return reason, ""
 
 
-def unreachable(urls: Mapping[str, Sequence[str]], timeout: float) -> dict[str, str]:
-    """Return the URLs that answer by none of their routes within that many seconds, each with the reason. All are tried at the same time."""
+def unreachable(urls: Mapping[str, Sequence[str]], timeout: float, routes_to: Callable[[str], Sequence[str]] | None = None) -> dict[str, str]:
+    """Return the URLs that answer by none of their routes within that many seconds, each with the reason. All are tried at the same time.
+
+    Redirects are followed by the routes of `routes_to`, or else by the same ones.
+    """
     reasons = dict.fromkeys(urls, f"no answer within {timeout:g} s")
 
     def attempt(url: str) -> None:
-        reasons[url] = _why_not(url, urls[url], timeout)
+        reason, target = _why_not(url, urls[url], timeout)
+        for _redirect in range(REDIRECTS):
+            if not target:
+                break
+            there = f"it redirects to {urlsplit(target).netloc}: "
+            reasons[url] = f"{there}no answer within {timeout:g} s"
+            reason, target = _why_not(target, routes_to(target) if routes_to else urls[url], timeout)
+            reason = reason and there + reason
+        reasons[url] = reason
 
     # No timeout of a socket bounds the resolver, so the threads are not waited for beyond the deadline.
     threads = [threading.Thread(target=attempt, args=(url,), daemon=True) for url in urls]

@@ -18,6 +18,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl impor
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.containers import containers_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.manifests import ManifestError, flatten
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.encodings import decoded
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources.mentioned_images import mentioned_images
 
 # The C parser reads a manifest of 10,000 lines in a fraction of the pure one's seconds.
 _Base: Any = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
@@ -92,5 +93,5 @@ def parse_manifest(text: str, source: str) -> List[KubernetesObject]:
 
 
 def images_of(objects: List[KubernetesObject]) -> List[str]:
-    """As the containers write them, each once."""
-    return sorted({container["image"] for container in containers_of(objects)})
+    """Those of containers, and those that an operator may start; each once."""
+    return sorted({container["image"] for container in containers_of(objects)} | mentioned_images(objects))

@@ -27,6 +27,7 @@ VERIFY_IMAGE = "verify_image"
 TEST_IMAGE = "registry.k8s.io/e2e-test-images/agnhost:2.66.1"
 # The first with --preserve-digests.
 OLDEST_SKOPEO = (1, 6)
+WITH_SKOPEO = "Debian 12, Ubuntu 24.04, EL 9 or later"
 # Keys and certificates that decide nothing here. The machine with internet access need not be able to read them.
 UNUSED = ("statistics_", "proxy_check_certificate", "files", "encryption_", "snapshot_s3", "measure_urls", "gates", "authentication_config")
 
@@ -65,7 +66,9 @@ def check_controller(situation: Situation) -> Iterator[Problem]:
     if system.sysname != "Linux" or system.machine not in ARCHITECTURES:
         yield Problem("this machine", f"is {system.sysname} on {system.machine}, and cannot run kubeadm", "make the bundle on Linux for amd64 or arm64")
     if not shutil.which("skopeo"):
-        yield Problem("skopeo", "is not installed on this machine", "install it, such as with `apt install skopeo` or `dnf install skopeo`")
+        write = f"run `apt install skopeo` or `dnf install skopeo` on {WITH_SKOPEO}; the package of Ubuntu 22.04 is too old"
+        yield Problem("skopeo", "is not installed on this machine", write)
     elif (found := re.search(r"(\d+)\.(\d+)", run(["skopeo", "--version"], timeout=60).stdout)) and tuple(map(int, found.groups())) < OLDEST_SKOPEO:
-        yield Problem("skopeo", f"has version {found[0]}", f"install {'.'.join(map(str, OLDEST_SKOPEO))} or later")
+        write = f"install {'.'.join(map(str, OLDEST_SKOPEO))} or later, or make the bundle on a machine or in a container with {WITH_SKOPEO}"
+        yield Problem("skopeo", f"has version {found[0]}", write)
     yield from packages.problems(situation.inputs, None if situation.said(REFRESH) else cache_of(situation.inputs.bundle_path) / "packages")

@@ -19,16 +19,19 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.registries import coredns_advice
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_images import component
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import ClusterInputs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.downloads import CHUNK, is_excluded
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.jobs import Jobs, Transient
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.registries import Remote, Skopeo, remotes, split
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.registries import ELSEWHERE, Remote, Skopeo, remotes, split
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.store import OMITTED, Held, Store, short_hash
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources.bundle_layout import Item
 
 OCI_MANIFEST = "application/vnd.oci.image.manifest.v1+json"
 BLOBS = "blobs/sha256"
+# Registries that count each request for a manifest against a limit.
+METERED = ("docker.io/", "registry-1.docker.io/")
 
 
 def digest_of(content: bytes) -> str:
@@ -118,7 +121,11 @@ class Images:
                     return remote, self._manifest(remote, suffix)
                 except Refused as error:
                     errors.append(error)
-            raise (Transient if any(isinstance(error, Transient) for error in errors) else Refused)("\n  ".join(map(str, errors)))
+            said = "\n  ".join(map(str, errors))
+            if advice := coredns_advice(name):
+                mirror = f"if the site's registry has it at the first, write a mirror for {repository} into cluster_bundle_mirrors"
+                said = said.replace(ELSEWHERE, f"{advice}; or, {mirror}")
+            raise (Transient if any(isinstance(error, Transient) for error in errors) else Refused)(said)
 
         return self._jobs.retried(attempt)
 
@@ -164,6 +171,21 @@ class Images:
             with self._lock:
                 self._claimed -= lacking
 
+    def _copy(self, remote: Remote, digest: str, work: Path) -> None:
+        options = [*self._skopeo.options(remote, "src-"), f"--dest-shared-blob-dir={self._blobs.parent}"]
+        # A relative path, since skopeo ends it at a colon.
+        self._jobs.retried(lambda: self._skopeo.copy(remote.repository, *options, f"docker://{remote.repository}@{digest}", "oci:.:image", cwd=work))
+
+    def _of_platform(self, remote: Remote, digest: str) -> bytes:
+        """Reading a manifest first tells which layers other archives have, but the pull asks for it again. Where requests count, it comes from the pull."""
+        if remote.repository.startswith(METERED):
+            self._jobs.start(self._earlier_layers).result()
+            (work := self._store.temporary()).mkdir()
+            self._copy(remote, digest, work)
+            with suppress(FileNotFoundError):
+                return (self._blobs / digest.partition(":")[2]).read_bytes()
+        return self._jobs.retried(lambda: self._manifest(remote, f"@{digest}"))
+
     def _pull(self, remote: Remote, digest: str, blobs: list[Path]) -> None:
         earlier, work = self._jobs.start(self._earlier_layers).result(), self._store.temporary()
         work.mkdir()
@@ -174,9 +196,7 @@ class Images:
                     if self._store.sha256(work / blob.name) == blob.name:
                         (work / blob.name).replace(blob)
             if not all(blob.exists() for blob in lacking):
-                options = [*self._skopeo.options(remote, "src-"), f"--dest-shared-blob-dir={self._blobs.parent}"]
-                # A relative path, since skopeo ends it at a colon.
-                self._jobs.retried(lambda: self._skopeo.copy(remote.repository, *options, f"docker://{remote.repository}@{digest}", "oci:.:image", cwd=work))
+                self._copy(remote, digest, work)
 
     def _omit(self, note: Item) -> Held:
         return self._store.write("", note, [f"{note.name}: {note.version}\n".encode()])
@@ -204,7 +224,7 @@ class Images:
             if held and digest and held.item.digest == digest:
                 return held
             if is_index and digest:
-                manifest = self._jobs.retried(lambda: self._manifest(remote, f"@{digest}"))
+                manifest = self._of_platform(remote, digest)
             document = json.loads(manifest)
             if "manifests" in document or not document["config"].get("mediaType", "").endswith(("image.v1+json", "image.config.v1+json")):
                 return self._omit(note)

@@ -9,7 +9,7 @@ import json
 import os
 import shutil
 import uuid
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from concurrent.futures import wait
 from contextlib import nullcontext
 from functools import partial
@@ -19,6 +19,7 @@ from typing import Any
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._helm.program import ARCHITECTURES
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.containers import containers_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import KubernetesObject
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_config
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_images import component
@@ -60,8 +61,17 @@ def image_configuration(inputs: ClusterInputs, version: str) -> str:
 
 
 def _images(objects: list[KubernetesObject]) -> set[str]:
-    # Istio's webhook replaces `auto`.
-    return {image_name(image) for image in manifest_source.images_of(objects) if image != "auto"}
+    return {image_name(container["image"]) for container in containers_of(objects)}
+
+
+def warn_of_images(mentioned: Iterable[str], contents: Contents, mirrors: Mapping[str, str]) -> Iterator[str]:
+    """They are not fetched: an operator may name dozens of which it starts one, and every node loads all images of a bundle."""
+    there = {held.item.name for files in contents.values() for held in files}
+    if lacking := sorted(name for name in set(map(image_name, mentioned)) - there if not is_excluded(split(name)[0], mirrors)):
+        yield (
+            f"Manifests or charts name images outside of containers, which the bundle lacks: {', '.join(lacking)}. Add those that an operator will start "
+            "to cluster_bundle_images. To leave one out without this warning, write its repository with the value `none` into cluster_bundle_mirrors."
+        )
 
 
 def check_report(lacking: Sequence[str], changed: Sequence[str], target: str) -> list[str]:
@@ -96,6 +106,7 @@ class Maker:
         self.store, self.downloads = Store(self.inputs.bundle_path, self.jobs), Downloads(self.inputs, self.jobs)
         self.skopeo = Skopeo(scratch, self.downloads.proxy, self.jobs)
         self.images = Images(self.inputs, self.skopeo, self.store, self.jobs, self.refresh)
+        self.mentioned: set[str] = set()
 
     def _programs(self, published: programs.Published) -> list[Held]:
         return programs.fetch(published, self.downloads, self.store, self.jobs)
@@ -177,6 +188,7 @@ class Maker:
         files = {held.item.path: held for fetched, _objects in manifests for held in fetched}
         objects = [one for _fetched, some in manifests for one in some]
         of_network = _images(objects)
+        self.mentioned.update(manifest_source.images_of(objects))
         images, apis = set(of_network), set(charts.api_versions(objects))
         for release, archive in zip(self.releases, archives, strict=True):
             held = archive.result() if archive else None
@@ -187,6 +199,7 @@ class Maker:
                 wanted = chart_source.wanted(release, "" if held else directory)
                 objects = charts.render(wanted, str(held.file) if held else helm.fetch(wanted), helm, version, apis)
             of_chart = _images(objects)
+            self.mentioned.update(manifest_source.images_of(objects))
             images |= of_chart
             of_network |= of_chart if release.get("pod_network") else set()
             apis.update(charts.api_versions(objects))
@@ -277,6 +290,7 @@ class Maker:
                 contents = self.gather()
                 fetched, changed = sorted(jobs.transfers), store.assemble(contents)
                 store.warn_of_earlier_layout(contents)
+                store.warnings.extend(warn_of_images(self.mentioned if contents else (), contents, self.inputs.bundle_mirrors))
                 if not jobs.check:
                     heading = "The bundle is finished, but its images were not all pushed." if target else heading
                     pushed = self.push(contents, target) if target else []

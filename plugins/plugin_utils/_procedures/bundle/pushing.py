@@ -17,7 +17,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import ClusterInputs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.images import BLOBS, OCI_MANIFEST, Images, digest_of, unpack
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.jobs import Jobs
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.registries import Remote, Skopeo, at_url, split
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.registries import DENIED, Remote, Skopeo, at_url, split
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.store import Held, Store
 
 ABSENT = re.compile(r"(?i)(manifest|name) unknown|not found|not known to registry|code:? 404\b")
@@ -70,6 +70,24 @@ class Pusher(NamedTuple):
         # Attestations have the system `unknown`.
         return {digest: "" if one.get("os") in (None, "unknown") else f"{one['os']}/{one.get('architecture')}" for digest, one in platforms.items()}
 
+    def _copy(self, source: Sequence[str], remote: Remote, suffix: str) -> None:
+        target = remote.repository + suffix
+        self.jobs.retried(lambda: self.skopeo.copy(target, "--all", *self.skopeo.options(remote, "dest-"), *source, f"docker://{target}"))
+
+    def _there_or_created(self, files: Sequence[Held], remote: Remote, suffix: str) -> dict[str, str]:
+        """Quay denies reading a repository that does not exist. A push without a tag creates it, and can overwrite nothing."""
+        try:
+            return self._there(remote, suffix)
+        except Refused as error:
+            if not re.search(DENIED, str(error)):
+                raise
+        if suffix.startswith("@"):
+            return {}
+        _lay_out(files, work := self.store.temporary())
+        self._copy([f"dir:{work}"], remote, f"@{digest_of((work / 'manifest.json').read_bytes())}")
+        shutil.rmtree(work, ignore_errors=True)
+        return self._there(remote, suffix)
+
     def push(self, archives: Mapping[str, Held], remote: Remote) -> bool:
         """Takes the archives by architecture, and returns whether the registry has changed."""
         files = list(archives.values())
@@ -77,7 +95,7 @@ class Pusher(NamedTuple):
         suffix = split(name)[1]
         target = remote.repository + suffix
         with self.jobs.transfer(f"{target} in the registry"):
-            there = self._there(remote, suffix)
+            there = self._there_or_created(files, remote, suffix)
             if ours <= there.keys():
                 return False
             if lost := sorted(set(there.values()) - {"", *(f"linux/{one}" for one in archives)}):
@@ -87,10 +105,10 @@ class Pusher(NamedTuple):
             if suffix.startswith("@"):
                 # The digest covers all platforms, which only the source has. Registries delete what has no tag.
                 origin = self.images.resolve(name)[0]
-                source, target = [*self.skopeo.options(origin, "src-"), f"docker://{origin.repository}{suffix}"], f"{remote.repository}:digest-{suffix[-64:]}"
+                source, suffix = [*self.skopeo.options(origin, "src-"), f"docker://{origin.repository}{suffix}"], f":digest-{suffix[-64:]}"
             else:
                 _lay_out(files, work)
                 source = [f"dir:{work}"]
-            self.jobs.retried(lambda: self.skopeo.copy(target, "--all", *self.skopeo.options(remote, "dest-"), *source, f"docker://{target}"))
+            self._copy(source, remote, suffix)
             shutil.rmtree(work, ignore_errors=True)
             return True

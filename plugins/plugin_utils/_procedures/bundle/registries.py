@@ -13,6 +13,7 @@ import subprocess
 import tempfile
 import time
 from collections.abc import Mapping
+from contextlib import suppress
 from pathlib import Path
 from typing import Any, NamedTuple
 from urllib.parse import urlsplit
@@ -30,10 +31,13 @@ TRANSIENT = re.compile(
     r"|broken pipe|stream error|unreachable|server misbehaving|temporary failure|service unavailable"
 )
 ELSEWHERE = "correct the name, or write a registry that has it into cluster_bundle_mirrors, or `none` to leave out an application's image"
+DENIED = "(?i)unauthorized|denied|authentication required|invalid username"
+LIMITED = r"(?i)too ?many ?requests|(status|code|registry):? 429\b"
+LOG_IN = "a login raises the limit: run `docker login` or `skopeo login`, or write it into cluster_registry_mirrors"
 ADVICE = (
     ("x509|tls: ", "write the registry's `ca` or `client_certificate` into cluster_registry_mirrors"),
     ("HTTP response to HTTPS", "begin the registry's URL with http://"),
-    ("unauthorized|denied|authentication required|invalid username", "correct the name, or the registry's login in cluster_registry_mirrors"),
+    (DENIED, "correct the name, or the registry's login in cluster_registry_mirrors"),
     ("digest did not match|does not match", "the registry sends damaged data: run again, or use another mirror"),
     ("", ELSEWHERE),
 )
@@ -89,8 +93,11 @@ def failure(subject: str, stderr: str) -> Exception:
     if said.startswith("pinging container"):
         # So that it is one problem, and not one for each image.
         subject = subject.partition("/")[0]
+    if "pull rate limit" in said:
+        # Docker Hub's lasts for hours.
+        return Refused(f"{subject.partition('/')[0]}: the pull rate limit is reached (too many requests); {LOG_IN}. Or run again in some hours")
     if TRANSIENT.search(said):
-        return Transient(f"{subject}: {said}")
+        return Transient(f"{subject}: {said}{f'; {LOG_IN}' if re.search(LIMITED, said) else ''}")
     return Refused(f"{subject}: {said}; {next(write for pattern, write in ADVICE if re.search(pattern, said, re.IGNORECASE))}")
 
 
@@ -108,6 +115,9 @@ class Skopeo:
     def __init__(self, scratch: Path, proxy: Mapping[str, str], jobs: Jobs) -> None:
         self._scratch, self._jobs = scratch, jobs
         self._environment = {**environment(), **proxy, "XDG_DATA_HOME": str(scratch)}
+        # The options that hide this machine's logins, with their registries; and the registries for which they are left out.
+        self._anonymous: dict[str, str] = {}
+        self._logged_in: set[str] = set()
 
     def options(self, remote: Remote, side: str = "") -> list[str]:
         endpoint, directory = remote.endpoint, Path(tempfile.mkdtemp(dir=self._scratch))
@@ -117,13 +127,33 @@ class Skopeo:
         for name, text in files.items():
             if text:
                 (directory / name).write_text(plain_pem(text), encoding="utf-8")
+        authfile = f"--{side}authfile={directory}/auth.json"
+        if not logins:
+            self._anonymous[authfile] = remote.repository.partition("/")[0]
         return [
-            f"--{side}authfile={directory}/auth.json",
+            authfile,
             *([f"--{side}cert-dir={directory}"] if any(files.values()) else []),
             *([f"--{side}tls-verify=false"] if endpoint["url"].startswith("http://") or endpoint.get("skip_verify") else []),
         ]
 
+    def _has_login(self, registry: str) -> bool:
+        with suppress(Refused):
+            return bool(self._run(registry, "login", "--get-login", registry))
+        return False
+
     def run(self, subject: str, *arguments: str, cwd: Path | None = None) -> bytes:
+        """A login of `docker login` or `skopeo login` is used once a registry refuses without it: an expired one would fail even for public images."""
+        sent = [one for one in arguments if self._anonymous.get(one) not in self._logged_in]
+        try:
+            return self._run(subject, *sent, cwd=cwd)
+        except Refused as error:
+            asked = {self._anonymous[one] for one in sent if one in self._anonymous}
+            if not any(re.search(words, str(error)) for words in (DENIED, LIMITED)) or not (known := set(filter(self._has_login, asked))):
+                raise
+        self._logged_in |= known
+        return self.run(subject, *arguments, cwd=cwd)
+
+    def _run(self, subject: str, *arguments: str, cwd: Path | None = None) -> bytes:
         pipe, advanced, counted = subprocess.PIPE, time.monotonic(), 0
         with subprocess.Popen(["skopeo", *arguments], stdin=subprocess.DEVNULL, stdout=pipe, stderr=pipe, env=self._environment, cwd=cwd) as process:
             try:

@@ -71,3 +71,17 @@ def test_in_the_words_of_kubeadm() -> None:
     preflight = f"error: error execution phase preflight: [preflight] Some fatal errors occurred:\n\t[ERROR ImagePull]: {image * 2}{FAILED}{SAID[0][0]}\n"
     failure = KubeadmError("kubeadm init", Result(1, "", preflight))
     assert str(failure).splitlines()[-1].startswith("cluster_registry_mirrors: registry.k8s.io does not accept the login")
+
+
+@pytest.mark.parametrize(
+    ("image", "told"),
+    [
+        ("coredns:v1.14.2", "write `dns: {imageRepository: harbor.example.org/k8s-proxy/coredns}` into cluster_kubeadm_config"),
+        ("coredns/coredns:v1.14.2", "harbor.example.org/k8s-proxy/coredns lacks an image of Kubernetes; correct the path"),
+        ("kube-proxy:v1.37.2", "harbor.example.org/k8s-proxy lacks an image of Kubernetes; correct the path"),
+    ],
+)
+def test_an_image_that_the_repository_lacks(root: Path, image: str, told: str) -> None:
+    name = f"harbor.example.org/k8s-proxy/{image}"
+    for said in (f'failed to pull and unpack image "{name}": {name}: not found', f"Failed to pull image {name}: ctr: {name}: not found"):
+        assert advice(said, root).startswith("cluster_image_repository: ") and told in advice(said, root)

@@ -61,7 +61,10 @@ class Handler(BaseHTTPRequestHandler):
     """A server, and a proxy, that answers with the status at the end of the path."""
 
     def do_GET(self) -> None:
-        self.send_response(int(self.path.rstrip("/").rpartition("/")[2]))
+        _before, moved, target = self.path.partition("/to/")
+        self.send_response(302 if moved else int(self.path.rstrip("/").rpartition("/")[2]))
+        if moved:
+            self.send_header("Location", f"http://{target.replace('/portal/200/', '/login')}")
         self.end_headers()
 
     def log_message(self, *_arguments: Any) -> None:
@@ -86,6 +89,20 @@ def blocked(run_module: RunModule, url: str, **options: Any) -> list[tuple[str, 
 @pytest.mark.parametrize("status", [200, 302, 401, 403, 404])
 def test_any_answer_of_a_repository_counts(run_module: RunModule, server: str, status: int) -> None:
     assert blocked(run_module, f"{server}/{status}") == []
+
+
+def test_a_redirect_is_followed_by_its_own_route(run_module: RunModule, server: str) -> None:
+    with socket.socket() as unused:
+        unused.bind(("127.0.0.1", 0))
+        closed = f"127.0.0.1:{unused.getsockname()[1]}"
+        url = f"{server}/to/{server.removeprefix('http://')}/to/{closed}/200"
+        assert blocked(run_module, url) == [(url, f"it redirects to {closed}: Connection refused")]
+        assert blocked(run_module, f"{server}/to/{closed}/portal/200") == []
+        url = f"http://packages.invalid/to/{closed}/200"
+        # Loopback is never asked through the proxy.
+        assert blocked(run_module, url, http=server) == [(url, f"it redirects to {closed}: Connection refused")]
+    url = "http://packages.invalid/to/cdn.invalid/503"
+    assert blocked(run_module, url, http=server) == [(url, "it redirects to cdn.invalid: HTTP status 503, through the HTTP proxy")]
 
 
 def test_a_repository_behind_the_proxy(run_module: RunModule, server: str) -> None:
