@@ -70,7 +70,11 @@ def test_which_replacements_stay_pending(pods, expected):
 
 
 def test_only_pods_of_the_same_revision_and_namespace_count():
-    for change, keys, expected in (({"labels": {"app": "even", "hash": "old"}}, ["hash"], 0), ({"labels": {"app": "even"}}, [], 2), ({"namespace": "b"}, [], 0)):
+    for change, keys, expected in (
+        ({"labels": {"app": "even", "hash": "old"}}, ["hash"], 0),
+        ({"labels": {"app": "even"}}, [], 2),
+        ({"namespace": "b"}, [], 0),
+    ):
         pods = even(matchLabelKeys=keys)
         for one in pods:
             one["metadata"].update({"labels": {"app": "even", "hash": "new"}} if one["spec"]["nodeName"] == "w1" else change)
