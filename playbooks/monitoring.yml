@@ -41,7 +41,7 @@
         # The inventory's variable would override the keyword.
         ansible_become: false
         # Connection variables may use it, and the implicit localhost has none.
-        inventory_dir: "{{ hostvars[inventory_hostname].inventory_dir }}"
+        inventory_dir: "{{ hostvars[inventory_hostname].inventory_dir }}"  # noqa: var-naming[read-only]
       block:
         - name: Create the directory
           ansible.builtin.file:

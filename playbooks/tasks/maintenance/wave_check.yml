@@ -18,7 +18,7 @@
       delegate_to: localhost
       vars: &directory
         # Connection variables may use it, and the implicit localhost has none.
-        inventory_dir: "{{ hostvars[inventory_hostname].inventory_dir }}"
+        inventory_dir: "{{ hostvars[inventory_hostname].inventory_dir }}"  # noqa: var-naming[read-only]
       delegate_facts: true
   rescue:
     - name: Record the failure
@@ -27,5 +27,5 @@
           halted: "{{ ansible_failed_result.reason | default(ansible_failed_result | quorum.kubeadm.why_failed) }}"
           is_clean: false
       delegate_to: localhost
-      vars: *directory
+      vars: *directory  # noqa: var-naming[read-only]
       delegate_facts: true

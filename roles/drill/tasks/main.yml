@@ -69,7 +69,7 @@
       delegate_to: localhost
       vars:
         # Connection variables may use it, and the implicit localhost has none.
-        inventory_dir: "{{ hostvars[inventory_hostname].inventory_dir }}"
+        inventory_dir: "{{ hostvars[inventory_hostname].inventory_dir }}"  # noqa: var-naming[read-only]
       become: false
       register: __drill_directory
 

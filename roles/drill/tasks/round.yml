@@ -58,7 +58,7 @@
       loop: "{{ __drill_where }}"
       vars: &directory
         # Connection variables may use it, and the implicit localhost has none.
-        inventory_dir: "{{ hostvars[inventory_hostname].inventory_dir }}"
+        inventory_dir: "{{ hostvars[inventory_hostname].inventory_dir }}"  # noqa: var-naming[read-only]
       register: __drill_broken
 
     - name: Round | Wait until the target host is reachable
@@ -78,7 +78,7 @@
       delegate_to: "{{ item }}"
       become: "{{ __drill_own_means }}"
       loop: "{{ __drill_where }}"
-      vars: *directory
+      vars: *directory  # noqa: var-naming[read-only]
       when: __drill_returns
 
     - name: Round | Wait until the cluster is healthy
@@ -95,7 +95,7 @@
       delegate_to: "{{ item }}"
       become: "{{ __drill_own_means }}"
       loop: "{{ __drill_where }}"
-      vars: *directory
+      vars: *directory  # noqa: var-naming[read-only]
       register: __drill_mended
 
     - name: Round | Stop the load

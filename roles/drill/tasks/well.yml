@@ -30,6 +30,6 @@
   delegate_to: localhost
   vars:
     # Connection variables may use it, and the implicit localhost has none.
-    inventory_dir: "{{ hostvars[inventory_hostname].inventory_dir }}"
+    inventory_dir: "{{ hostvars[inventory_hostname].inventory_dir }}"  # noqa: var-naming[read-only]
   become: false
   when: drill_foreign_proxies

@@ -14,10 +14,14 @@ from pathlib import Path
 from types import SimpleNamespace
 
 import pytest
-
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import Groups
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import ClusterInputs
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import read_inputs
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Request
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import look
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle import checks, images, jobs, making, pushing, registries
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.procedure import BUNDLE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.store import Held, Store
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources.bundle_layout import Item
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources.manifest_source import images_of
@@ -56,6 +60,14 @@ def test_the_warning_names_what_is_neither_fetched_nor_left_out():
     (said,) = making.warn_of_images(["a:1", HELPER, "q.test/b:1"], contents, {"q.test/b": "none"})
     assert f"lacks: {HELPER}. Add" in said
     assert not list(making.warn_of_images(["a:1"], contents, {}))
+
+
+def test_the_images_of_containers_are_fetched_and_the_others_are_noted(tmp_path):
+    pod = {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "a"}, "spec": {"containers": [{"image": "q.test/a:1", "args": [f"--image={HELPER}"]}]}}
+    (manifest := tmp_path / "network.yaml").write_text(json.dumps(pod))
+    variables = {"cp1": {"cluster_pod_network": "manifests", "cluster_pod_network_manifests": [str(manifest)], "cluster_bundle_path": str(tmp_path)}}
+    maker = making.Maker(look(Request(Groups(["cp1"], [], []), frozenset(), variables, {}, procedure=BUNDLE), read_inputs(variables)), tmp_path, print, True)
+    assert (maker._addons("1.37.2")[1], maker.mentioned) == ({"q.test/a:1"}, {"q.test/a:1", HELPER})
 
 
 @pytest.mark.parametrize("program", [None, "skopeo"])
