@@ -57,8 +57,8 @@
       become: "{{ __drill_own_means }}"
       loop: "{{ __drill_where }}"
       vars: &directory
-        # Connection variables may use it, and the implicit localhost has none.
-        inventory_dir: "{{ hostvars[inventory_hostname].inventory_dir }}"  # noqa: var-naming[read-only]
+        # Connection variables may use it, and the implicit localhost has none. The target keeps its own.
+        inventory_dir: "{{ hostvars[hostvars[inventory_hostname].__drill_set.scene.target].inventory_dir }}"  # noqa: var-naming[read-only]
       register: __drill_broken
 
     - name: Round | Wait until the target host is reachable
