@@ -7,6 +7,7 @@ plugin_routing:
     address_handover: &on_host {action_plugin: quorum.kubeadm.host_module}
     admission_info: *on_host
     api_extension_info: *on_host
+    api_server_answers: *on_host
     api_server_certificate: *on_host
     api_server_flags: *on_host
     apply_manifests: *on_host

@@ -9,7 +9,9 @@
   ignore_unreachable: true
   vars:
     plan: "{{ planned.plan }}"
-    failed: "{{ walk.visits.nodes | quorum.kubeadm.failed_visits(hostvars, at_end=true) + outside_visits }}"
+    failed: "{{ walk.visits.nodes | quorum.kubeadm.failed_visits(hostvars, at_end=true) + outside_visits + late_harm }}"
+    late_harm: >-
+      {{ measured_records.results | default([]) | map(attribute='harm', default=[]) | flatten | map('regex_replace', '^', 'a client saw harm: ') }}
     outside_visits: "{{ (dropped_out | length > 0) | ternary([dropped_out | join(', ') ~ ': dropped out of the run after an error'], []) }}"
     control_planes_up: "{{ plan.order.control_planes | select('in', plan.nodes) | reject('in', plan.left_behind.hosts) }}"
     serving: "{{ control_planes_up | default([plan.primary], true) | quorum.kubeadm.standing(hostvars) | first }}"
@@ -54,6 +56,7 @@
                 visited: "{{ walk.visits.nodes }}"
                 clients: "{{ plan.inputs.measure | ternary(plan.clients.keys(), []) }}"
                 measured: "{{ measured_records.results | default([]) }}"
+              register: __report
 
             - name: List the skipped nodes
               ansible.builtin.debug:
@@ -71,7 +74,8 @@
                 fail_msg: "{{ [problems, cordoned | ternary(left, []), next, cordoned | ternary(other_way, [])] | flatten | select | join('\n') }}"
                 quiet: true
               vars:
-                problems: "{{ [failed, (lease is unreachable) | ternary([serving ~ ' is unreachable, so the Lease was not released'], [])] | flatten }}"
+                problems: "{{ [failed, lost, (lease is unreachable) | ternary([serving ~ ' is unreachable, so the Lease was not released'], [])] | flatten }}"
+                lost: "{{ __report.cost.lost_writes | default(0) | ternary(['Acknowledged writes are lost: check etcd with quorum.kubeadm.verify.'], []) }}"
                 cordoned: "{{ plan.visits | quorum.kubeadm.still_cordoned(hostvars, living.cluster.nodes | default([])) }}"
                 left: "{{ cordoned | join(', ') }}: still cordoned, as an earlier run left {{ (cordoned | length > 1) | ternary('them', 'it') }}."
                 other_way: "{{ uncordon_advice | default('') | replace('{hosts}', cordoned | join(',')) }}"

@@ -8,7 +8,7 @@
 - name: Reconfigure the cluster
   ansible.builtin.import_playbook: tasks/reconfigure/one_step.yml
 
-# API servers must not require what kubelets do not have yet, or have no more: see kubelet_certificates.py. Else there is nobody in the group.
+# Some changes take two steps: see kubelet_certificates.py and token_issuers.py. Else there is nobody in the group.
 - name: Gather facts and plan again
   ansible.builtin.import_playbook: look.yml
   vars:

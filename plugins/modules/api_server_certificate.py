@@ -13,7 +13,7 @@ version_added: 0.4.0
 author: Quorum contributors (@quorum)
 description:
   - Lets kubeadm make a new key and serving certificate, with all names of the present one except for O(absent), and waits until the API server has loaded them.
-  - The old pair is copied to C(/var/lib/quorum.kubeadm/backups).
+  - The old pair is copied to C(/var/lib/quorum.kubeadm/backups). It is put back if clients are not answered as before.
   - Runs on a control plane that has the CA's key, and requires C(become).
 extends_documentation_fragment:
   - quorum.kubeadm.attributes.changes
@@ -64,6 +64,8 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change import api_server
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import answer
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import CertificateError, alternative_names
+from ansible_collections.quorum.kubeadm.plugins.module_utils._proof import serving_certificate
+from ansible_collections.quorum.kubeadm.plugins.module_utils._proof.comparison import Harmful
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.config_files import SilentModule
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.backups import keep_copy
 
@@ -76,8 +78,10 @@ def work(params: Mapping[str, Any], check_mode: bool, runner: Runner, root: Path
     changed, backups = wanted != there, []
     if changed and not check_mode:
         backups = [keep_copy(key), keep_copy(certificate)]
-        api_server.sign(wanted, params["cluster_configuration"], params["init_configuration"], runner, root)
-    if not check_mode:
+        with serving_certificate.replacing(root):
+            api_server.sign(wanted, params["cluster_configuration"], params["init_configuration"], runner, root)
+            api_server.wait_served(root)
+    elif not check_mode:
         api_server.wait_served(root)
     return {"changed": changed, "backups": backups}
 
@@ -93,7 +97,7 @@ def main() -> None:
         },
         supports_check_mode=True,
     )
-    answer(module, work, Refused, CertificateError)
+    answer(module, work, Refused, CertificateError, Harmful)
 
 
 if __name__ == "__main__":

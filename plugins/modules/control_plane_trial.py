@@ -72,6 +72,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command impor
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import answer
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import static_pods, upgrade_trial
+from ansible_collections.quorum.kubeadm.plugins.module_utils._proof import comparison
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.config_files import SilentModule
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state import emulation
 
@@ -95,8 +96,8 @@ def work(params: Mapping[str, Any], check_mode: bool, _runner: Runner, root: Pat
     if not check_mode:
         # What a killed run has put on trial has not been seen to work either.
         previous = {name: there[name] if name in changed else emulation.reverted(there[name]) for name in wanted}
-        fallback = wanted if params["only_unhealthy"] else previous
-        upgrade_trial.replace_components(wanted, fallback, params["timeout"], root, keep_slow=params["state"] == "absent")
+        fallback, check = (wanted, lambda: None) if params["only_unhealthy"] else (previous, lambda: comparison.check(root))
+        upgrade_trial.replace_components(wanted, fallback, params["timeout"], root, keep_slow=params["state"] == "absent", check=check)
     return {
         "changed": bool(changed),
         "images": [emulation.image(wanted[name]) for name in changed],

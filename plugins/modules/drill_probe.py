@@ -27,6 +27,9 @@ attributes:
     description: It is measured anew each time with O(state=present), unless O(continued) is set; what does not run is not ended again.
     support: partial
 options:
+  state:
+    description: Whether the client runs. V(checked) leaves it as it is, waits up to two minutes for the endpoint to serve again, and returns RV(harm).
+    choices: [present, absent, checked]
   name:
     description: Its name on this host.
     type: str
@@ -112,6 +115,11 @@ options:
     description: Where its records are kept while it runs. With O(continued), a directory that outlives a reboot.
     type: path
     default: /run/quorum-drill
+  redundant:
+    description: Whether the endpoint has to serve all the time. Otherwise only a lost write, a bad certificate, and failures that do not end are RV(harm).
+    type: bool
+    default: false
+    version_added: 0.20.0
   controller_time:
     description: With O(state=absent), the controller's clock, in seconds since the epoch.
     type: float
@@ -137,21 +145,33 @@ records:
   description: The records, one JSON list on each line. C(plugins/module_utils/_drill/drill_client.py) and C(application_client.py) describe them.
   returned: O(state=absent)
   type: str
+harm:
+  description: The wrong answers and the failures since the last check that a node's maintenance does not explain. Requests that were late are not among them.
+  returned: O(state=absent) or O(state=checked)
+  type: list
+  elements: str
+  version_added: 0.20.0
 ahead:
   description: The seconds by which the clock of this host is ahead of O(controller_time), and by which this module started after that was read.
   returned: O(state=absent) with O(controller_time)
   type: float
 """
 
+import math
+import socket
 import time
 from pathlib import Path
 from typing import Any, Iterable, Sequence
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_of
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, wait_until
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill import application_client, drill_client
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_background import CLIENT_ARGUMENTS, CLIENT_REQUIRED_IF, Background
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.measured_urls import url_list
+from ansible_collections.quorum.kubeadm.plugins.module_utils._proof import harm
+from ansible_collections.quorum.kubeadm.plugins.module_utils._proof.credentials import claims
 
 JOB = (
     *("address", "port", "server_name", "ca_certificate", "token", "namespace", "labels", "object", "hosts", "readyz"),
@@ -162,6 +182,8 @@ START = 3 * drill_client.PATIENCE + drill_client.CALM_WITHIN + 5.0
 # Requests in flight, then the object read back and deleted.
 END = 90.0
 LONGEST = 43200
+# A load balancer may take that long to use the only API server again.
+RECOVERY = 120.0
 
 
 def last_write(records: Iterable[Sequence[Any]]) -> int:
@@ -169,11 +191,29 @@ def last_write(records: Iterable[Sequence[Any]]) -> int:
     return max((int(one[4]) for one in records if one[0] == "w"), default=0)
 
 
+def new_harm(probe: Background, redundant: bool) -> list[str]:
+    """Judge what has been recorded since the last time."""
+    records = probe.records() if probe.ids() else probe.whole_records()
+    found = harm.found(records, int(text_of(probe.checked) or 0), redundant)
+    if records:
+        probe.checked.write_text(str(len(records)), encoding="utf-8")
+    return found
+
+
+def checked(probe: Background, redundant: bool) -> list[str]:
+    """Return the harm of a visit that has just ended."""
+    found = new_harm(probe, redundant)
+    if found or not probe.ids() or wait_until(lambda: not harm.ongoing(probe.records()), Deadline(RECOVERY), 0.5):
+        return found
+    return harm.ongoing(probe.records())
+
+
 def main() -> None:
     """Start it, or end it."""
     module = AnsibleModule(
         argument_spec={
             **CLIENT_ARGUMENTS,
+            "state": {"type": "str", "choices": ["present", "absent", "checked"], "default": "present"},
             "name": {"type": "str", "default": "probe"},
             "continued": {"type": "bool", "default": False},
             "restart": {"type": "bool", "default": False},
@@ -193,6 +233,7 @@ def main() -> None:
             "seconds": {"type": "float", "default": 600},
             "tail": {"type": "float", "default": 0},
             "directory": {"type": "path", "default": "/run/quorum-drill"},
+            "redundant": {"type": "bool", "default": False},
             "controller_time": {"type": "float"},
         },
         required_if=CLIENT_REQUIRED_IF,
@@ -203,6 +244,9 @@ def main() -> None:
         module.fail_json(msg="rate must be 1 to 200, write_rate above 0 and at most 20, seconds at most 43200, watch_keepalive at least 1")
     probe = Background(options["name"], Path(options["directory"]))
     try:
+        if options["state"] == "checked":
+            found = checked(probe, options["redundant"])
+            module.exit_json(changed=False, harm=found, msg="; ".join(f"the client on {socket.gethostname()} saw harm: {one}" for one in found))
         if options["state"] == "present":
             if options["continued"] and not options["restart"] and probe.ids():
                 module.exit_json(changed=False)
@@ -210,6 +254,8 @@ def main() -> None:
             probe.end(END)
             after = last_write(probe.whole_records()) if options["continued"] else 0
             job = {**{name: options[name] for name in JOB}, "after": after, "urls": url_list(options["urls"] or [])}
+            # The API server may have shortened the token's life, and its 401 would look like harm.
+            job["seconds"] = min(options["seconds"], claims(options["token"]).get("exp", math.inf) - began - END)
             probe.start(application_client if job["services"] or job["urls"] else drill_client, job, options["seconds"], keep=options["continued"])
             records = probe.wait_started(START, lambda found: any(one[0] in "bx" for one in found))
             if not any(one[0] == "b" for one in records):
@@ -221,11 +267,12 @@ def main() -> None:
             time.sleep(options["tail"])
             probe.end(END)
         records_text = probe.path.read_text(encoding="utf-8") if probe.path.exists() else ""
+        found = new_harm(probe, options["redundant"])
         probe.forget()
     except Refused as error:
         module.fail_json(msg=str(error))
     given = options["controller_time"]
-    module.exit_json(changed=running or bool(records_text), records=records_text, ahead=None if given is None else round(began - given, 3))
+    module.exit_json(changed=running or bool(records_text), records=records_text, harm=found, ahead=None if given is None else round(began - given, 3))
 
 
 if __name__ == "__main__":

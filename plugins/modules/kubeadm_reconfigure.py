@@ -16,8 +16,8 @@ description:
     API server, the controller manager, the scheduler, the kubelet.
   - Also restarts a component that started before a change to a file that its flags name, such as an audit policy. An API server gets time to reload a file
     that it watches, such as an AuthenticationConfiguration.
-  - If a component does not start, all files are restored, the components run with them again, and the module fails with the end of that component's log. The
-    next run checks the result of an interrupted one.
+  - If a component does not start, or the API server answers its clients differently, all files are restored, the components run with them again, and the
+    module fails with the reason. The next run checks the result of an interrupted one.
   - Keeps etcd's bootstrap flags, such as C(--initial-cluster).
   - Does not update the documents that are stored in the cluster. M(quorum.kubeadm.kubeadm_upload) does that.
   - While etcd restarts, the kubelet uses the API server of another control plane, if there is one. The kubelet is restarted for that, before and after.
@@ -58,6 +58,13 @@ options:
     type: list
     elements: path
     default: []
+  canary:
+    description:
+      - Whether new settings of the API server are first tried in a second process, which gets no traffic.
+      - Its answers, and afterwards those of the real one, are compared with what M(quorum.kubeadm.api_server_answers) has recorded, if anything.
+    type: bool
+    default: false
+    version_added: 0.20.0
 seealso:
   - module: quorum.kubeadm.kubeadm_files
   - module: quorum.kubeadm.kubeadm_upload
@@ -93,11 +100,13 @@ restored:
   type: bool
 """
 
+from functools import partial
 from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import Any, Mapping, TypedDict
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet_server, static_pods
+from ansible_collections.quorum.kubeadm.plugins.module_utils._proof import canary, comparison
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state import kept_files
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.backups import back_up
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
@@ -116,10 +125,10 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_re
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import BusyError, KubeadmError, exclusively
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.reconfiguration import KUBELET, Change, Failed, Trial, component_of, kept_by
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import COMPONENTS
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import TextFile
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import TextFile, text_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import last_check, raft_log
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import image
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import API_SERVER_MANIFEST, image
 
 ROOT = Path("/")
 # For how many seconds each component may come up.
@@ -143,6 +152,13 @@ def planned(params: Mapping[str, Any], work: Path, runner: Runner, root: Path = 
     return Change(wanted, documents(node, version, None) if params["certificate"] else [])
 
 
+def try_api_server(change: Change, root: Path) -> None:
+    """Try the settings that the API server is about to get, in its manifest or in the files that this names."""
+    wanted = [file["wanted"] for file in change.files if component_of(file["path"]) == static_pods.KUBE_APISERVER]
+    if wanted or static_pods.outdated(root, [static_pods.KUBE_APISERVER]):
+        canary.check(wanted[0] if wanted else text_of(root / API_SERVER_MANIFEST), root)
+
+
 def reconfigure(params: Mapping[str, Any], change: Change, check_mode: bool, runner: Runner, root: Path = ROOT) -> Outcome:
     """Make the change."""
     outdated = static_pods.outdated(root)
@@ -154,7 +170,8 @@ def reconfigure(params: Mapping[str, Any], change: Change, check_mode: bool, run
         with kubelet_server.elsewhere(runner, root, when=static_pods.ETCD in started):
             if static_pods.ETCD in started:
                 last_check.wait_until_spare(root)
-            started = Trial(runner, PATIENCE, root).run(change)
+            before = partial(try_api_server, change, root) if params.get("canary") else lambda: None
+            started = Trial(runner, PATIENCE, root, before, partial(comparison.check, root)).run(change)
     return Outcome(changed=bool(started), started=started, files=[file["path"] for file in change.files], diff=differences(change))
 
 
@@ -176,6 +193,7 @@ def main() -> None:
             "resumed": {"type": "bool", "default": True},
             "components": {"type": "list", "elements": "str", "choices": [*COMPONENTS, KUBELET], "default": []},
             "certificate": {"type": "bool", "default": False},
+            "canary": {"type": "bool", "default": False},
             "files": {"type": "list", "elements": "path", "default": []},
         },
         supports_check_mode=True,

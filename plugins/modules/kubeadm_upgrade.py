@@ -116,6 +116,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._edits import addon
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import authority, etcd, last_check, raft_log
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import ADDONS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet_server
+from ansible_collections.quorum.kubeadm.plugins.module_utils._proof import comparison
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state import emulation, kept_files, old_manifests
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.installation import PAUSE_FLAG
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_config as config
@@ -323,6 +324,10 @@ def run_kubeadm(
     reason = wait_ready(root, server, limit) if server else None
     if reason:
         stop(f"kubeadm has upgraded this node, but after {limit:g} seconds {reason}.", result, root, old, params)
+    try:
+        comparison.check(root)
+    except comparison.Harmful as error:
+        stop(str(error), result, root, old, params)
     return result
 
 

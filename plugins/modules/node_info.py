@@ -293,6 +293,11 @@ node:
           P(quorum.kubeadm.kubelet_certificates#role), empty where there is none.
       type: dict
       sample: {requested: true, required: true, approver: active}
+    token_issuers:
+      description: The issuers whose service account tokens its API server accepts. It signs as the first.
+      type: list
+      elements: str
+      version_added: 0.20.0
     outdated_components:
       description: >-
         The components of a control plane that began before a file was last written that their flags name, such as a renewed certificate;
@@ -530,13 +535,16 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.installation
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_ip import read_node_ip
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_remains import ENDPOINT_RECORD, own_proxies
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import (
+    API_SERVER_MANIFEST,
     PATCHES,
     UNFINISHED_MARK,
     ApiServer,
     certificates_dir,
     read_api_server,
     read_images,
+    token_issuers,
 )
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.pod_interfaces import is_pod_interface
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.restored_node import BEGUN, data_revision, find, key_histories, keys_to_restore
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.scheduled_snapshots import read_scheduled
@@ -826,6 +834,7 @@ def node(
         "kubelet_elsewhere": left_elsewhere(root),
         "kubelet_serving": read_serving(runner, root),
         "outdated_components": outdated(root),
+        "token_issuers": token_issuers(text_of(root / API_SERVER_MANIFEST)),
         "encryption": encryption_at_rest.read(root),
         "api_ready": serves,
         "api_problem": problem,

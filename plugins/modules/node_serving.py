@@ -14,6 +14,7 @@ author: Quorum contributors (@quorum)
 description:
   - Runs on the node. Waits until the kubelet has reported it as Ready since the kubelet started, with the expected version. On a control plane, also waits
     until all components are healthy and the etcd member has caught up.
+  - Then compares the API server's answers with those that M(quorum.kubeadm.api_server_answers) has recorded, if any, and deletes that record.
 extends_documentation_fragment:
   - quorum.kubeadm.attributes.reads
   - quorum.kubeadm.cluster.node

@@ -69,6 +69,7 @@ kubeconfigs:
   elements: str
 """
 
+import contextlib
 from pathlib import Path
 from typing import Any, Mapping
 
@@ -80,6 +81,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import RESTART, KubectlError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import answer
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import NotUp
+from ansible_collections.quorum.kubeadm.plugins.module_utils._proof import retired, serving_certificate
 from ansible_collections.quorum.kubeadm.plugins.module_utils._rotation import config_maps, files, progress, record
 from ansible_collections.quorum.kubeadm.plugins.module_utils._rotation.host import Host
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.config_files import SilentModule
@@ -103,7 +105,13 @@ def change(params: Mapping[str, Any], runner: Runner, root: Path) -> bool:
     if params["publish"]:
         chain = located(root, CHAIN)
         return config_maps.publish(rotation, stage, str(chain) if chain.exists() else "", local_kubectl(Deadline(RESTART)))
-    return Host(rotation, params["cluster_configuration"], params["init_configuration"], params["kubelet_client"], runner, root).advance(stage)
+    if stage == progress.ISSUE:
+        retired.keep(rotation, root)
+    with serving_certificate.replacing(root) if stage == progress.SERVE else contextlib.nullcontext():
+        changed = Host(rotation, params["cluster_configuration"], params["init_configuration"], params["kubelet_client"], runner, root).advance(stage)
+    if stage == progress.DISTRUST:
+        retired.check(rotation, root)
+    return changed
 
 
 def work(params: Mapping[str, Any], check_mode: bool, runner: Runner, root: Path = ROOT) -> dict[str, Any]:

@@ -17,7 +17,7 @@ import tarfile
 import urllib.request
 
 import pytest
-from harness import bundles, by_hand, checks, client, in_use, machines, repair, trial, wording
+from harness import bundles, by_hand, checks, client, harmful, in_use, machines, repair, trial, wording
 from harness.commands import STATE
 from harness.inventory import PREVIOUS, PREVIOUS_VERSION, VERSION, load
 from harness.machines import NETWORK, Machine
@@ -226,6 +226,14 @@ def test_reconfigure_applies_a_flag_and_a_name(cluster):
     assert has_flag(CP1)
     assert "DNS:k8s.lab.test" in CP1.run("openssl", "x509", "-noout", "-text", stdin=served_certificate(CP1))
     assert_works(SMALL)
+
+
+@needs(RECONFIGURED, SMALL)
+def test_reconfigure_takes_a_harmful_setting_back(cluster):
+    before = CP1.checksum("/etc/kubernetes/manifests/kube-apiserver.yaml")
+    cluster.fails("reconfigure", cluster_kubeadm_config={**RECONFIGURED["cluster_kubeadm_config"], **harmful.IN_PLACE}).says(*harmful.TAKEN_BACK)
+    assert CP1.checksum("/etc/kubernetes/manifests/kube-apiserver.yaml") == before
+    client.wait_for_pods()
 
 
 @needs(RECONFIGURED, SMALL)

@@ -33,6 +33,7 @@ LAYERS = [
     "module_utils._dependents",
     "module_utils._recovery",
     "module_utils._node",
+    "module_utils._proof",
     "module_utils._maintenance",
     "module_utils._uploads",
     "module_utils._endpoint_change",

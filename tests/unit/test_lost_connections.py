@@ -152,10 +152,10 @@ def assert_reported(done: Run, lost: list[int]) -> None:
 
 def test_a_node_that_was_not_taken_out_of_service_completely_is_returned_at_once(tmp_path: Path) -> None:
     """Above all the virtual IP stays where it is after a drain that was not seen to end."""
-    lost = [1, 2, 3, 5, 7, 8]
+    lost, enter = [1, 2, 3, 5, 6, 8, 9], [*ENTER[:5], "api_server_answers", *ENTER[5:]]
     done = run(tmp_path, [visits("etcd_defragment"), END], inventory([0, *lost], enters=True, returns=True))
-    assert done.calls["0"] == [*ENTER, "etcd_defragment", *LEAVE], done.output
-    assert {number: done.calls[str(number)] for number in lost} == {number: ENTER[:number] + LEAVE for number in lost}
+    assert done.calls["0"] == [*enter, "etcd_defragment", *LEAVE], done.output
+    assert {number: done.calls[str(number)] for number in lost} == {number: enter[:number] + LEAVE for number in lost}
     assert_reported(done, lost)
 
 
@@ -186,7 +186,7 @@ def test_nothing_follows_a_lost_connection_in_the_work_or_its_roles(tmp_path: Pa
     [
         ("tasks/upgrade/one_version.yml", "Prepare the workers", "apt_source"),
         ("reboot.yml", "Download the updates before any node is drained", "apt_packages:updated"),
-        ("rotate_encryption_key.yml", "Rotate the encryption key", "encryption_in_force"),
+        ("rotate_encryption_key.yml", "Rotate the encryption key", "api_server_answers"),
     ],
 )
 def test_nothing_follows_a_lost_connection_in_the_other_plays_that_hold_the_lease(tmp_path: Path, playbook: str, name: str, module: str) -> None:

@@ -22,13 +22,18 @@
     cluster: "{{ change.documents.last }}"
   when: inventory_hostname == plan.primary
 
-- name: Remove the old names from the API server's certificate
+# As in certificates.yml.
+- name: Remove the old names from the API servers' certificates, one at a time
   quorum.kubeadm.api_server_certificate:
     cluster_configuration: "{{ plan.kubeadm.cluster_configuration }}"
-    init_configuration: "{{ plan.nodes[inventory_hostname].init_configuration }}"
-    absent: "{{ own.removed_names }}"
-  when: own.removed_names | length > 0
-  throttle: 1
+    init_configuration: "{{ plan.nodes[item].init_configuration }}"
+    absent: "{{ change.hosts[item].removed_names }}"
+  delegate_to: "{{ item }}"
+  loop: "{{ change.hosts | dict2items | selectattr('value.removed_names') | map(attribute='key') }}"
+  loop_control:
+    break_when: __names_removed is failed or __names_removed is unreachable
+  register: __names_removed
+  when: inventory_hostname == change.stages.retire | first
 
 - name: Close the firewall for the old endpoint
   ansible.builtin.include_tasks: ../nodes/firewall.yml

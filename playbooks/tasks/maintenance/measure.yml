@@ -22,4 +22,8 @@
     measured_api_servers: "{{ dict(__measure_control_planes | map(attribute='key') | zip(__measure_control_planes | map(attribute='value.address'))) }}"
     # Only our own proxies are drained, and only if there is another API server. An endpoint that is being replaced may be someone else's.
     measured_keep_connections: "{{ plan.proxies | length > 0 and plan.backends | length > 1 and not plan.change_endpoint }}"
+    measured_redundant: >-
+      {{ plan.proxies | length > 1 and plan.backends | length > 2 and plan.etcd_hosts | default({}) | length not in [1, 2]
+      and plan.left_behind.hosts | length == 0 and not plan.change_endpoint }}
+    measured_away: "{{ wave_hosts | default([]) | difference([inventory_hostname]) }}"
   when: plan.inputs.measure and plan.clients | length > 0

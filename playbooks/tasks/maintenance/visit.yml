@@ -21,6 +21,7 @@
     node_maintenance_proxies: "{{ visit.proxies }}"
     node_maintenance_address: "{{ visit.address }}"
     node_maintenance_later: "{{ visit.later }}"
+    node_maintenance_compare_answers: "{{ visit.returns and not plan.words.ignore_changed_answers | default(false, true) | bool }}"
   environment:
     # By this the next run finds what this one has left at work, should it die.
     QUORUM_KUBEADM_RUN: "{{ plan.lease.run }}"
@@ -76,6 +77,12 @@
         step: resume
         serving: "{{ visit.serving }}"
       when: visit.returns and not visit_keeps_probes | default(false)
+
+    - name: Check what clients have seen during the visit
+      ansible.builtin.include_tasks: measure.yml
+      vars:
+        step: check
+        serving: "{{ visit.serving }}"
 
     - name: Complete the visit
       ansible.builtin.include_tasks: visit_completed.yml

@@ -74,7 +74,9 @@
         name: "{{ item }}"
         groups: reconfigured_further
       # A check run has changed nothing, and would plan the same step again.
-      loop: "{{ (planned.plan.kubelet_certificates.further and not ansible_check_mode) | ternary(ansible_play_hosts_all, []) }}"
+      loop: "{{ (further and not ansible_check_mode) | ternary(ansible_play_hosts_all, []) }}"
+      vars:
+        further: "{{ planned.plan.kubelet_certificates.further or planned.plan.reconfigure.further }}"
       # Nor after stop_after or stop_before.
       when: not hostvars.localhost.__progress.is_clean | default(false)
       changed_when: false

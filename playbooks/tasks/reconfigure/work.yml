@@ -58,6 +58,8 @@
     control_plane: "{{ node.control_plane }}"
     components: "{{ change.components }}"
     certificate: "{{ change.certificate }}"
+    # The other control planes get the same settings.
+    canary: "{{ inventory_hostname in walk.visits.control_planes[:1] }}"
     files: "{{ files | map(attribute='path') }}"
   register: __visit_reconfigured
 

@@ -14,6 +14,10 @@
           when: inventory_hostname == plan.primary
           register: __visit_lease
 
+        - name: Record the API server's answers
+          quorum.kubeadm.api_server_answers:
+          register: __visit_recorded
+
         - name: Write the encryption configuration
           ansible.builtin.include_role:
             name: quorum.kubeadm.control_plane_files
@@ -26,6 +30,11 @@
           quorum.kubeadm.encryption_in_force:
             layout: "{{ layout }}"
           register: __visit_used
+
+        - name: Compare the API server's answers
+          quorum.kubeadm.api_server_answers:
+            state: compared
+          register: __visit_compared
 
     - name: Fail after a lost connection
       ansible.builtin.import_tasks: ../maintenance/none_lost.yml

@@ -5,9 +5,11 @@
 
 from __future__ import annotations
 
+import contextlib
 import os
+import signal
 import subprocess
-from typing import Mapping, NamedTuple, Optional, Protocol, Sequence
+from typing import Callable, Iterator, Mapping, NamedTuple, Optional, Protocol, Sequence
 
 
 # The exit status of a command that was ended because it took too long, as timeout(1) has it.
@@ -74,3 +76,20 @@ def run(
     except subprocess.TimeoutExpired:
         return Result(TOO_SLOW, "", f"{argv[0]} did not end within {timeout:g} seconds")
     return Result(done.returncode, done.stdout, done.stderr)
+
+
+@contextlib.contextmanager
+def running(argv: Sequence[str], extra_environment: Mapping[str, str], seconds: float) -> Iterator[Callable[[], bool]]:
+    """Run a command meanwhile, without its output, and yield whether it still runs.
+
+    It ends after so many seconds even if this process is killed, and it is the first that the kernel kills for lack of memory.
+    """
+    bounded = ["timeout", "--signal=KILL", f"{seconds:g}", "choom", "-n", "1000", "--", *argv]
+    nowhere, variables = subprocess.DEVNULL, {**environment(), **extra_environment}
+    # pylint: disable-next=ansible-bad-function  # run_command needs an AnsibleModule
+    with subprocess.Popen(bounded, stdin=nowhere, stdout=nowhere, stderr=nowhere, env=variables, cwd="/", start_new_session=True) as process:
+        try:
+            yield lambda: process.poll() is None
+        finally:
+            with contextlib.suppress(ProcessLookupError):
+                os.killpg(process.pid, signal.SIGKILL)

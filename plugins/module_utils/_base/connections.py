@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import contextlib
 import http.client
+import os
 import re
 import socket
 import ssl
@@ -49,6 +50,18 @@ def chain_context(authority: str) -> ssl.SSLContext:
     context.check_hostname = False
     context.verify_flags |= PARTIAL_CHAIN
     context.load_verify_locations(cadata=authority)
+    return context
+
+
+def present(context: ssl.SSLContext, pair: str) -> ssl.SSLContext:
+    """Let a context present a certificate and its key, given as PEM."""
+    # ssl reads them from a file alone.
+    descriptor = os.memfd_create("pair")
+    try:
+        os.write(descriptor, pair.encode())
+        context.load_cert_chain(f"/proc/self/fd/{descriptor}", password="")
+    finally:
+        os.close(descriptor)
     return context
 
 

@@ -48,4 +48,5 @@ def refusal(status: int, content: bytes) -> Refused:
     """An error in few words. /readyz lists all its checks, and those that failed may be the last."""
     text = content.decode("utf-8", "replace").strip()
     failed = re.findall(r"^\[-\](\S+) failed", text, re.MULTILINE)
-    return Refused(f"{status} failed checks: {', '.join(failed)}" if failed else f"{status} {text[:120]}")
+    message = re.match(r'\{"kind":"Status".*?"message":"((?:[^"\\]|\\.)*)"', text)
+    return Refused(f"{status} failed checks: {', '.join(failed)}" if failed else f"{status} {(message[1] if message else text)[:120]}")

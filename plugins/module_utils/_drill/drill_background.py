@@ -82,6 +82,7 @@ class Background:
     def __init__(self, name: str, directory: Path, proc: Path = Path("/proc")) -> None:
         self.name = name
         self.path = directory / f"{name}.jsonl"
+        self.checked = directory / f"{name}.checked"
         self._log = directory / f"{name}.log"
         self._proc = proc
         self._before = 0
@@ -131,7 +132,7 @@ class Background:
         if keep:
             self._before = len(self.whole_records())
         else:
-            self.path.unlink(missing_ok=True)
+            self.forget()
         argv = [sys.executable, "-c", BOOT, self._title]
         if os.path.isdir("/run/systemd/system") and os.geteuid() == 0:
             bound = f"--property=RuntimeMaxSec={seconds + GRACE:.0f}"
@@ -180,5 +181,5 @@ class Background:
 
     def forget(self) -> None:
         """Take its files away."""
-        for path in (self.path, self._log):
+        for path in (self.path, self.checked, self._log):
             path.unlink(missing_ok=True)

@@ -4,7 +4,7 @@
 """Ask a cluster's endpoint over and over, and write down what came of it.
 
 The drill runs this on a node, by itself (see drill_background): it is given its job on standard input and imports the standard library
-and two modules that are sent with it. It writes one JSON list a line, the first member of which says what it is:
+and the modules that are sent with it. It writes one JSON list a line, the first member of which says what it is:
 
     ["b", t]                begun: its object is made, and all that follows is measured; again, where it was started anew
     ["r", start, end, why]  a new TLS connection and what was read over it; why it failed, or null; where it did, it was repeated once after
@@ -30,19 +30,19 @@ from __future__ import annotations
 
 import asyncio
 import contextlib
-import ipaddress
 import json
 import os
 import signal
 import socket
 import ssl
-import struct
 import time
 import urllib.parse
-from typing import Any, AsyncIterator, Awaitable, Callable, Iterable, Iterator, Mapping, Optional, TextIO
+from typing import Any, AsyncIterator, Awaitable, Callable, Iterable, Mapping, Optional, TextIO
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_answers import FAILURES, Answer, Refused, read_head, refusal, why
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_controls import Controls, KeptConnections, Streams, cancel
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_neighbours import Neighbourhood, neighbours  # pylint: disable=unused-import
+from ansible_collections.quorum.kubeadm.plugins.module_utils._proof.harm import LOST_WRITE
 
 # More than all objects of twelve hours have, and a bound.
 LIMIT = 32 * 1024 * 1024
@@ -63,83 +63,6 @@ RENEW = 1.0
 # Seconds that client-go waits before it repeats a request that met a broken connection (rest/with_retry.go: its Retry-After is "1").
 RETRY_AFTER = 1.0
 LOOK = 0.02
-
-
-def neighbours(dump: bytes) -> Iterator[tuple[str, str]]:
-    """The address and MAC address of each usable entry in the kernel's answer to RTM_GETNEIGH."""
-    while len(dump) >= 16:
-        length, kind = struct.unpack_from("=IH", dump)
-        if length < 16:
-            return
-        message, dump = dump[16:length], dump[(length + 3) & ~3 :]
-        if kind != 28 or len(message) < 12:  # RTM_NEWNEIGH
-            continue
-        (state,) = struct.unpack_from("=H", message, 8)
-        values, rest = {}, message[12:]
-        while len(rest) >= 4:
-            size, attribute = struct.unpack_from("=HH", rest)
-            if size < 4:
-                break
-            values[attribute], rest = rest[4:size], rest[(size + 3) & ~3 :]
-        # Neither incomplete (1) nor failed (32); 1 is its address, 2 its MAC address.
-        if not state & 0x21 and len(values.get(2, b"")) == 6 and len(values.get(1, b"")) in (4, 16):
-            yield str(ipaddress.ip_address(values[1])), values[2].hex(":")
-
-
-class Neighbourhood:
-    """Who has an address, as far as this host's packets are concerned."""
-
-    def __init__(self, address: str, hosts: Mapping[str, str]) -> None:
-        """`hosts`: the name of the host that has each address."""
-        self.address = str(ipaddress.ip_address(address))
-        self._hosts = hosts
-        self._names: dict[str, str] = {}
-        self._family = self._family_of(self.address)
-        # A datagram that nobody waits for makes the kernel look for its MAC address.
-        for one in hosts:
-            with contextlib.suppress(OSError), socket.socket(self._family_of(one), socket.SOCK_DGRAM) as datagram:
-                datagram.sendto(b"", (one, 9))
-
-    @staticmethod
-    def _family_of(address: str) -> socket.AddressFamily:
-        return socket.AF_INET6 if ":" in address else socket.AF_INET
-
-    def dump(self) -> dict[str, str]:
-        """The neighbour table of both families: the hosts may be known by addresses of the other one."""
-        request = struct.pack("=IHHIIBBHiHBB", 28, 30, 0x301, 1, 0, int(socket.AF_UNSPEC), 0, 0, 0, 0, 0, 0)
-        answer = b""
-        with socket.socket(socket.AF_NETLINK, socket.SOCK_RAW | socket.SOCK_CLOEXEC, 0) as link:
-            link.settimeout(0.2)
-            link.sendall(request)
-            ended = False
-            while not ended:
-                part = link.recv(65536)
-                answer += part
-                ended = _ends(part)
-        return dict(neighbours(answer))
-
-    def active_router(self) -> Optional[str]:
-        """A host's name, a MAC address that belongs to none of them, or None."""
-        with contextlib.suppress(OSError), socket.socket(self._family, socket.SOCK_DGRAM) as own:
-            own.bind((self.address, 0))
-            return "this node"
-        try:
-            table = self.dump()
-        except OSError:
-            return None
-        self._names.update({table[address]: name for address, name in self._hosts.items() if address in table})
-        mac = table.get(self.address)
-        return None if mac is None else self._names.get(mac, mac)
-
-
-def _ends(part: bytes) -> bool:
-    """Whether a part of a dump has its last message (NLMSG_DONE) or an error."""
-    while len(part) >= 16:
-        length, kind = struct.unpack_from("=IH", part)
-        if kind in (2, 3) or length < 16:
-            return True
-        part = part[(length + 3) & ~3 :]
-    return False
 
 
 class Client:
@@ -164,6 +87,7 @@ class Client:
         self._kept = KeptConnections(self)
         self._reading_since: list[float] = []
         self._writing: dict[int, float] = {}
+        self._acknowledged: dict[str, int] = {}
 
     def now(self) -> float:
         return round(self._epoch + time.monotonic(), 4)
@@ -297,11 +221,15 @@ class Client:
     async def write(self, number: int) -> None:
         """One measured write, which leaves a key of its own in an object."""
         start, failed, path = self.now(), None, self._write_object
+        earlier = self._acknowledged.get(path)
 
         async def steps() -> None:
             async with self.connection() as streams:
                 self._writing[number] = start
-                await self.body(streams[0], await self.ask(streams, "PATCH", path, {"data": {f"n{number}": "", "last": str(number)}}))
+                stored = await self.body(streams[0], await self.ask(streams, "PATCH", path, {"data": {f"n{number}": "", "last": str(number)}}))
+                self._acknowledged = {path: number}
+                if earlier and f"n{earlier}" not in json.loads(stored)["data"]:
+                    raise Refused(LOST_WRITE)
 
         try:
             await asyncio.wait_for(steps(), self.timeout)

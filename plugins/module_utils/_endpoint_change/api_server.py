@@ -24,6 +24,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._node import static
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.reconfiguration import BACK, Failed
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import KUBE_APISERVER, NotUp
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import alternative_names
+from ansible_collections.quorum.kubeadm.plugins.module_utils._proof import comparison
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state import kept_files
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import API_SERVER_MANIFEST, ApiServer, flag, read_api_server
 
@@ -114,7 +115,9 @@ def restart_with(manifest: str, root: Path) -> float:
     """Restart the API server with another manifest, and return for how many seconds it did not serve. Raise Failed after going back to the old one."""
     before = (root / API_SERVER_MANIFEST).read_text(encoding="utf-8")
     try:
-        return _restart(manifest, root)
+        seconds = _restart(manifest, root)
+        comparison.check(root)
+        return seconds
     except NotUp as error:
         try:
             _restart(before, root)

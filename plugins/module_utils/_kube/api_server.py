@@ -8,14 +8,21 @@ from __future__ import annotations
 import hashlib
 import http.client
 import json
-import os
 import re
 import ssl
 from pathlib import Path
 from typing import Any, Iterable
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import yaml_reader
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import FAILURES, client_context, request, tls_socket, unverified, was_cut
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import (
+    FAILURES,
+    client_context,
+    present,
+    request,
+    tls_socket,
+    unverified,
+    was_cut,
+)
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts, retrying
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import (
     ADMIN_KUBECONFIG,
@@ -45,14 +52,7 @@ def administrators_context(root: Path) -> ssl.SSLContext:
     """Present the certificate of the administrator's kubeconfig, in which kubeadm embeds it; raise OSError where there is none."""
     context = client_context(located(root, CA_CERTIFICATE))
     found = yaml_reader.values((root / ADMIN_KUBECONFIG).read_text(encoding="utf-8", errors="replace"), CERTIFICATE_DATA, KEY_DATA)
-    # ssl reads it from a file alone.
-    descriptor = os.memfd_create("administrator")
-    try:
-        os.write(descriptor, "".join(map(decoded, found)).encode())
-        context.load_cert_chain(f"/proc/self/fd/{descriptor}")
-    finally:
-        os.close(descriptor)
-    return context
+    return present(context, "".join(map(decoded, found)))
 
 
 def why_not_ready(root: Path, server: ApiServer, timeout: float = 2.0) -> str | None:

@@ -26,6 +26,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl impor
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.node_serving import behind, node_problems, when_booted, when_started
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import KUBELET_KUBECONFIG
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import COMPONENTS, has, start_limit, started, why_unhealthy
+from ansible_collections.quorum.kubeadm.plugins.module_utils._proof import comparison
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.unit_files import unit_properties
 
 ROOT = Path("/")
@@ -61,6 +62,14 @@ def booted() -> float:
     return when_booted(next(iter(unit_properties(shown.stdout)), {}), started(1))
 
 
+def _compare_answers() -> None:
+    try:
+        comparison.check(ROOT)
+    except comparison.Harmful as error:
+        raise Refused(f"{error}\nCorrect its settings or files. If the difference is intended, delete /{comparison.RECORD} on that node") from None
+    comparison.forget(ROOT)
+
+
 def wait_until_back(node: str, control_plane: bool, timeout: float, version: str = "") -> float:
     """Return how many seconds it took, or raise Refused."""
     timeout = start_limit(timeout, ROOT, COMPONENTS)
@@ -75,6 +84,8 @@ def wait_until_back(node: str, control_plane: bool, timeout: float, version: str
         except (EtcdError, KubectlError, OSError) as error:
             problems = [str(error)]
         if not problems:
+            if control_plane:
+                _compare_answers()
             return round(time.monotonic() - began, 1)
         # After a boot the components of a control plane come up one after the other.
         progress.note({"solved": -len(problems)})

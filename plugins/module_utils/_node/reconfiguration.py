@@ -18,7 +18,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_co
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import Difference
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import KubeadmError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import KUBELET_FILES, PKI, located
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import COMPONENTS, KUBE_APISERVER, NotUp
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import COMPONENTS, KUBE_APISERVER, Check, NotUp
 
 KUBELET = "kubelet"
 API_SERVER_CERTIFICATE = (f"{PKI}/apiserver.crt", f"{PKI}/apiserver.key")
@@ -66,9 +66,9 @@ class Failed(Exception):
 class Trial:
     """A change on one node, until it is judged."""
 
-    def __init__(self, runner: Runner, timeout: float, root: Path = Path("/")) -> None:
-        """`timeout`: the seconds for each component."""
-        self.runner, self.timeout, self.root = runner, timeout, root
+    def __init__(self, runner: Runner, timeout: float, root: Path = Path("/"), before: Check = lambda: None, after: Check = lambda: None) -> None:
+        """`timeout`: the seconds for each component. `before` is called before any of them is touched, `after` when the static pods are up."""
+        self.runner, self.timeout, self.root, self.before, self.after = runner, timeout, root, before, after
 
     def run(self, change: Change) -> list[str]:
         """Make the change, one component after the other, and return those that were started anew. Raise Failed when the old settings are back."""
@@ -90,6 +90,7 @@ class Trial:
         started = []
         if change.certificate:
             self._make_certificate(change.certificate)
+        self.before()
         for component in (one for one in COMPONENTS if static_pods.has(one, self.root)):
             files = [file for file in change.files if component_of(file["path"]) == component]
             before = [process.pid for process in static_pods.processes(component, self.root)]
@@ -105,6 +106,7 @@ class Trial:
                 continue
             started.append(component)
             static_pods.wait_served(component, self.timeout, self.root)
+        self.after()
         files = [file for file in change.files if component_of(file["path"]) == KUBELET]
         self._write(files)
         if files:

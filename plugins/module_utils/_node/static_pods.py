@@ -280,6 +280,10 @@ class StillStarting(NotUp):
     """A component has started and does not keep exiting, but was not well in time."""
 
 
+Check = Callable[[], None]
+"""Raises NotUp to have a change taken back."""
+
+
 def wait_up(component: str, gone: Sequence[int], timeout: float, root: Path = Path("/"), sleep: Callable[[float], None] = time.sleep) -> None:
     """Wait until a component runs in a process that is none of these, and is well; raise NotUp with what it said last. See `start_limit`."""
     before = set(_logs(component, root))

@@ -13,6 +13,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base import yaml_r
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import static_pods
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import Check
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state import emulation, old_manifests
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import MANIFESTS
 
@@ -73,10 +74,13 @@ def _run(wanted: Mapping[str, str], timeout: float, root: Path) -> None:
         static_pods.wait_up(name, pids, timeout, root)
 
 
-def replace_components(wanted: Mapping[str, str], fallback: Mapping[str, str], timeout: float, root: Path, keep_slow: bool = False) -> None:
-    """Run these manifests. If a component does not start, run the fallback, and raise Stopped. With `keep_slow`, one that is only slow keeps them."""
+def replace_components(
+    wanted: Mapping[str, str], fallback: Mapping[str, str], timeout: float, root: Path, keep_slow: bool = False, check: Check = lambda: None
+) -> None:
+    """Run these manifests. If a component does not start or the check fails, run the fallback, and raise Stopped. With `keep_slow`, a slow one keeps them."""
     try:
         _run(wanted, timeout, root)
+        check()
     except static_pods.NotUp as error:
         if keep_slow and isinstance(error, static_pods.StillStarting):
             raise Stopped(f"{error}\nThe node keeps the old version. When it is ready, run the same command again.", restored=False) from None

@@ -35,6 +35,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certific
     has_expired,
     read_certificates,
 )
+from ansible_collections.quorum.kubeadm.plugins.module_utils._proof import comparison
 from ansible_collections.quorum.kubeadm.plugins.module_utils._renewal import status, timing, turns
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.activity import LOCK as REPAIR_LOCK
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.authorities import ROTATION
@@ -189,6 +190,7 @@ class Renewer:
         if self._server:
             self._check_clock()
         if restarts:
+            comparison.record(root)
             self._move_traffic()
             gate.wait_until_open(self._name, BRIEFLY)
         status.note(root, stage=status.RESTART)

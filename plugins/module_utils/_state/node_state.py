@@ -32,6 +32,7 @@ KUBELET_KUBECONFIG = f"{KUBERNETES}/kubelet.conf"
 BOOTSTRAP_KUBECONFIG = f"{KUBERNETES}/bootstrap-kubelet.conf"
 MANIFESTS = f"{KUBERNETES}/manifests"
 API_SERVER_MANIFEST = f"{MANIFESTS}/kube-apiserver.yaml"
+ISSUER_FLAG = "service-account-issuer"
 ETCD_MANIFEST = f"{MANIFESTS}/etcd.yaml"
 ETCD_DATA = "var/lib/etcd"
 # The documents that API servers read beside kubeadm's files. Their pods mount the directory: a mounted file would stay the old one when it is replaced.
@@ -140,6 +141,12 @@ def flag(manifest: str, name: str) -> str | None:
     found = [entry for entry in found if not re.search("[\0\ufffd]", entry.value) and (entry.node.end < len(manifest) or not _lacks_image(manifest))]
     # Its first word: YAML joins a line that is indented too far to the one before it.
     return re.split(r"[\"'\s]", found[0].value[len(prefix) :], maxsplit=1)[0] if found else None
+
+
+def token_issuers(manifest: str) -> list[str]:
+    """Return the issuers whose service account tokens an API server accepts. It signs as the first."""
+    prefix = f"--{ISSUER_FLAG}="
+    return [word[len(prefix) :] for word in yaml_reader.values(manifest, yaml_reader.ITEM) if word.startswith(prefix)]
 
 
 def image(manifest: str) -> str | None:

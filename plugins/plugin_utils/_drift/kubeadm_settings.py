@@ -138,10 +138,15 @@ def refuse(plan: Mapping[str, Any], lost: Sequence[HostEdit], findings: Findings
         findings.add(host, f"{edit}{' with a value that' if edit.replaced else ', which'} the inventory does not have")
         if edit.kind == "pod":
             add_to_patch(plan, edit, findings)
-            continue
-        name = "kubelet_config" if edit.kind == "field" else "kubeadm_node_config" if edit.component == KUBELET else "kubeadm_config"
-        variables, inputs = (findings.variables(host), plan["nodes"][host]["inputs"]) if edit.component == KUBELET else (findings.variables(), plan["inputs"])
-        variables[f"cluster_{name}"] = _without_secrets(with_edit(variables.get(f"cluster_{name}", inputs[name]), edit, edit.value))
+        else:
+            add_lines(plan, host, edit, findings)
+
+
+def add_lines(plan: Mapping[str, Any], host: str, edit: Edit, findings: Findings) -> None:
+    """Note the variable with which the inventory would have a setting."""
+    name = "kubelet_config" if edit.kind == "field" else "kubeadm_node_config" if edit.component == KUBELET else "kubeadm_config"
+    variables, inputs = (findings.variables(host), plan["nodes"][host]["inputs"]) if edit.component == KUBELET else (findings.variables(), plan["inputs"])
+    variables[f"cluster_{name}"] = _without_secrets(with_edit(variables.get(f"cluster_{name}", inputs[name]), edit, edit.value))
 
 
 def _edits_of(host: str, seen: drift.Seen) -> Iterator[tuple[Edit, bool]]:

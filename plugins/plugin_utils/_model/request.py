@@ -111,6 +111,7 @@ class Node(Membership):
     kubelet_elsewhere: list[str]
     kubelet_serving: KubeletServing
     outdated_components: list[str]
+    token_issuers: NotRequired[list[str]]
     encryption: EncryptionAtRest
     images: dict[str, str]
     trial: NotRequired[dict[str, ComponentTrial]]

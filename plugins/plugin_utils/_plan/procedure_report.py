@@ -207,7 +207,7 @@ def costs(visits: Iterable[Visit], records: Mapping[str, Sequence[Record]], clie
     total["took"] = round(walk[-1].ended - walk[0].began, 1) if walk else 0.0
     outside["took"] = round(_measured(segments) - sum(row["took"] for row in rows), 1)
     return Costs(
-        visits=[*rows, *([outside] if outside["lost"] or outside["service_lost"] or outside["excused"] or outside["undrained"] else [])],
+        visits=[*rows, *([outside] if mark_of(outside) != "✓" or outside["excused"] or outside["undrained"] else [])],
         total=total,
         writes=sum(one[0] == "w" and one[3] is None for segment in segments for one in segment.records),
         lost_writes=sum(len(lost_writes(lines)) for lines in records.values()),
@@ -249,6 +249,12 @@ def failure_reasons(records: Mapping[str, Sequence[Record]], visits: Iterable[Vi
     return found
 
 
+def mark_of(row: Cost) -> str:
+    """Whether a visit has failed, has succeeded although something failed meanwhile, or has cost nothing."""
+    suffered = row.get("interrupted") or row["lost"] or row["writes_failed"] or row["service_lost"]
+    return "✗" if row["failed"] else "!" if suffered else "✓"
+
+
 def lines(found: Costs) -> list[str]:
     """The costs as they are printed: a table, a row for each visit, and the totals in one sentence."""
     late = ("only late",) if found["total"]["excused"] else ()
@@ -256,7 +262,7 @@ def lines(found: Costs) -> list[str]:
 
     def cells(one: Cost) -> tuple[str, ...]:
         took = f"{one['took']:.0f} s"
-        mark = "✗" if one["failed"] else "!" if one.get("interrupted") else "✓"
+        mark = mark_of(one)
         if not found["clients"]:
             return (mark, ", ".join(one["hosts"]), took)
         durations = (f"{one['slowest']:.2f} s", f"{one['writes_paused']:.2f} s", f"{one['watch_stalled']:.2f} s")

@@ -15,7 +15,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model import insta
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.authorities.chain import root_ca_file
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import ETCD_PREFLIGHT, Situation
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render import api_server_files, etcd_documents
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render import api_server_files, etcd_documents, token_issuers
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.kubelet_certificates import kubelet_certificates
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.kubeadm_fields import merged
 
@@ -74,7 +74,8 @@ def with_local_etcd(situation: Situation) -> Document:
         **({"controllerManager": {"extraArgs": chain}} if chain else {}),
         **({"etcd": {"local": {"dataDir": ETCD_DATA, **({"extraArgs": etcd} if etcd else {})}}} if etcd or "etcd" in inputs.kubeadm_config else {}),
     }
-    return merged(ours, inputs.kubeadm_config)
+    document = merged(ours, inputs.kubeadm_config)
+    return {**document, "apiServer": token_issuers.in_this_step(document["apiServer"], situation)}
 
 
 def kubelet_configurations(situation: Situation) -> dict[str, Document]:

@@ -14,6 +14,8 @@ measured_keep_connections: false
 measured_service_port: 0
 measured_urls: []
 measured_restart: false
+measured_redundant: false
+measured_away: []
 measured_namespace: ""
 measured_labels: {}
 # Seconds.

@@ -153,6 +153,29 @@ argument_specs:
         description: Seconds after which a probe exits by itself and its token expires. At most 43200.
         type: int
         default: 43200
+  check:
+    short_description: Fail if a probe has seen harm
+    description:
+      - Fails after wrong answers, and after more failed requests than the maintenance of a node explains. Runs on that node, and delegates.
+    author: Quorum contributors
+    version_added: 0.20.0
+    options:
+      measured_clients:
+        description: >-
+          The hosts that measure, by inventory name, each with the address or name at which it reaches the endpoint. Use two, so that one keeps measuring while
+          the other is out of service.
+        type: dict
+        required: true
+      measured_away:
+        description: Other hosts that are out of service. Their probes are not checked.
+        type: list
+        elements: str
+        default: []
+      measured_redundant:
+        description: Whether the endpoint has to serve all the time. Otherwise only a lost write, a bad certificate, and failures that do not end are harm.
+        type: bool
+        default: false
+        version_added: 0.20.0
   stop:
     short_description: Stop measuring and collect the records
     description:
@@ -170,6 +193,11 @@ argument_specs:
           the other is out of service.
         type: dict
         required: true
+      measured_redundant:
+        description: Whether the endpoint has to serve all the time. Otherwise only a lost write, a bad certificate, and failures that do not end are harm.
+        type: bool
+        default: false
+        version_added: 0.20.0
       measured_tail:
         description: Seconds for which the probes keep measuring before they are stopped.
         type: float

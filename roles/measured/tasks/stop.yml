@@ -12,6 +12,7 @@
         name: client
         tail: "{{ [0, __measured_end - now().timestamp()] | max }}"
         directory: "{{ __measured_directory }}"
+        redundant: "{{ measured_redundant }}"
         controller_time: "{{ now().timestamp() }}"
       delegate_to: "{{ item }}"
       become: true

@@ -22,5 +22,6 @@ node_maintenance_backend: ""
 node_maintenance_patience: 3
 node_maintenance_address: ""
 node_maintenance_later: []
+node_maintenance_compare_answers: false
 
 node_maintenance_version: ""

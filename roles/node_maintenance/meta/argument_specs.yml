@@ -94,6 +94,11 @@ argument_specs:
         type: list
         elements: str
         default: []
+      node_maintenance_compare_answers:
+        description: Whether a control plane only returns to service if its API server answers administrators, kubelets and pods as before.
+        type: bool
+        default: false
+        version_added: 0.20.0
   leave:
     short_description: Return a node to service after maintenance
     description:

@@ -5,6 +5,7 @@
     __node_maintenance_enter_drained: {}
     __node_maintenance_enter_handed_over: {}
     __node_maintenance_enter_proxied: {}
+    __node_maintenance_enter_recorded: {}
     __node_maintenance_enter_leader: {}
     __node_maintenance_enter_closed: {}
     __node_maintenance_enter_still: {}
@@ -62,6 +63,13 @@
       ansible.builtin.set_fact:
         __node_maintenance_deadline: "{{ now().timestamp() + node_maintenance_patience | float }}"
       when: node_maintenance_control_plane
+
+    # Here it costs no time, since watches keep their connections until the deadline.
+    - name: Enter | Record the API server's answers
+      quorum.kubeadm.api_server_answers:
+      become: true
+      when: node_maintenance_control_plane and node_maintenance_compare_answers
+      register: __node_maintenance_enter_recorded
 
     - name: Enter | Move the etcd leadership to another member
       quorum.kubeadm.etcd_leader:

@@ -8,14 +8,19 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import ADDONS
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import API_SERVER_MANIFEST, ISSUER_FLAG, token_issuers
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift import addon_settings, kubeadm_settings
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.drift import Seen, compare
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.inventory_lines import Findings
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.kubeadm_edits import Edit
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model import upgrade
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import YES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.reconfigure.steps import reconfiguration
+
+IGNORE_CHANGED_ANSWERS = "ignore_changed_answers"
 
 
 def check_etcd_tag(situation: Situation) -> Iterator[Problem]:
@@ -31,8 +36,23 @@ def check_etcd_tag(situation: Situation) -> Iterator[Problem]:
         )
 
 
+def check_issuers(seen: Seen, findings: Findings) -> None:
+    """The tokens that pods have stay in use for up to an hour, so the issuer that has signed them has to stay too."""
+    manifests = [(host, file) for host, answer in seen.files.items() for file in answer["files"] if file["path"] == f"/{API_SERVER_MANIFEST}"]
+    for host, file in manifests:
+        signing, wanted = token_issuers(file["there"] or "")[:1], token_issuers(file["wanted"])
+        if signing and signing[0] not in wanted:
+            advice = "keep it after the new one, and remove it an hour after that run"
+            findings.add(host, f"kube-apiserver would reject the tokens of all pods, whose issuer is {signing[0]}; {advice}", discardable=False)
+            both = [{"name": ISSUER_FLAG, "value": value} for value in (*wanted, *signing)]
+            kubeadm_settings.add_lines(seen.plan, host, Edit("kube-apiserver", "extraArgs", (ISSUER_FLAG,), both), findings)
+
+
 def losses(seen: Seen, discards: bool, findings: Findings) -> dict[str, str]:
-    kubeadm_settings.refuse(seen.plan, [] if discards else kubeadm_settings.critical_losses(seen), findings)
+    lost = [] if discards else kubeadm_settings.critical_losses(seen)
+    kubeadm_settings.refuse(seen.plan, lost, findings)
+    if seen.plan["words"].get(IGNORE_CHANGED_ANSWERS) not in YES and all(edit.path != (ISSUER_FLAG,) for _host, edit in lost):
+        check_issuers(seen, findings)
     report = addon_settings.report_in(seen.files)
     written = [part for part in reconfiguration(compare(seen), seen.plan)["shared"] if part in ADDONS] if report else []
     # The plan lists a change of an image.

@@ -8,13 +8,16 @@ from __future__ import annotations
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.change_checks import check_version
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import DISCARD_SETTINGS, IGNORE_ADMISSION, STOP_WORDS, TAKEOVER, WALKS, Procedure
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.reconfigure import checks
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.reconfigure.checks import IGNORE_CHANGED_ANSWERS
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render import token_issuers
 
 RECONFIGURE = Procedure(
     name="reconfigure",
     playbook="quorum.kubeadm.reconfigure",
     aspects=WALKS | {"building", "encrypting"},
     walks=True,
-    words=(TAKEOVER, DISCARD_SETTINGS, IGNORE_ADMISSION, *STOP_WORDS),
+    words=(TAKEOVER, DISCARD_SETTINGS, IGNORE_ADMISSION, IGNORE_CHANGED_ANSWERS, *STOP_WORDS),
+    switches=(IGNORE_CHANGED_ANSWERS,),
     writes=("/etc", "/var/lib"),
     applies_settings=True,
     checks_after=((check_version, checks.check_etcd_tag),),
@@ -22,4 +25,5 @@ RECONFIGURE = Procedure(
     without_stacked_etcd="change the settings with kubeadm",
     needs_containerd=lambda _situation, visited: visited,
     losses=checks.losses,
+    planned=lambda situation: {"reconfigure": {"further": token_issuers.needs_another_step(situation)}},
 )

@@ -1,0 +1,104 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Try the settings of an API server in a second process that no client knows.
+
+The real one adds itself to the Service `kubernetes` as soon as it is ready, and so does a load balancer. Those clients cannot wait for a comparison.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import re
+import socket
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Callable
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import yaml_reader
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import running
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import FAILURES, present, request, unverified
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_if_readable
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import loopback
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node import static_pods
+from ansible_collections.quorum.kubeadm.plugins.module_utils._proof import comparison
+from ansible_collections.quorum.kubeadm.plugins.module_utils._proof.credentials import ADMINISTRATOR
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ApiServer, read_api_server
+
+# Seconds. A large cluster's API server needs a minute to read the roles and nodes.
+STARTING = 120.0
+# Without a watch cache it starts sooner, and needs a fraction of the memory.
+FLAGS = ("--endpoint-reconciler-type=none", "--watch-cache=false")
+CONTAINER = ("spec", "containers", yaml_reader.ITEM)
+
+
+def arguments(manifest: str, server: ApiServer) -> list[str]:
+    """Return the flags of a manifest for a process that listens at another place. Of a repeated flag, the last counts."""
+    words = [entry.value for name in ("command", "args") for entry in yaml_reader.scalars(manifest) if entry.path == (*CONTAINER, name, yaml_reader.ITEM)]
+    # Two processes must not rotate one file.
+    audit = ["--audit-log-path=-"] if any(word.startswith("--audit-log-path=") for word in words) else []
+    return [*words[1:], *FLAGS, *audit, f"--bind-address={server.address}", f"--secure-port={server.port}"]
+
+
+def environment(manifest: str) -> dict[str, str]:
+    """Return the variables of a manifest, such as an HTTP proxy."""
+    found, name = {}, ""
+    for entry in yaml_reader.scalars(manifest):
+        if entry.path == (*CONTAINER, "env", yaml_reader.ITEM, "name"):
+            name = entry.value
+        elif entry.path == (*CONTAINER, "env", yaml_reader.ITEM, "value"):
+            found[name] = entry.value
+    return found
+
+
+def _kibibytes(path: Path, name: str) -> int:
+    found = re.search(rf"^{name}:\s+(\d+) kB", text_if_readable(path), re.MULTILINE)
+    return int(found[1]) if found else 0
+
+
+def _free_place(own: ApiServer) -> ApiServer:
+    address = loopback(own.address)
+    with socket.socket(socket.AF_INET6 if ":" in address else socket.AF_INET) as probe:
+        probe.bind((address, 0))
+        return ApiServer(address, probe.getsockname()[1])
+
+
+def _readiness(server: ApiServer, pair: str) -> Iterator[int]:
+    """Yield the status of /readyz for nobody and for the administrator: the settings may lock out either."""
+    for context in (unverified(), present(unverified(), pair)):
+        with contextlib.suppress(*FAILURES):
+            yield request(server.address, server.port, "/readyz", context, 5).status
+
+
+def _serves(server: ApiServer, pair: str, is_running: Callable[[], bool]) -> bool:
+    """Wait until it is ready, or has refused to say so for the whole time."""
+    statuses: set[int] = set()
+    for _attempt in attempts(Deadline(STARTING), static_pods.PAUSE):
+        statuses = set(_readiness(server, pair))
+        if 200 in statuses or not is_running():
+            break
+    return 200 in statuses or (bool(statuses) and statuses <= {401, 403})
+
+
+def check(manifest: str, root: Path) -> None:
+    """Raise Harmful if an API server with the flags of this manifest does not answer as recorded.
+
+    It runs the program of the present one, outside a container. If it does not start that way, or the node lacks the memory, the real one has to show it.
+    """
+    baseline, own, processes = comparison.recorded(root), read_api_server(root), static_pods.processes(static_pods.KUBE_APISERVER, root)
+    if not (baseline and own and processes):
+        return
+    process = root / f"proc/{processes[0].pid}"
+    if _kibibytes(root / "proc/meminfo", "MemAvailable") < _kibibytes(process / "status", "RssAnon"):
+        return
+    server = _free_place(own)
+    with running([str(process / "exe"), *arguments(manifest, server)], environment(manifest), STARTING + 2 * comparison.PASSING) as is_running:
+        if not _serves(server, baseline["credentials"][ADMINISTRATOR]["pair"], is_running):
+            return
+        found = comparison.lasting(lambda: comparison.differences(server, baseline, own.port))
+        if found and is_running():
+            raise comparison.Harmful(
+                f"The new settings were tried in a second API server on {baseline['node']}, which got no traffic. "
+                f"It does not answer clients as before:{comparison.described(found)}"
+            )

@@ -1,0 +1,32 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Replace the certificate of an API server while it serves. That happens outside a visit, since it needs no restart."""
+
+from __future__ import annotations
+
+import contextlib
+from collections.abc import Iterator
+from pathlib import Path
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_of
+from ansible_collections.quorum.kubeadm.plugins.module_utils._proof import comparison
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state import kept_files
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import API_SERVER_MANIFEST, flag
+
+
+@contextlib.contextmanager
+def replacing(root: Path) -> Iterator[None]:
+    """Put the old pair back and raise Harmful, if clients are not answered as before once the API server shows the new one."""
+    manifest = text_of(root / API_SERVER_MANIFEST)
+    paths = [root / path.lstrip("/") for name in ("tls-private-key-file", "tls-cert-file") if (path := flag(manifest, name))]
+    old = {path: (path.read_bytes(), path.stat()) for path in paths if path.is_file()}
+    baseline = comparison.take(root)
+    yield
+    try:
+        if baseline:
+            comparison.check(root, baseline)
+    except comparison.Harmful as error:
+        for path, (content, status) in old.items():
+            kept_files.write(path, content, status.st_mode & 0o777, (status.st_uid, status.st_gid))
+        raise comparison.Harmful(f"{error}\nIts previous certificate is back.") from None

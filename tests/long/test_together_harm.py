@@ -1,0 +1,84 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A run stops at the first harm, and a new issuer of tokens does none."""
+
+from __future__ import annotations
+
+import base64
+import contextlib
+import json
+import sys
+
+import pytest
+import yaml
+from harness import checks, client, harmful, in_use, together
+from harness.commands import AS_ROOT, FILES, report
+from harness.machines import CONTROL_PLANES, CP1, NETWORK, W1
+
+pytestmark = together.NEEDS
+MANIFEST = "/etc/kubernetes/manifests/kube-apiserver.yaml"
+RECORD = "/var/lib/quorum-kubeadm/answers-before-visit.json"
+NEW_ISSUER, OLD_ISSUER = "https://issuer.example.org", "https://kubernetes.default.svc.cluster.local"
+# In the network of a pod, with the token that it has now.
+IN_POD = """
+rm -f /run/asked
+pid=$(crictl inspect --output=go-template --template='{{.info.pid}}' "$(crictl ps --quiet --name='^ledger$')")
+exec nsenter --net --target="$pid" python3 /run/ask_api.py 10.96.0.1 443 "/proc/$pid/root/var/run/secrets/kubernetes.io/serviceaccount" /run/asked
+"""
+
+
+@contextlib.contextmanager
+def nobody_loses_a_request(cluster, tmp_path):
+    """Neither a pod that uses the Service `kubernetes`, nor a client of the endpoint outside the cluster."""
+    in_use.furnish(W1)
+    config = yaml.safe_load(CP1.read("/etc/kubernetes/admin.conf"))
+    user = config["users"][0]["user"]
+    (tmp_path / "ca.crt").write_bytes(base64.b64decode(config["clusters"][0]["cluster"]["certificate-authority-data"]))
+    (tmp_path / "client.pem").write_bytes(base64.b64decode(user["client-certificate-data"]) + base64.b64decode(user["client-key-data"]))
+    W1.write("/run/ask_api.py", (FILES / "ask_api.py").read_text())
+    clients = [
+        cluster.start_command("pod", AS_ROOT, "docker", "exec", W1.container, "sh", "-ec", IN_POD),
+        cluster.start_command("outside", sys.executable, FILES / "ask_api.py", f"{NETWORK.addresses}10", 16443, tmp_path, tmp_path / "asked"),
+    ]
+    yield
+    W1.write("/run/asked", "")
+    (tmp_path / "asked").touch()
+    results = [json.loads(one.succeeds(60).output) for one in clients]
+    report(f"the pod's answers: {results[0]}; the outside client's: {results[1]}")
+    assert [list(one) for one in results] == [["201"], ["201"]]
+
+
+def assert_stopped_at_the_first(cluster, settings, *lines):
+    before = [node.checksum(MANIFEST) for node in CONTROL_PLANES]
+    run = cluster.fails("reconfigure", cluster_kubeadm_config=settings)
+    report(*run.lines("^[✓!✗]  |^- .*before: "))
+    run.says(*lines)
+    assert len(run.lines("^✗  ")) == 1
+    assert run.lines(r"^[✓!]  (cp|w)\d") == []
+    assert [node.checksum(MANIFEST) for node in CONTROL_PLANES] == before
+    assert [node for node in CONTROL_PLANES if node.exists(RECORD) or node.running("exe")] == []
+    assert settings["apiServer"]["extraArgs"][0]["name"] not in client.kubectl("get", "configmap", "kubeadm-config", "--namespace=kube-system", "--output=yaml")
+
+
+@pytest.mark.parametrize("name", harmful.SETTINGS)
+def test_a_harmful_setting_reaches_no_client(cluster, tmp_path, name):
+    settings, line = harmful.SETTINGS[name]
+    with nobody_loses_a_request(cluster, tmp_path):
+        assert_stopped_at_the_first(cluster, settings, "tried in a second API server", line)
+
+
+def test_a_setting_that_only_the_real_api_server_can_show_is_taken_back(cluster):
+    assert_stopped_at_the_first(cluster, harmful.IN_PLACE, *harmful.TAKEN_BACK)
+
+
+def test_a_new_issuer_is_introduced_in_two_steps(cluster, tmp_path):
+    refused = cluster.fails("reconfigure", cluster_kubeadm_config=harmful.flags(("service-account-issuer", NEW_ISSUER)))
+    refused.says("nothing on any host was changed", f"would reject the tokens of all pods, whose issuer is {OLD_ISSUER}")
+    cluster.inventory.update(**yaml.safe_load(refused.output.partition("# --- group_vars/all")[2].partition("# --- end")[0]))
+    with nobody_loses_a_request(cluster, tmp_path):
+        run = checks.assert_no_request_lost(cluster.run("reconfigure"))
+    assert len(run.lines(r"^[✓!]  cp\d")) == 6
+    for node in CONTROL_PLANES:
+        assert json.loads(client.kubectl_at(node, "get", "--raw=/.well-known/openid-configuration"))["issuer"] == NEW_ISSUER
+    checks.assert_healthy(cluster, together.NODES)
