@@ -98,6 +98,7 @@ bench: setup-upgrade ## Run the benchmarks
 	.venv/bin/python bench/run
 	.venv/bin/python bench/run workers
 	.venv/bin/python bench/run reconfigure
+	.venv/bin/python bench/run answers
 	.venv/bin/python bench/wave_choice
 	.venv/bin/python bench/waves
 	.venv/bin/python bench/waves --running --boot 60
