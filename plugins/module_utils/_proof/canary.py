@@ -11,7 +11,7 @@ from __future__ import annotations
 import contextlib
 import re
 import socket
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from pathlib import Path
 from typing import Callable
 
@@ -33,23 +33,36 @@ FLAGS = ("--endpoint-reconciler-type=none", "--watch-cache=false")
 CONTAINER = ("spec", "containers", yaml_reader.ITEM)
 
 
+def _by_name(manifest: str, path: tuple[str, ...], *field: str) -> dict[str, str]:
+    """Return a field of each item of a list, by the item's name."""
+    scalars, found = yaml_reader.scalars(manifest), {}
+    for item in (entry.node for entry in yaml_reader.entries(manifest) if entry.path == (*path, yaml_reader.ITEM)):
+        fields = {entry.path[len(path) + 1 :]: entry.value for entry in scalars if item.start <= entry.node.start < item.end}
+        if field in fields:
+            found[fields.get(("name",), "")] = fields[field]
+    return found
+
+
+def _on_the_host(word: str, volumes: Mapping[str, str]) -> str:
+    """Return a flag with the host's path in place of the container's. `volumes` has the former by the latter."""
+    name, equals, value = word.partition("=")
+    mounted = max((path for path in volumes if Path(value).is_relative_to(path)), key=len, default="")
+    return f"{name}{equals}{Path(volumes[mounted]) / Path(value).relative_to(mounted)}" if mounted else word
+
+
 def arguments(manifest: str, server: ApiServer) -> list[str]:
     """Return the flags of a manifest for a process that listens at another place. Of a repeated flag, the last counts."""
     words = [entry.value for name in ("command", "args") for entry in yaml_reader.scalars(manifest) if entry.path == (*CONTAINER, name, yaml_reader.ITEM)]
+    on_host, mounted = _by_name(manifest, ("spec", "volumes"), "hostPath", "path"), _by_name(manifest, (*CONTAINER, "volumeMounts"), "mountPath")
+    volumes = {path: on_host[name] for name, path in mounted.items() if name in on_host}
     # Two processes must not rotate one file.
     audit = ["--audit-log-path=-"] if any(word.startswith("--audit-log-path=") for word in words) else []
-    return [*words[1:], *FLAGS, *audit, f"--bind-address={server.address}", f"--secure-port={server.port}"]
+    return [*(_on_the_host(word, volumes) for word in words[1:]), *FLAGS, *audit, f"--bind-address={server.address}", f"--secure-port={server.port}"]
 
 
 def environment(manifest: str) -> dict[str, str]:
     """Return the variables of a manifest, such as an HTTP proxy."""
-    found, name = {}, ""
-    for entry in yaml_reader.scalars(manifest):
-        if entry.path == (*CONTAINER, "env", yaml_reader.ITEM, "name"):
-            name = entry.value
-        elif entry.path == (*CONTAINER, "env", yaml_reader.ITEM, "value"):
-            found[name] = entry.value
-    return found
+    return _by_name(manifest, (*CONTAINER, "env"), "value")
 
 
 def _kibibytes(path: Path, name: str) -> int:

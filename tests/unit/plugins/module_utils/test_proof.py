@@ -130,6 +130,12 @@ def test_the_canary_has_the_settings_of_the_manifest_and_gets_no_traffic():
     assert canary.environment(text) == {"HTTPS_PROXY": "http://proxy:3128"}
 
 
+def test_the_canary_finds_a_file_where_the_host_has_it():
+    text = manifest("--token-auth-file=/etc/kubernetes/enc/tokens", "--cert-dir=/etc/kubernetes/encore", volume=True)
+    flags = canary.arguments(text.replace("      path: /etc/kubernetes/enc\n", "      path: /srv/keys\n"), OWN)
+    assert {"--token-auth-file=/srv/keys/tokens", "--cert-dir=/etc/kubernetes/encore", "--client-ca-file=/etc/kubernetes/pki/ca.crt"} <= set(flags)
+
+
 @pytest.mark.needs("linux", "choom")
 def test_the_canary_ends_with_its_block_or_after_its_time():
     with running(["sleep", "100"], {}, 100) as is_running:
