@@ -6,3 +6,4 @@ minor_changes:
   - repair - replaces a certificate that breaks its CA's name constraints, has a wrong extended key usage, lacks a name that clients use, or is not valid yet.
 bugfixes:
   - repair - before the last stage of a rotation, the old CA signs an API server's certificate, so that older kubeconfigs keep working.
+  - rotate_ca, repair - keep the port of an endpoint that ``keep_old_endpoint`` has kept, in HAProxy and in the firewall.

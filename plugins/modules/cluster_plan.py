@@ -297,7 +297,7 @@ plan:
       description:
         - By host that serves the endpoint, its C(address) for VRRP, the C(listen_address) of HAProxy, the C(interface) of the virtual IP,
           the C(peers), the C(priority), C(owns_first), C(bundle_path), C(statistics_address), where its statistics page listens, and C(etcd_address),
-          where it tells the others of its etcd; empty where proxies have none.
+          where it tells the others of its etcd; empty where proxies have none. C(further_binds) are the places at which it still serves an old endpoint.
       type: dict
     reporters:
       description: The control planes that report the health of their API server to HAProxy; empty for an endpoint without it.

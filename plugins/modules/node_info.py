@@ -466,6 +466,11 @@ node:
       returned: when that is so
       type: bool
       version_added: 0.4.0
+    old_endpoint:
+      description: The C(ports) of the old and the new endpoint, the C(binds) on which the collection's HAProxy serves the API, and whether C(keepalived) runs.
+      returned: with RV(node.has_old_endpoint)
+      type: dict
+      version_added: 0.20.0
     damage:
       description: Evidence for the playbook C(quorum.kubeadm.repair), by subject. Its content is internal, and may change in any release.
       type: dict
@@ -510,7 +515,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
-from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.facts import read_endpoint_use
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.facts import read_endpoint_use, read_old_endpoint
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import firewall, hosts_file, machine, node_settings, registries
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.upgrade_trial import read_trial
 from ansible_collections.quorum.kubeadm.plugins.module_utils._rotation.progress import read_progress
@@ -860,7 +865,7 @@ def node(
         "restoring": restoring,
         "upgrade": facts,
         "damage": damage.result(),
-        **({"has_old_endpoint": True} if (root / ENDPOINT_RECORD).exists() else {}),
+        **({"has_old_endpoint": True, "old_endpoint": read_old_endpoint(runner, root)} if (root / ENDPOINT_RECORD).exists() else {}),
         **({"endpoint_use": read_endpoint_use(resolve, serves, runner, from_dns, root)} if endpoint_use else {}),
     }
 

@@ -2,4 +2,4 @@
 - name: Set up the endpoint beside the old one
   ansible.builtin.include_tasks: ../endpoint/{{ plan.inputs.endpoint_type }}.yml
   vars:
-    haproxy_further_binds: "{{ own.further_binds }}"
+    further_binds: "{{ own.further_binds }}"

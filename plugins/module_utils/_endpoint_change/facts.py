@@ -7,15 +7,25 @@ from __future__ import annotations
 
 import ipaddress
 import json
+import re
 from pathlib import Path
 from typing import Callable, TypedDict
-from urllib.parse import urlsplit
+from urllib.parse import SplitResult, urlsplit
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.clients import read_servers
-from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.proxy_daemons import OWN_FILES, Daemon, read_daemons, text
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.proxy_daemons import (
+    CONFIGURATIONS,
+    HAPROXY,
+    HEADER,
+    KEEPALIVED,
+    OWN_FILES,
+    Daemon,
+    read_daemons,
+    text,
+)
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.references import References, read_references
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import hosts_file
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl
@@ -65,6 +75,38 @@ class EndpointUse(TypedDict):
     """Read by each API server that is ready."""
 
 
+class OldEndpoint(TypedDict):
+    """What other procedures have to keep on a host until `change_endpoint` has removed the old endpoint."""
+
+    ports: list[int]
+    """Those of both endpoints."""
+    binds: list[str]
+    """Where the collection's HAProxy serves the API."""
+    keepalived: bool
+
+
+def _record(root: Path) -> Record | None:
+    record: Record | None = json.loads(text(root / ENDPOINT_RECORD) or "null")
+    return record
+
+
+def recorded_servers(root: Path) -> list[SplitResult]:
+    """Return the endpoints that an unfinished change is between."""
+    record = _record(root)
+    return [urlsplit(f"//{server}") for server in record["servers"]] if record else []
+
+
+def read_old_endpoint(runner: Runner, root: Path) -> OldEndpoint:
+    """Read a host that has the record of a change."""
+    configuration = text(root / CONFIGURATIONS[HAPROXY])
+    frontend = re.search(r"(?m)^frontend api\n((?: .*\n)*)", configuration) if configuration.startswith(HEADER) else None
+    return OldEndpoint(
+        ports=sorted({server.port for server in recorded_servers(root) if server.port}),
+        binds=re.findall(r"(?m)^ +bind (\S+)$", frontend[1]) if frontend else [],
+        keepalived=bool(read_daemons(KEEPALIVED, runner, root)),
+    )
+
+
 def _addresses(host: str, hosts: str, resolve: Resolve) -> list[str]:
     try:
         return [str(ipaddress.ip_address(host))]
@@ -99,7 +141,7 @@ def read_endpoint_use(name: str | None, serves: bool, runner: Runner, from_dns: 
     except (KubectlError, NoControlPlane) as error:
         raise Refused(f"the cluster's ConfigMaps and pods cannot be read: {error}") from None
     return EndpointUse(
-        record=json.loads(text(root / ENDPOINT_RECORD) or "null"),
+        record=_record(root),
         kubeconfigs=servers,
         addresses=sorted({address for addresses in used.values() for address in addresses}),
         own_entries=entries,

@@ -12,7 +12,7 @@ from datetime import datetime, timezone
 from typing import Any, NotRequired, TypedDict
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import Cluster
-from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.facts import EndpointUse
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.facts import EndpointUse, OldEndpoint
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.scheduled_snapshots import ScheduledSnapshots
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.machine import Interface, Route, System
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.kubelet_serving import KubeletServing
@@ -140,6 +140,7 @@ class Node(Membership):
     restoring: bool
     upgrade: UpgradeFacts | None
     has_old_endpoint: NotRequired[bool]
+    old_endpoint: NotRequired[OldEndpoint]
     endpoint_use: NotRequired[EndpointUse]
     damage: NotRequired[dict[str, Any]]
 

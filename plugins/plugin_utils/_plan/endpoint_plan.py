@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import View
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.failover import priorities
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.network.old_endpoint import kept_binds
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.plan_types import Balancer, HostsEntry, Proxy
 
@@ -40,6 +41,7 @@ def _proxies(situation: Situation) -> dict[str, Proxy]:
         proxies[proxy.host] = Proxy(
             address=addresses[proxy.host],
             listen_address=_listen_address(situation),
+            further_binds=kept_binds(proxy, situation, _listen_address(situation)),
             interface=carrier[0] if carrier else "",
             peers=[address for host, address in addresses.items() if host != proxy.host] if situation.endpoint_type.floating else [],
             priority=priority,

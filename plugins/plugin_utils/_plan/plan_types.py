@@ -96,6 +96,7 @@ class Proxy(TypedDict):
 
     address: str
     listen_address: str
+    further_binds: list[str]
     interface: str
     peers: list[str]
     priority: int

@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any, TypedDict
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import ports
@@ -20,6 +20,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.document_ch
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.etcd import dedicated
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.former_addresses import former
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.network.old_endpoint import kept_on
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.kubeadm_documents import node_addresses
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.metrics import metrics_ports
@@ -97,6 +98,16 @@ def _reached(host: Host, situation: Situation) -> Iterator[Port]:
             yield port._replace(reached_from=(*port.reached_from, "client")) if port.number == ports.API_SERVER and is_entrance else port
 
 
+def old_endpoint_openings(host: Host, numbers: Iterable[int], keepalived: bool) -> Iterator[Opening]:
+    """What an old endpoint needs until `change_endpoint` has removed it."""
+    for number in sorted(numbers):
+        yield Opening(purpose="the old endpoint", protocol="tcp", port=str(number), sources=[EVERYBODY])
+    if keepalived:
+        yield Opening(purpose="the old endpoint", protocol="vrrp", port="", sources=[NODES, PROXIES])
+    if host.control_plane:
+        yield Opening(purpose="the old endpoint", protocol="tcp", port=str(ports.API_HEALTH), sources=[NODES])
+
+
 def _openings(host: Host, situation: Situation, vrrp_peers: Sequence[str]) -> Iterator[Opening]:
     named: dict[Peer, list[str]] = {**SOURCES, "etcd hosts": _addresses(dedicated.hosts(situation), situation) if host.etcd_only else []}
     named["monitoring"] = situation.inputs.metrics_networks
@@ -110,6 +121,8 @@ def _openings(host: Host, situation: Situation, vrrp_peers: Sequence[str]) -> It
     for given in host.inputs.firewall_ports:
         number, _slash, protocol = given["port"].partition("/")
         yield Opening(purpose="cluster_firewall_ports", protocol=protocol, port=number, sources=given.get("from", [EVERYBODY]))
+    if host.found and (old := kept_on(host, situation)):
+        yield from old_endpoint_openings(host, {one["port"] for one in host.found["listening"]}.intersection(old["ports"]), old["keepalived"])
 
 
 def _ssh_ports(host: Host, variables: Mapping[str, Any]) -> list[int]:

@@ -21,6 +21,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command impor
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import FAILURES, request
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import replace, text_of
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.facts import recorded_servers
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.machine import parse_version
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import administrators_context
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import issuing, kubeadm_render
@@ -228,7 +229,9 @@ class Remedy:
         if not is_known:
             self.notes.append(f"{name} has the names of the inventory and those that its peers share; others that it had are not known")
         needed = self._read()["names"].get(name, [])
-        cluster = _extended(self.host.described.cluster, SANS[name], [*(alternative_names(old) if is_known else self.names.get(name, [])), *needed])
+        endpoints = [server.hostname for server in recorded_servers(self.root) if server.hostname and name == "apiserver"]
+        had = alternative_names(old) if is_known else [*self.names.get(name, []), *endpoints]
+        cluster = _extended(self.host.described.cluster, SANS[name], [*had, *needed])
         endpoint = urlsplit(f"//{cluster.get('controlPlaneEndpoint', '')}").hostname if name == "apiserver" else None
         names = [*functools.reduce(operator.getitem, SANS[name], cast(Any, cluster)), *filter(None, [endpoint])]
         signer = serving_authority(self.root) if name == "apiserver" else None

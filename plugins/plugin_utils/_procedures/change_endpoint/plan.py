@@ -10,13 +10,13 @@ from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.proxy_daemons import HAPROXY, KEEPALIVED
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import ports
-from ansible_collections.quorum.kubeadm.plugins.module_utils._host.firewall import EVERYBODY, Opening
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.firewall import Opening
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.change_endpoint.change import Change, change_of
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.change_endpoint.daemons import Running
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.change_endpoint.endpoints import Server, use
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.firewall_rules import NODES, PROXIES
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.firewall_rules import old_endpoint_openings
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.pod_network_chart import follows_endpoint
 
 
@@ -40,12 +40,8 @@ def _openings(change: Change, host: Host) -> Iterator[Opening]:
     """What the old endpoint needs of a firewall until the last stage."""
     daemons = use(host)["daemons"]
     old = change.endpoints.ports if daemons[HAPROXY] or change.daemons.further_binds(host) else set()
-    for port in sorted(old | {one.port for one in change.endpoints.old if host.control_plane and one.port == ports.API_SERVER}):
-        yield Opening(purpose="the old endpoint", protocol="tcp", port=str(port), sources=[EVERYBODY])
-    if daemons[KEEPALIVED]:
-        yield Opening(purpose="the old endpoint", protocol="vrrp", port="", sources=[NODES, PROXIES])
-    if host.control_plane:
-        yield Opening(purpose="the old endpoint", protocol="tcp", port=str(ports.API_HEALTH), sources=[NODES])
+    direct = {one.port for one in change.endpoints.old if host.control_plane and one.port == ports.API_SERVER}
+    return old_endpoint_openings(host, old | direct, bool(daemons[KEEPALIVED]))
 
 
 def _entries(change: Change, host: Host) -> dict[str, list[dict[str, str]]]:

@@ -28,6 +28,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.authorities.
     ROTATE,
     titles,
 )
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.network.old_endpoint import kept_on
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.rotate_ca.step import (
     CATCH_UP,
@@ -162,6 +163,15 @@ def check_expiry(situation: Situation) -> Iterator[Problem]:
     elif step.kind in (REVIVE, CATCH_UP) and state.affects_workers(step.names) and not any(map(situation.said, (RESTART_PODS, IGNORE_DEPENDENTS))):
         write = f"add -e {RESTART_PODS}=yes, or -e {IGNORE_DEPENDENTS}=yes to restart them yourself"
         yield Problem("this cluster", "the CA is replaced in one step, and pods that use the API may not work until they restart", write)
+
+
+def check_old_proxies(situation: Situation) -> Iterator[Problem]:
+    """The inventory does not describe them, so they would not learn the new CA, and take every API server for dead in the last stage."""
+    step = next_step(situation)
+    olds = {host.host: kept_on(host, situation) for host in situation.hosts.values() if host not in situation.proxies}
+    if (hosts := [host for host, old in olds.items() if old and old["binds"]]) and CLUSTER in step.names and step.kind == TRUST and not step.rotation:
+        write = "first remove the old endpoint with `ansible-playbook quorum.kubeadm.change_endpoint`"
+        yield Problem(listed(hosts), "HAProxy still serves the old endpoint there, and would not learn the new CA", write)
 
 
 def check_proxy_certificate(situation: Situation) -> Iterator[Problem]:

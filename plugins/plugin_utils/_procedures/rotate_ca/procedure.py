@@ -56,6 +56,7 @@ ROTATE_CA: Procedure = Procedure(
         checks.check_files,
         checks.check_new,
         checks.check_names,
+        checks.check_old_proxies,
         checks.check_proxy_certificate,
     ),
     refuses_clock=signs_too_early,

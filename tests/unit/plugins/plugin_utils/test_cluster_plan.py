@@ -412,6 +412,7 @@ def test_a_new_cluster() -> None:
     assert [entry["name"] for entry in made["nodes"]["w2"]["hosts_entries"]] == ["cp1", "cp2", "cp3", "w2"]
     assert made["backends"] == [{"name": host, "address": ADDRESSES[host], "port": 6443} for host in CONTROL_PLANES]
     assert made["proxies"]["cp1"] == {
+        "further_binds": [],
         "address": "198.18.64.11",
         "listen_address": "*",
         "interface": "eth0",
