@@ -12,6 +12,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state i
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import aligned
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.volume_checks import only_on
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.etcd.topology import tolerated_failures
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.authorities import rotation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.leaving import known_members
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
@@ -75,8 +76,11 @@ def closing(situation: Situation) -> list[str]:
     open_to = [host.host for host in situation.hosts.values() if not host.in_run and inputs.firewall != "none"]
     members = [host for host in leaving if host.etcd_only]
     volumes = list(only_on(situation, leaving).values())
+    staying = {host: found for host, found in situation.request.found.items() if host in situation.hosts}
+    rotating = rotation.current(staying)
     said = [
         ("delete from the inventory", described, f"{_listed(described)}, or the next `ansible-playbook quorum.kubeadm.site` lets {them} join again"),
+        ("the rotation is open", rotating, f"{rotation.describe(rotating, staying)[1]}; no machine can join before that" if rotating else ""),
         ("update the API servers", members, "with `ansible-playbook quorum.kubeadm.reconfigure`, unless a new member gets the same address"),
         ("delete from the load balancer", backends, ", ".join(backends)),
         ("close the firewalls", open_to, f"of {', '.join(open_to)}, which this run excluded, by `ansible-playbook quorum.kubeadm.site`"),

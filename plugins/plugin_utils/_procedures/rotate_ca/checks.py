@@ -28,6 +28,8 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.authorities.
     ROTATE,
     titles,
 )
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.leaving import known_members
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.network.old_endpoint import kept_on
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.rotate_ca.step import (
@@ -74,6 +76,16 @@ def check_request(situation: Situation) -> Iterator[Problem]:
         yield Problem(f"-e {FINISH}", f"comes too early: {stage}", advice)
 
 
+def _removed(situation: Situation) -> list[Host]:
+    """The hosts that do not answer, and that have neither a Node nor an etcd member: `remove_node` has taken them out, and the inventory still has them."""
+    living, members = situation.request.cluster, known_members(situation)
+    if living is None or not living["reachable"]:
+        return []
+    names = {one["name"] for one in living["nodes"]} | {one["name"] for one in members}
+    silent = [host for host in situation.hosts.values() if host.found is None and (host.in_run or host.control_plane or host.etcd_only)]
+    return [host for host in silent if (host.node or (host.etcd_only and members)) and host.name not in names]
+
+
 def check_hosts(situation: Situation) -> Iterator[Problem]:
     """A host that misses a stage is cut off. Only a worker that is down may, since it can catch up."""
     step, living = next_step(situation), situation.request.cluster
@@ -84,7 +96,11 @@ def check_hosts(situation: Situation) -> Iterator[Problem]:
         yield Problem(listed(late), f"{verb(late, 'has', 'have')} missed an earlier rotation", f"{later} run `{state.catch_up_command(late)}`")
     if step.rotation and step.kind != REVIVE and (cut_off := state.cut_off(step.rotation, situation.request.found)):
         yield Problem(listed(cut_off), "cannot catch up during stage 3", state.describe(step.rotation, situation.request.found)[1])
-    central = [host for host in situation.hosts.values() if host.control_plane or not host.node]
+    removed = _removed(situation)
+    if silent := [host.host for host in removed if host.in_run]:
+        write = f"delete {verb(silent, 'it', 'them')} from the inventory until the rotation has ended, or use {limit_without(situation, silent)}"
+        yield Problem(listed(silent), f"{verb(silent, 'is', 'are')} not in the cluster", write)
+    central = [host for host in situation.hosts.values() if (host.control_plane or not host.node) and host not in removed]
     has_issued = all(not is_before(step.reached.get(host.host, ISSUE), ISSUE) for host in central)
     if has_issued and step.kind not in (DISTRUST, REVIVE) and not any(host.in_run for host in central):
         return
@@ -92,10 +108,15 @@ def check_hosts(situation: Situation) -> Iterator[Problem]:
     nodes = {node["name"]: node for node in living["nodes"]} if living else {}
     ready = [host for host in situation.nodes if of_workers and host.name in nodes and nodes[host.name]["ready"]]
     if excluded := list(dict.fromkeys(host.host for host in (*central, *ready) if not host.in_run)):
-        write = f"exclude only workers that are down; if a machine is gone, run `{remove_command(['NAME'])}`"
+        gone = [host for host in excluded if situation.hosts[host].found is None and situation.hosts[host] in central] or ["NAME"]
+        write = f"exclude only workers that are down; if a machine is gone, run `{remove_command(gone)}`, and delete it from the inventory"
         yield Problem(listed(excluded), f"{verb(excluded, 'is', 'are')} excluded by --limit, and would be cut off", write)
     described = {host.name for host in situation.nodes}
-    if unknown := [name for name, node in nodes.items() if name not in described and (node["control_plane"] or CLUSTER in step.names)]:
+    strangers = [name for name, node in nodes.items() if name not in described and (node["control_plane"] or CLUSTER in step.names)]
+    if replaced := [name for name in strangers if name in situation.request.found]:
+        write = f"run `{remove_command(replaced)}`; `ansible-playbook quorum.kubeadm.site` joins the machine after the rotation"
+        yield Problem(listed(replaced), f"{verb(replaced, 'has', 'have')} nothing of the cluster any more", write)
+    if unknown := [name for name in strangers if name not in replaced]:
         write = f"add {verb(unknown, 'it', 'them')}, or run `{remove_command(unknown)}`"
         yield Problem(listed(unknown), f"{verb(unknown, 'is', 'are')} in the cluster but not in the inventory, and would be cut off", write)
 

@@ -19,7 +19,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.authorities 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import RefusedPlan, make_plan, prepared
 
 from ...company import ROOT, Issued
-from .test_cluster_plan import CONTROL_PLANES, SIX, at, request
+from .test_cluster_plan import CONTROL_PLANES, SIX, at, node, request
 
 
 def authority(days=100):
@@ -129,6 +129,44 @@ def test_a_worker_that_was_off_comes_back_by_the_named_command(left_at):
     with pytest.raises(RefusedPlan, match=command):
         plan(back, procedure="site")
     assert plan(back, {"restart_pods": True}, run=("w3",))["rotate_ca"]["missed"] == {"w3": {**RECORD, "at_once": True}}
+
+
+def lost(state, host, machine=None, removed=False):
+    """`machine` is what answers in its place."""
+    state["found"][host] = machine
+    for part, field in (("nodes", "ready"), ("etcd_members", "healthy")):
+        state["cluster"][part] = [{**one, field: one["name"] != host} for one in state["cluster"][part] if not (removed and one["name"] == host)]
+    return state
+
+
+def with_addresses(state, procedure, words, run=SIX):
+    hosts = {host: {"ansible_host": node(host)["default_address"]} for host in SIX}
+    return make_plan(prepared(request(procedure=procedure, words=words, run=run, hosts=hosts, **state), None))
+
+
+@pytest.mark.parametrize("host", ["cp1", "cp3", "w1"])
+@pytest.mark.parametrize("is_reinstalled", [False, True])
+@pytest.mark.parametrize(
+    ("stages", "words", "step"),
+    [
+        ({"stage": "none", "cp1": "trust", "cp2": "trust"}, {}, "trust"),
+        ({"stage": "trust", "cp1": "issue"}, {}, "issue"),
+        ({"stage": "issue"}, FINISH, "distrust"),
+        ({"stage": "serve", "cp1": "distrust"}, FINISH, "distrust"),
+    ],
+)
+def test_a_rotation_goes_on_after_a_lost_machine_was_removed(host, is_reinstalled, stages, words, step):
+    machine, others = node(host) if is_reinstalled else None, tuple(one for one in SIX if one != host)
+    with pytest.raises(RefusedPlan, match=f"remove_node -e remove={host}`") as refusal:
+        with_addresses(lost(cluster(**stages), host, machine), "rotate_ca", words)
+    assert "not in the inventory" not in str(refusal.value)
+    closing = with_addresses(lost(cluster(**stages), host, machine), "remove_node", {"remove": host})["closing"]
+    assert f"quorum.kubeadm.rotate_ca{' -e rotate_finish=yes' * bool(words)}`; no machine can join before that" in "".join(closing)
+    if not is_reinstalled:
+        with pytest.raises(RefusedPlan, match=f"{host}: is not in the cluster; delete it from the inventory .* --limit 'all:!{host}'"):
+            with_addresses(lost(cluster(**stages), host, removed=True), "rotate_ca", words)
+    made = with_addresses(lost(cluster(**stages), host, machine, removed=True), "rotate_ca", words, SIX if is_reinstalled else others)
+    assert made["rotate_ca"]["step"] == step and made["rotate_ca"]["source"] != host and host not in made["todo"]
 
 
 def test_a_worker_that_returns_before_the_last_stage_makes_the_others():
