@@ -8,3 +8,5 @@ bugfixes:
   - repair - before the last stage of a rotation, the old CA signs an API server's certificate, so that older kubeconfigs keep working.
   - rotate_ca, repair - keep the port of an endpoint that ``keep_old_endpoint`` has kept, in HAProxy and in the firewall.
   - rotate_ca - continues after ``remove_node`` has taken a lost machine out, and both name the next command.
+security_fixes:
+  - remove_node, reset - delete the cluster's keys and kubeconfigs from the host's backups, such as the ``super-admin.conf`` that a rotation leaves there.

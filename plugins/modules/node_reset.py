@@ -16,6 +16,7 @@ description:
   - Runs C(kubeadm reset) and removes what that leaves behind. That is etcd's data, the pod network's interfaces, routes, packet filter rules and files, this
     collection's units, files and lines in C(/etc/hosts), and copies of the administrator's kubeconfig. Stops HAProxy and keepalived if this collection's
     roles configured them.
+  - Deletes the cluster's keys and kubeconfigs from the backups in C(/var/lib/quorum.kubeadm), and those that are still valid from what a restore has replaced.
   - Keeps installed programs, containerd and its images, the logs in C(/var/log/pods), etcd snapshots, and the swap settings.
   - Does not remove the node from the cluster. M(quorum.kubeadm.etcd_member) and M(quorum.kubeadm.lost_node) do that on a remaining control plane.
   - The next run completes an interrupted one. Until then, M(quorum.kubeadm.node_info) reports the host as half joined.
@@ -87,6 +88,7 @@ def clean(params: Mapping[str, Any], check_mode: bool, runner: Runner, root: Pat
     # Whoever looks at the host after this was killed takes it for what it is.
     with unfinished("join", root) if is_node else contextlib.nullcontext():
         cleaning.proxies()
+        cleaning.credentials(params["files"])
         cleaning.kubernetes()
         cleaning.network(params["pod_subnets"])
         cleaning.files(params["files"])

@@ -72,6 +72,10 @@ class Cleaning:
         self.stop(*node_remains.own_proxies(self._root))
         self.stop(*(path.name for path in sorted((self._root / node_remains.SYSTEMD).glob("quorum-*")) if path.is_file()))
 
+    def credentials(self, given: Sequence[str]) -> None:
+        """Remove the copies of credentials that would still open the cluster. Call while the host has the CAs by which they are recognised."""
+        self._remove_all([*node_remains.backed_up_credentials(self._root, given), *node_remains.replaced_credentials(self._root)])
+
     def kubernetes(self) -> None:
         """Undo what kubeadm did. The CA stays for now: by it and a mark the host is known as one that is not clean yet."""
         # They are known by a file that kubeadm removes.

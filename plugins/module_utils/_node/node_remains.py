@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import glob
 import ipaddress
 import json
 import re
@@ -12,9 +13,15 @@ from pathlib import Path
 from typing import Any, Iterable, Iterator, Mapping, NamedTuple, Sequence
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.pod_networks import POD_NETWORKS
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ETCD_DATA, KUBERNETES
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node.restored_node import BEGUN, STAGED
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.issuing import authority_of
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certificates import PLACES
+from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.key_pairs import public_blocks
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state import backups
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.authorities import AUTHORITIES, read_authorities
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ETCD_DATA, KUBERNETES, PKI, ROTATION, certificates_dir
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.restored_node import BEGUN, KEPT, STAGED
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.unit_files import PROPERTIES, unit_properties
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.daemons import NEEDRESTART, UNATTENDED_UPGRADES
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import STANDALONE_KUBELET
@@ -54,6 +61,9 @@ FILES = (
     NEEDRESTART,
     UNATTENDED_UPGRADES,
 )
+# Patterns of the cluster's files that can have a credential, and what shows that one has.
+WITH_KEYS = (f"{KUBERNETES}/**/*", f"{KUBELET_DATA}/pki/*", "root/.kube/config.*", "home/*/.kube/config.*", "etc/haproxy/kubernetes-*")
+CREDENTIAL = re.compile(r"PRIVATE KEY-----|client-key-data|EncryptionConfiguration")
 # Also kube-proxy's for IPVS, NodeLocal DNSCache's, and those of Weave Net and kube-router.
 INTERFACES = re.compile("|".join([*(row.interfaces for row in POD_NETWORKS.values()), "kube-ipvs0|nodelocaldns|weave|kube-bridge"]))
 
@@ -126,6 +136,29 @@ def files(root: Path, given: Iterable[str] = ()) -> list[Path]:
     """Return the files and directories that go, those given among them."""
     of_proxies = [path for unit in own_proxies(root) for path in PROXIES[unit]]
     return [*files_of_pod_network(root), *_found(root, [*FILES, *(path.lstrip("/") for path in given), f"{SYSTEMD}/quorum-*", *of_proxies])]
+
+
+def backed_up_credentials(root: Path, given: Iterable[str] = ()) -> list[Path]:
+    """Return the backups that have a key or a login of the cluster. Those of other files stay, since they may be the owner's only copy."""
+    directory, pki = root / backups.DIRECTORY.relative_to("/") / backups.BACKUPS, root / certificates_dir(root)
+    # A backup has the path that links lead to.
+    places = {*WITH_KEYS, *(f"{path.relative_to(root)}/**/*" for path in (pki, pki.resolve()) if path.is_relative_to(root))}
+    keys = [path for path in _found(directory, sorted(places)) if path.is_file() and CREDENTIAL.search(text_of(path))]
+    whole = _found(directory, ["var/lib/quorum-kubeadm/**/*", *(f"{glob.escape(path.lstrip('/'))}.{'[0-9a-f]' * 8}" for path in given)])
+    return list(dict.fromkeys([*keys, *(path for path in whole if path.is_file() and not path.stat().st_mode & 0o004)]))
+
+
+def replaced_credentials(root: Path) -> list[Path]:
+    """Return the keys and kubeconfigs that a restore has set aside, of the authorities that are still trusted. Its data and their encryption keys stay."""
+    found, trusted = [], read_authorities(root)["trusted"]
+    for copy in _found(root, [f"{KEPT.lstrip('/')}/*/kubernetes"]):
+        for name, one in AUTHORITIES.items():
+            if set(public_blocks(text_of(copy / Path(one.trusted).relative_to(KUBERNETES)))).isdisjoint(public_blocks(trusted.get(name, ""))):
+                continue
+            signed = [place.path for place in PLACES if not (place.authority or place.kubelets) and f"{PKI}/{authority_of(place.name)}.crt" == one.trusted]
+            patterns = [one.key, f"{ROTATION}/*.key", *(path.replace(".crt", ".key") for path in signed)]
+            found += _found(copy, [str(Path(pattern).relative_to(KUBERNETES)) for pattern in patterns])
+    return list(dict.fromkeys(found))
 
 
 def mounts_in(root: Path, paths: Sequence[Path]) -> list[Path]:

@@ -20,8 +20,10 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._node import node_c
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import KubeadmError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import classify, read_traces
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state import backups
 from ansible_collections.quorum.kubeadm.plugins.modules import node_reset, node_settings
 
+from ...company import OWN
 from ...machines import lay_out
 
 Node = Callable[[str], Path]
@@ -160,6 +162,35 @@ def test_what_calico_has_mounted_is_unmounted_before_its_directory_goes(host: Ho
     node_cleaning.Cleaning(False, host, host.root).pod_network(PARAMS["pod_subnets"])
     assert [said for said in host.changed if said.startswith("umount")] == [f"umount --lazy {host.root}/run/calico/cgroup"]
     assert not (host.root / "run/calico").exists()
+
+
+def test_no_copy_of_a_valid_credential_stays(host: Host, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(backups, "DIRECTORY", Path("/var/lib/quorum.kubeadm"))
+    key, kubeconfig, ca = OWN.key, "users:\n- user:\n    client-key-data: a2V5\n", (host.root / "etc/kubernetes/pki/ca.crt").read_text()
+    go = {
+        "backups/etc/kubernetes/super-admin.conf.5d41402a": kubeconfig,
+        "backups/etc/kubernetes/pki/etcd/ca.key.5d41402a": key,
+        "backups/home/ann/.kube/config.5d41402a": kubeconfig,
+        "backups/var/lib/kubelet/pki/kubelet-client-current.pem.5d41402a": key[:100],
+        "backups/etc/haproxy/kubernetes-check.pem.5d41402a": key,
+        "backups/etc/audit/policy.yaml.5d41402a": "a secret of cluster_files",
+        "replaced/1/kubernetes/pki/ca.key": key,
+        "replaced/1/kubernetes/pki/apiserver-kubelet-client.key": key,
+        "replaced/1/kubernetes/super-admin.conf": kubeconfig,
+    }
+    stay = {
+        "backups/etc/kubernetes/manifests/keepalived.yaml.5d41402a": "the owner's",
+        "backups/etc/containerd/certs.d/registry/client.key.5d41402a": key,
+        "replaced/1/kubernetes/pki/ca.crt": ca,
+        "replaced/1/kubernetes/api-server/encryption.json": "EncryptionConfiguration",
+        "replaced/1/etcd/member/snap/db": "",
+        "replaced/2/kubernetes/pki/ca.crt": OWN.certificate,
+        "replaced/2/kubernetes/pki/ca.key": key,
+    }
+    directory = lay_out(host.root / "var/lib/quorum.kubeadm", go | stay)
+    (directory / "backups/etc/audit/policy.yaml.5d41402a").chmod(0o600)
+    assert {f"remove {directory / path}" for path in go} < set(host.clean()["changes"])
+    assert {path for path in go | stay if (directory / path).exists()} == set(stay)
 
 
 def test_a_second_run_finds_nothing(host: Host) -> None:
