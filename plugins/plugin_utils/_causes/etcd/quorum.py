@@ -142,7 +142,7 @@ def _lost(facts: Facts, seen: Sequence[Seen], survivor: Seen, left: Sequence[sou
         remedy = f"restore the {newest.kind}{newest.host and f' on {newest.host}'}, which has newer data than {host}: {sources.restore_advice(facts, newest)}"
         instead = f"To continue from {host} instead, and lose the newer data, run `{facts.command} -e repair_survivor={host}{gone_hosts} -e {DISCARD}=yes`"
         remedy += f". {instead}"
-        cost = f"with the restore, any write after {sources.age(newest, facts.now)} is lost; all control planes are set up again"
+        cost = f"the restore loses any write after {sources.age(newest, facts.now)}; all control planes are set up again"
     continued = step(facts, host, {"remedy": "continue", "cluster": survivor.cluster, "gone": gone}, stale=True)
     # The damaged members have no task, but a full or read-only disk there must hold the step back.
     continued = replace(continued, hosts=list(dict.fromkeys([*continued.hosts, *(one.host for one in seen if one.damage)])))

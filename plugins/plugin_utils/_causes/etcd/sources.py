@@ -16,7 +16,7 @@ from pathlib import Path
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.archive import taken_at
 from ansible_collections.quorum.kubeadm.plugins.module_utils._uploads.names import archives, short_hash
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import duration, listed
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import duration, listed, verb
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.etcd.members import Seen
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import Facts
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.snapshot_archive import description_of, matches_sums
@@ -172,7 +172,7 @@ def restore_advice(facts: Facts, one: Source) -> str:
         place = f"{members[0]}:/root/{Path(one.path).name}"
         first.append(f"copy it to {place}")
     if silent := [host for host in facts.silent if facts.hosts[host].etcd or facts.hosts[host].control_plane]:
-        first.append(f"replace {listed(silent)} by new machines or delete {'them' if silent[1:] else 'it'} from the inventory")
+        first.append(f"replace {listed(silent)} or delete {verb(silent, 'it', 'them')} from the inventory")
     identity = " -e restore_identity=KEY_FILE" if one.kind == UPLOAD else ""
-    needs = ", with the file of your secret age key" if identity else ", with the archive's vault password" if one.encrypted else ""
-    return f"{''.join(f'{step}, ' for step in first)}{'then ' if first else ''}run `{restore_command(facts, place)}{identity}`{needs}"
+    needs = " and the file of your secret age key" if identity else " and the archive's vault password" if one.encrypted else ""
+    return f"{''.join(f'{step}, ' for step in first)}{'then ' if first else ''}run `{restore_command(facts, place)}{identity}` with your inventory{needs}"

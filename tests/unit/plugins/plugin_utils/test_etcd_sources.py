@@ -183,7 +183,7 @@ def test_the_command_replaces_an_empty_cluster_that_serves():
     anew = {**CAPTURED["lost"]["cp1"], "empty": True, "written": THEN + 3000, "whole": True}
     found = cause([snapshot()], more={"cp1": {"api_ready": True}}, cp1=anew, cp2=SILENT, cp3=SILENT)
     assert commands(found) == [{"restore": f"cp1:{DIRECTORY}/timer.db", "restore_over": "production"}]
-    assert "replace cp2 and cp3 by new machines" in found.remedy
+    assert "replace cp2 and cp3 or delete them" in found.remedy
 
 
 def test_a_snapshot_on_a_control_plane_is_copied_to_the_dedicated_etcd():
