@@ -58,6 +58,7 @@ MEANINGS = {
         "An [archive](operations/backup.md) on the controller, or `HOST:/path` of a snapshot. "
         "For [uploaded archives](operations/remote-backups.md), a URL, a directory or `newest`.",
     ),
+    "restore_again": (NO, "Whether to begin with the snapshot although an earlier restore has not ended. What was written since is lost."),
     "restore_identity": ("", "The file on the controller with the secret age key. Required for an uploaded archive."),
     "restore_over": ("", "The cluster's name, as confirmation. Required if the cluster still runs."),
     "skip_drain": (NO, "Whether to drain no node. Pods are then interrupted where they are, whatever their budgets say."),

@@ -12,10 +12,12 @@ import yaml
 from ansible.errors import AnsibleActionFail
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.restored_node import SNAPSHOT, STAGED
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.shared_keys import RESTORED
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import vault
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.secret_modules import SecretAction
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import RefusedValue
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.snapshot_archive import Archive
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore.restoration import with_encryption
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_config import has_external_etcd
 
 
@@ -31,9 +33,12 @@ class ActionModule(SecretAction):
             try:
                 archive = vault.opened_archive(self._loader, arguments["archive"], arguments.get("identity"))
                 documents = archive.contents["cluster"]["documents"]
-                etcd = arguments.get("cluster_configuration", {}).get("etcd") or {}
+                described = arguments.get("cluster_configuration", {})
+                etcd = described.get("etcd") or {}
                 for name, document in (("cluster_configuration", documents["cluster"]), ("kubelet_configuration", documents["kubelet"])):
                     arguments[name] = yaml.safe_load(document)
+                if any(name.lstrip("/") not in RESTORED for name in archive.contents["files"]):
+                    arguments["cluster_configuration"] = with_encryption(arguments["cluster_configuration"], described)
                 # A dedicated etcd may have other addresses now. Its first host gets the data, and the control plane the keys.
                 dedicated = has_external_etcd(arguments["cluster_configuration"])
                 if dedicated:

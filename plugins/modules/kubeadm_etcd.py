@@ -92,7 +92,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods i
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.config_files import SilentModule
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state import kept_files
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.backups import recording
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import STANDALONE_KUBELET
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import STANDALONE_KUBELET, directories_in
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ETCD_DATA, ETCD_MANIFEST, KUBELET_KUBECONFIG, url_host
 
 ROOT = Path("/")
@@ -128,7 +128,7 @@ def start(params: Mapping[str, Any], peer_url: str, deadline: Deadline, runner: 
     kubelet.restart(runner)
     kubelet.wait_up(deadline.left, runner, root)
     if params["restored"]:
-        restored_node.begin_member(root)
+        restored_node.begin_member(root, directories_in(manifest, root))
     elif params["peers"]:
         members = joining.announce(etcd.asker(root), params["peers"], host.init["nodeRegistration"]["name"], peer_url, deadline)
         manifest = keeping_birth(manifest, f"- --initial-cluster={members}\n- --initial-cluster-state=existing\n")

@@ -188,6 +188,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import giv
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_config as config
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import wait_ready
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import RESTART
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.owners_files import preserved
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.replaced_node import keep_unfinished
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import start_limit
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import CertificateError
@@ -307,7 +308,8 @@ def make_authority(
     if missing and not check_mode:
         with unfinished("init", root) if foreign else contextlib.nullcontext():
             if foreign:
-                reset(runner, wanted[0]["nodeRegistration"]["criSocket"], keep_authority=False, root=root, keep_data=keep_unfinished(root, warn))
+                with preserved(root, initialises=True):
+                    reset(runner, wanted[0]["nodeRegistration"]["criSocket"], keep_authority=False, root=root, keep_data=keep_unfinished(root, warn))
             set_orphaned_key_aside(root)
             shared_keys.write(given_authorities.lacking(params, early, root), root)
             result = kubeadm(runner, AUTHORITY, wanted[:2])
@@ -360,9 +362,10 @@ def initialise(params: Mapping[str, Any], check_mode: bool, runner: Runner, root
         if not dedicated:
             external.refuse_another_cluster(wanted[1], root, ignored)
         with unfinished("init", root):
-            if must_reset:
-                socket, kept = wanted[0]["nodeRegistration"]["criSocket"], keep_unfinished(root, warn)
-                reset(runner, socket, keep_authority=traces.ca_key, root=root, keep_data=kept, keep_etcd_authority=dedicated)
+            with preserved(root, initialises=True):
+                if must_reset:
+                    socket, kept = wanted[0]["nodeRegistration"]["criSocket"], keep_unfinished(root, warn)
+                    reset(runner, socket, keep_authority=traces.ca_key, root=root, keep_data=kept, keep_etcd_authority=dedicated)
             set_orphaned_key_aside(root)
             given_authorities.install(params, root)
             etcd_authority.issue_client(wanted[:2], runner, root)

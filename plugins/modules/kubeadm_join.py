@@ -150,6 +150,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._compat import kube
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_config as config
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import wait_ready
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.given_authorities import write_public
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.owners_files import preserved
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.replaced_node import keep_unfinished
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import start_limit
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import CertificateError
@@ -245,11 +246,12 @@ def join(
     if needed and not check_mode:
         check_configuration(params)
         with unfinished("join", root):
-            if must_reset:
-                if state == "half_joined":
-                    removed = forget_own_member(root, config.advertise_address(params["configuration"]), kubectl)
-                kept = keep_unfinished(root, warn) if state == "initialising" else None
-                reset(runner, config.registration(params["configuration"])["criSocket"], keep_authority=False, root=root, keep_data=kept)
+            with preserved(root):
+                if must_reset:
+                    if state == "half_joined":
+                        removed = forget_own_member(root, config.advertise_address(params["configuration"]), kubectl)
+                    kept = keep_unfinished(root, warn) if state == "initialising" else None
+                    reset(runner, config.registration(params["configuration"])["criSocket"], keep_authority=False, root=root, keep_data=kept)
             if params["control_plane"]:
                 write_public(params["credentials"].get("ca_files") or {}, document, root)
             result = kubeadm(runner, ["join"], [document])

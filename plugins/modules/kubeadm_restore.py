@@ -14,7 +14,7 @@ author: Quorum contributors (@quorum)
 description:
   - Restores an etcd snapshot on a node, with the cluster's CAs and keys, and runs C(kubeadm init) on that data. The node gets new certificates, so its name
     and address may differ from before.
-  - Runs in two steps, so that errors appear before the old control planes are stopped.
+  - Runs in phases, so that errors appear before the old control planes are stopped.
   - With C(etcd.external) in O(cluster_configuration), the node gets only the keys. O(phase=prepared) on a dedicated etcd host restores the data there, for
     M(quorum.kubeadm.kubeadm_etcd).
   - Afterwards the cluster has one control plane. The snapshot's records of the others are deleted, so that they can join again.
@@ -26,10 +26,13 @@ options:
   phase:
     description:
       - V(prepared) brings everything to the node and restores the snapshot into a directory beside etcd's own. Nothing that runs notices.
+      - V(checked) lets kubeadm validate the documents and patches, runs its preflight checks, pulls the images, and checks the disk space. It stops nothing,
+        and is meant for every host that gets a control plane or an etcd member.
       - V(started) makes the control plane of that. The node must have nothing of a cluster then; M(quorum.kubeadm.replaced_control_plane) sees to it.
       - Without O(archive) and O(path), V(started) ends the work of a run that was killed when the API server was ready.
+      - V(verified) fails unless this node's API server serves the restored data. It needs RV(record) in C(/var/lib/quorum.kubeadm/unfinished-restore.json).
     type: str
-    choices: [prepared, started]
+    choices: [prepared, checked, started, verified]
     required: true
   identity:
     description: The file on the controller with the secret key of age, for an archive that a control plane has uploaded. It may be in a vault.
@@ -65,6 +68,27 @@ options:
     description: How many revisions after the snapshot etcd begins. It has to begin after every revision that a client of the cluster has seen.
     type: int
     default: 1000000000
+  patches:
+    description: The node's patches for kubeadm, each with C(path) and C(content), for O(phase=checked).
+    type: list
+    elements: dict
+    default: []
+    version_added: 0.20.0
+  role:
+    description: What the host becomes, for O(phase=checked).
+    type: str
+    choices: [first, joining, etcd]
+    default: first
+    version_added: 0.20.0
+  database_size:
+    description: The RV(size) that O(phase=prepared) has returned, for O(phase=checked).
+    type: int
+    default: 0
+    version_added: 0.20.0
+  etcd_directories:
+    description: The RV(etcd_directories) that O(phase=checked) has returned, for O(phase=started). By default, etcd's data go to C(/var/lib/etcd).
+    type: dict
+    version_added: 0.20.0
   _files:
     description: What the action takes out of the archive for this module. Do not set it.
     type: dict
@@ -100,28 +124,46 @@ EXAMPLES = r"""
 
 RETURN = r"""
 revision:
-  description: The revision of the last change in the snapshot, with O(phase=prepared); None in check mode.
-  returned: with O(phase=prepared)
+  description: The revision of the last change in the snapshot, or with O(phase=verified) the one that the API server is at; None in check mode.
+  returned: with O(phase=prepared) or O(phase=verified)
   type: int
+size:
+  description: The bytes of the snapshot.
+  returned: with O(phase=prepared), on the host that gets the data
+  type: int
+  version_added: 0.20.0
+record:
+  description: The snapshot's C(revision), the C(first_revision) of the restored etcd, and the C(uid) of the namespace C(kube-system).
+  returned: with O(phase=prepared), on the host that gets the data
+  type: dict
+  version_added: 0.20.0
+etcd_directories:
+  description: Where etcd will have its C(data) and its C(wal) on the host, by the manifest that kubeadm will write.
+  returned: with O(phase=checked), on a host that will run etcd
+  type: dict
+  version_added: 0.20.0
 """
 
 from datetime import datetime, timezone
 from functools import partial
 from pathlib import Path
+from tempfile import TemporaryDirectory
 from typing import Any, Callable, Mapping, Sequence
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster import procedure_lease
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import authority, etcd_snapshot, etcdutl
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node import restored_node, restored_trust, static_pods
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node import replaced_node, restored_node, restored_trust, static_pods
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import RESTARTING, start_limit
-from ansible_collections.quorum.kubeadm.plugins.module_utils._recovery import exemptions
+from ansible_collections.quorum.kubeadm.plugins.module_utils._recovery import exemptions, snapshot_contents
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_config as config
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_render, rehearsal
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import wait_ready
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.config_files import SilentModule
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl, read_control_plane
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import KubeadmError, answer, kubeadm, unfinished
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import KubeadmError, answer, kubeadm, own_version, unfinished
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import RESTART, Kubectl, KubectlError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import SUPER_ADMIN_KUBECONFIG, read_api_server, url_host
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import ETCD_PEERS
@@ -147,8 +189,9 @@ def documents(params: Mapping[str, Any]) -> list[config.Document]:
     init = config.init_configuration(params["init_configuration"])
     registration = init["nodeRegistration"]
     ignored = registration.get("ignorePreflightErrors", [])
+    expected = dict.fromkeys([EXPECTED, rehearsal.directory_check(rehearsal.data_directory(params["cluster_configuration"]))])
     # kubeadm refuses further names beside `all`.
-    registration = {**registration, "ignorePreflightErrors": ignored if "all" in map(str.lower, ignored) else [*ignored, EXPECTED]}
+    registration = {**registration, "ignorePreflightErrors": ignored if "all" in map(str.lower, ignored) else [*ignored, *expected]}
     return [
         {**init, "nodeRegistration": registration, "skipPhases": [*init.get("skipPhases", []), SKIPPED, NOTED]},
         config.cluster_configuration(params["cluster_configuration"]),
@@ -203,7 +246,39 @@ def prepare(params: Mapping[str, Any], check_mode: bool, runner: Runner, root: P
     with etcdutl.etcdutl(etcd_image(runner, documents(params)), runner, root) as program:
         etcdutl.restore(program, snapshot, staged / restored_node.DATA, place(params, datetime.now(timezone.utc)), runner, has_hash(snapshot), params["bump"])
         revision = etcdutl.status(program, snapshot, runner).revision
-    return {"changed": True, "revision": revision}
+    record = restored_node.Record(revision=revision, first_revision=revision + params["bump"], uid=snapshot_contents.read(snapshot).uid)
+    return {"changed": True, "revision": revision, "size": snapshot.stat().st_size, "record": record}
+
+
+def check(
+    params: Mapping[str, Any], check_mode: bool, runner: Runner, root: Path = ROOT, run_in: kubeadm_render.RunIn = kubeadm_render.run_in
+) -> dict[str, Any]:
+    """Ask whatever could refuse this host once the old cluster is stopped."""
+    version, role = str(params["cluster_configuration"].get("kubernetesVersion") or own_version(runner)).lstrip("v"), params["role"]
+    # Check mode has not installed the snapshot's version.
+    if check_mode and runner(["kubeadm", "version", "--output", "short"]).stdout.strip() != f"v{version}":
+        return {"changed": False}
+    host = kubeadm_render.described({**params, "kube_proxy_configuration": {}, "control_plane": role != "etcd", "etcd_only": role == "etcd"})
+    try:
+        with TemporaryDirectory() as work:
+            directories = rehearsal.etcd_directories(host, version, Path(work), root, run_in)
+            if host.control_plane:
+                rehearsal.preflight(host, version, Path(work), run_in(work), root, joins=role == "joining", pulls=not check_mode)
+            elif not check_mode:
+                etcd_image(runner, documents(params))
+        if directories:
+            is_staged = (root / restored_node.STAGED.lstrip("/") / restored_node.DATA).is_dir()
+            replaced_node.require_room(root, directories, params["database_size"], is_staged)
+    except (KubeadmError, Refused) as error:
+        raise Refused(f"The restore would fail on this host, so nothing was stopped: {error}") from None
+    found = {"etcd_directories": {name: f"/{path.relative_to(root)}" for name, path in directories._asdict().items()}} if directories else {}
+    return {"changed": False, **found}
+
+
+def verify(_params: Mapping[str, Any], check_mode: bool, _runner: Runner, root: Path = ROOT) -> dict[str, Any]:
+    """Ask this node's API server for the restored data."""
+    is_due = not check_mode and restored_node.read_record(root) is not None
+    return {"changed": False, "revision": restored_node.verify_served(local_kubectl(Deadline(RESTART), root), root) if is_due else None}
 
 
 def skipping(phases: Sequence[str], wanted: list[config.Document]) -> list[config.Document]:
@@ -216,7 +291,9 @@ def exempt(root: Path) -> list[str]:
     # As long as kubeadm waits for the kubelet and then the API server. The rights of admin.conf depend on the data.
     kubectl = Kubectl(str(root / SUPER_ADMIN_KUBECONFIG), Deadline(2 * RESTART), server=read_control_plane(root).api_server.url)
     try:
-        warnings = exemptions.warnings(exemptions.exempt(kubectl))
+        # Before anything is written to other data than the snapshot's.
+        restored_node.verify_served(kubectl, root)
+        warnings = exemptions.warnings(exemptions.exempt(kubectl.within()))
         restored_trust.note_stale_data(kubectl.within(), root)
         return warnings
     except KubectlError as error:
@@ -235,7 +312,7 @@ def start(params: Mapping[str, Any], check_mode: bool, runner: Runner, root: Pat
     results = []
     with unfinished("init", root):
         if has_snapshot:
-            restored_node.begin(root, with_data=not has_external_etcd(params))
+            restored_node.begin(root, not has_external_etcd(params), restored_node.given_directories(params.get("etcd_directories"), root))
             authority.issue_client(wanted[:2], runner, root)
             results.append(kubeadm(runner, arguments, skipping(LATER_PHASES, wanted)))
         for warning in exempt(root):
@@ -261,7 +338,7 @@ def main() -> None:
     """Entry point."""
     module = SilentModule(
         argument_spec={
-            "phase": {"type": "str", "choices": ["prepared", "started"], "required": True},
+            "phase": {"type": "str", "choices": ["prepared", "checked", "started", "verified"], "required": True},
             "identity": {"type": "path"},
             "archive": {"type": "path"},
             "path": {"type": "path"},
@@ -270,13 +347,17 @@ def main() -> None:
             "init_configuration": {"type": "dict", "required": True},
             "run": {"type": "str", "required": True},
             "bump": {"type": "int", "default": etcdutl.BUMP},
+            "patches": {"type": "list", "elements": "dict", "default": []},
+            "role": {"type": "str", "choices": ["first", "joining", "etcd"], "default": "first"},
+            "database_size": {"type": "int", "default": 0},
+            "etcd_directories": {"type": "dict"},
             "_files": {"type": "dict", "default": {}, "no_log": True},
             "_size": {"type": "int", "default": 0},
         },
         supports_check_mode=True,
     )
-    work = prepare if module.params["phase"] == "prepared" else partial(start, warn=module.warn)
-    answer(module, work, NoControlPlane, KubectlError, KubeadmError, etcdutl.EtcdutlError, etcd_snapshot.SnapshotError)
+    phases: dict[str, Callable[..., dict[str, Any]]] = {"prepared": prepare, "checked": check, "started": partial(start, warn=module.warn), "verified": verify}
+    answer(module, phases[module.params["phase"]], Refused, NoControlPlane, KubectlError, KubeadmError, etcdutl.EtcdutlError, etcd_snapshot.SnapshotError)
 
 
 if __name__ == "__main__":

@@ -458,6 +458,24 @@ node:
       description: >-
         The revision of the last change in the data of etcd on this host, whether it runs or not; None where there are none, or without O(etcd_revision).
       type: int
+    etcd_database:
+      description: The path of the database of this host's etcd member, by its manifest.
+      returned: with O(etcd_revision)
+      type: str
+      version_added: 0.20.0
+    unfinished_restore:
+      description: The C(record) of M(quorum.kubeadm.kubeadm_restore) until the restore has ended, and else None.
+      returned: with O(etcd_revision)
+      type: dict
+      version_added: 0.20.0
+    address_movers:
+      description: >-
+        The owner's static pods and keepalived service that may move a virtual IP. Each has a C(manifest), empty for the service, and the C(addresses) and
+        names in its configuration.
+      returned: when there are any
+      type: list
+      elements: dict
+      version_added: 0.20.0
     restoring:
       description: Whether this control plane begins with a snapshot, by a run of M(quorum.kubeadm.kubeadm_restore) that has not come to its end.
       type: bool
@@ -515,6 +533,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.address_movers import read_movers
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.facts import read_endpoint_use, read_old_endpoint
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import firewall, hosts_file, machine, node_settings, registries
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.upgrade_trial import read_trial
@@ -551,7 +570,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state i
 )
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.pod_interfaces import is_pod_interface
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node.restored_node import BEGUN, data_revision, find, key_histories, keys_to_restore
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.restored_node import BEGUN, data_revision, find, restore_facts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.scheduled_snapshots import read_scheduled
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import STARTING, is_starting, outdated, why_unhealthy
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.settings_files import METRICS_UNIT
@@ -861,7 +880,8 @@ def node(
         "snapshot": find(root, snapshot) if snapshot else None,
         "etcd": read_etcd_facts(root),
         "etcd_revision": data_revision(root) if etcd_revision else None,
-        **({"restorable": keys_to_restore(root), "key_histories": key_histories(root)} if etcd_revision else {}),
+        **(restore_facts(root) if etcd_revision else {}),
+        **({"address_movers": movers} if (movers := read_movers(runner, root)) else {}),
         "restoring": restoring,
         "upgrade": facts,
         "damage": damage.result(),

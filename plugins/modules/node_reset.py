@@ -18,6 +18,7 @@ description:
     roles configured them.
   - Deletes the cluster's keys and kubeconfigs from the backups in C(/var/lib/quorum.kubeadm), and those that are still valid from what a restore has replaced.
   - Keeps installed programs, containerd and its images, the logs in C(/var/log/pods), etcd snapshots, and the swap settings.
+  - Copies static pods that are not kubeadm's, and the files that they mount, to C(/var/lib/quorum.kubeadm/removed-static-pods).
   - Does not remove the node from the cluster. M(quorum.kubeadm.etcd_member) and M(quorum.kubeadm.lost_node) do that on a remaining control plane.
   - The next run completes an interrupted one. Until then, M(quorum.kubeadm.node_info) reports the host as half joined.
 extends_documentation_fragment: [quorum.kubeadm.attributes.changes, quorum.kubeadm.cluster.pod_subnets]
@@ -64,8 +65,9 @@ proxies:
 """
 
 import contextlib
+import socket
 from pathlib import Path
-from typing import Any, Mapping
+from typing import Any, Callable, Mapping
 
 from ansible.module_utils.basic import AnsibleModule
 
@@ -77,13 +79,16 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_cleaning
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import KUBERNETES
 
 
-def clean(params: Mapping[str, Any], check_mode: bool, runner: Runner, root: Path = ROOT) -> dict[str, Any]:
+def clean(params: Mapping[str, Any], check_mode: bool, runner: Runner, root: Path = ROOT, *, warn: Callable[[str], None] = lambda _text: None) -> dict[str, Any]:
     """Take off the host what the parameters say."""
     cleaning = Cleaning(check_mode, runner, root)
     served = [unit.partition(".")[0] for unit in node_remains.own_proxies(root)]
     if params["state"] == "stopped":
         cleaning.leave(params["timeout"])
         return {"changed": bool(cleaning.changes), "changes": cleaning.changes, "proxies": served}
+    if notice := cleaning.keep_static_pods():
+        # With the host's name, since Ansible prints equal warnings once.
+        warn(f"{socket.gethostname()}: {notice}")
     is_node = node_remains.has_node(root) and not check_mode
     # Whoever looks at the host after this was killed takes it for what it is.
     with unfinished("join", root) if is_node else contextlib.nullcontext():
@@ -110,7 +115,7 @@ def main() -> None:
     )
 
     def work(params: Mapping[str, Any], check_mode: bool, runner: Runner) -> dict[str, Any]:
-        done = clean(params, check_mode, runner)
+        done = clean(params, check_mode, runner, warn=module.warn)
         if done["changed"] and not check_mode:
             module.set_default_selinux_context(f"/{HOSTS_FILE}", False)
         return done

@@ -14,6 +14,7 @@ author: Quorum contributors (@quorum)
 description:
   - Runs C(kubeadm reset) on a control plane, which all of them need before the cluster is restored from a snapshot. It first copies C(/etc/kubernetes) and
     moves etcd's data to a new directory below C(/var/lib/quorum.kubeadm/replaced).
+  - Static pods that are not kubeadm's stay, with the files that they mount. They run again when kubeadm starts the kubelet.
   - Does nothing on a machine without cluster data. Contacts neither the cluster nor other etcd members.
   - Removes the pod network's interfaces, routes, rules and files, because a node that joins again gets other pod addresses.
 extends_documentation_fragment:
@@ -25,6 +26,10 @@ options:
     description: The socket of the container runtime.
     type: str
     default: unix:///run/containerd/containerd.sock
+  etcd_directories:
+    description: The C(data) and C(wal) directories of the new etcd member, as M(quorum.kubeadm.kubeadm_restore) returns them. Data in them are moved too.
+    type: dict
+    version_added: 0.20.0
 """
 
 EXAMPLES = r"""
@@ -50,18 +55,20 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import answer
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import answer, member_files
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.replaced_node import has_anything, set_aside
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.restored_node import given_directories
 
 ROOT = Path("/")
 
 
 def work(params: Mapping[str, Any], check_mode: bool, runner: Runner, root: Path = ROOT) -> dict[str, Any]:
     """Set aside what there is."""
-    needed = has_anything(root)
-    if not needed or check_mode:
+    directories = given_directories(params.get("etcd_directories"), root)
+    needed = has_anything(root) or bool(member_files(directories))
+    if check_mode:
         return {"changed": needed, "kept": None}
-    kept = set_aside(root, runner, params["cri_socket"], f"{datetime.now(timezone.utc):%Y%m%dT%H%M%SZ}", params["pod_subnets"])
+    kept = set_aside(root, runner, params["cri_socket"], f"{datetime.now(timezone.utc):%Y%m%dT%H%M%SZ}", params["pod_subnets"], directories)
     return {"changed": needed, "kept": str(kept) if kept else None}
 
 
@@ -71,6 +78,7 @@ def main() -> None:
         argument_spec={
             "pod_subnets": {"type": "list", "elements": "str", "default": []},
             "cri_socket": {"type": "str", "default": "unix:///run/containerd/containerd.sock"},
+            "etcd_directories": {"type": "dict"},
         },
         supports_check_mode=True,
     )

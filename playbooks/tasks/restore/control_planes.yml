@@ -1,7 +1,13 @@
 ---
-# What comes before `kubeadm init` where a cluster is restored, and leaves nothing to it. Until the snapshot is known to be good, nothing is stopped.
+# What comes before `kubeadm init` where a cluster is restored, and leaves nothing to it. Nothing is stopped until all checks have passed.
 - name: Restore the snapshot
+  vars:
+    __restore_holder: "{{ (plan.etcd.joining | map(attribute='host') | list + [plan.primary]) | first }}"
+    __restore_staged: "{{ hostvars[__restore_holder].__restore_prepared }}"
   module_defaults:
+    quorum.kubeadm.replaced_control_plane:
+      cri_socket: "{{ node.init_configuration.nodeRegistration.criSocket | default(omit) }}"
+      etcd_directories: "{{ __restore_checked.etcd_directories | default(omit) }}"
     quorum.kubeadm.kubeadm_restore:
       archive: "{{ (plan.restore.host | length > 0) | ternary(omit, plan.restore.path) }}"
       identity: "{{ plan.words.restore_identity | default(omit, true) }}"
@@ -17,6 +23,19 @@
         bump: "{{ plan.restore.bump }}"
       # With a dedicated etcd, the primary gets the keys and the first etcd host the data.
       when: inventory_hostname in [plan.primary] + plan.etcd.joining[:1] | map(attribute='host') | list and plan.restore.path | length > 0
+      register: __restore_prepared
+
+    - name: Run kubeadm's checks before anything is stopped
+      quorum.kubeadm.kubeadm_restore:
+        phase: checked
+        role: "{{ 'first' if inventory_hostname == plan.primary else node.control_plane | ternary('joining', 'etcd') }}"
+        patches: "{{ node.patches }}"
+        database_size: "{{ __restore_staged.size | default(0) }}"
+      # Check mode has not prepared a new machine.
+      when:
+        - plan.restore.path | length > 0 and (node.control_plane or node.runs_etcd)
+        - inventory_hostname in plan.restore.replaced or not ansible_check_mode
+      register: __restore_checked
 
     - name: Stop the old control planes and back up their data
       quorum.kubeadm.replaced_control_plane:
@@ -27,6 +46,20 @@
     - name: Stop the old etcd members and back up their data
       quorum.kubeadm.replaced_control_plane:
       when: plan.restore.path | length > 0 and not node.control_plane
+
+    - name: Create the directory for the record of the restore
+      ansible.builtin.file:
+        path: /var/lib/quorum.kubeadm
+        state: directory
+        mode: u+rwx
+      when: node.control_plane and __restore_staged.record is defined
+
+    - name: Record which data the API servers have to serve
+      ansible.builtin.copy:
+        content: "{{ __restore_staged.record | to_json }}\n"
+        dest: /var/lib/quorum.kubeadm/unfinished-restore.json
+        mode: "0600"
+      when: node.control_plane and __restore_staged.record is defined
 
     - name: Start the members of the dedicated etcd
       ansible.builtin.include_tasks: ../etcd/members.yml
@@ -39,4 +72,5 @@
     - name: Restore the first control plane
       quorum.kubeadm.kubeadm_restore:
         phase: started
+        etcd_directories: "{{ __restore_checked.etcd_directories | default(omit) }}"
       when: inventory_hostname == plan.primary

@@ -17,7 +17,7 @@ from typing import Iterator, NamedTuple, Sequence
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import PATIENCE, BusyError, exclusively
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ETCD_DATA
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import read_directories
 
 CTR = ("ctr", "--address", "/run/containerd/containerd.sock", "--namespace", "k8s.io", "images")
 MOUNT = "run/quorum.kubeadm.etcdutl"
@@ -109,9 +109,10 @@ def _program_in(image_root: Path) -> str | None:
 
 def _of_running_etcd(root: Path) -> str | None:
     """Return etcdutl in the container of this node's member. It is run as root, and any pod may call itself etcd: only the member has the database open."""
+    database = read_directories(root).database
     for process in (root / "proc").glob("[0-9]*"):
         with contextlib.suppress(OSError):
-            is_member = (process / "comm").read_bytes() == b"etcd\n" and _has_open(process, root / ETCD_DATA / "member/snap/db")
+            is_member = (process / "comm").read_bytes() == b"etcd\n" and _has_open(process, database)
             if is_member and (program := _program_in(process / "root")):
                 return program
     return None

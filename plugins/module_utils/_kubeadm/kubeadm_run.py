@@ -17,6 +17,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command impor
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_config import Document, render, reset_configuration
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_output import redact
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.backups import recording
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import Directories, is_dedicated, read_directories
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import (
     ADMIN_KUBECONFIG,
     CA_CERTIFICATE,
@@ -32,6 +33,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state i
     UNFINISHED_MARK,
     Work,
     certificates_dir,
+    read_traces,
 )
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import pod_processes
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.machine import listening_on
@@ -189,6 +191,26 @@ def empty(directory: Path, keep: Sequence[Path] = ()) -> None:
             entry.unlink()
 
 
+def member_files(directories: Directories) -> list[Path]:
+    """Return what a member and its repairs have written there, and nothing else: other directories than the usual one may be shared."""
+    log = [] if directories.wal.is_relative_to(directories.data / "member") else sorted(directories.wal.glob("*.wal"))
+    return [*(path for name in ("member", "quorum.kubeadm.*", "before-repair-*") for path in directories.data.glob(name)), *log]
+
+
+def clear_member(directories: Directories, kept: Path | None) -> None:
+    """Move a member's data into a directory, in the usual layout; without one, delete them."""
+    for path in member_files(directories):
+        if kept:
+            target = kept / "member/wal" / path.name if path.suffix == ".wal" else kept / path.name
+            kept.mkdir(mode=0o700, parents=True, exist_ok=True)
+            target.parent.mkdir(parents=True, exist_ok=True)
+            shutil.move(str(path), str(target))
+        elif path.is_dir():
+            shutil.rmtree(path)
+        else:
+            path.unlink()
+
+
 def reset(
     runner: Runner, cri_socket: str, keep_authority: bool, root: Path = Path("/"), keep_data: Path | None = None, keep_etcd_authority: bool = False
 ) -> Result:
@@ -203,16 +225,22 @@ def reset(
     own = certificates_dir(root)
     emptied = root / KUBERNETES / "quorum.kubeadm.nowhere" if own == PKI else root / own
     pods = pod_processes.known_pods(root)
+    # The reset removes the manifests that tell both.
+    directories, is_ours = read_directories(root), read_traces(root).local_etcd_expected or is_dedicated(root)
     result = kubeadm(runner, ["reset"], [reset_configuration(cri_socket, str(emptied), ["remove-etcd-member"])])
     # kubeadm also succeeds if the runtime has not stopped a pod, and etcd must not run while its data are moved.
     pod_processes.kill({**pods, **pod_processes.known_pods(root)}, root)
     # If a port stays in use, kubeadm's preflight checks name it.
     wait_until(lambda: not listening_on(FORWARDED_PORTS, root), Deadline(PORT_RELEASE), 0.1)
+    if keep_data or is_ours:
+        clear_member(directories, keep_data)
     if keep_data:
+        unused = directories.data != root / ETCD_DATA and (keep_data / "member").exists()
+        rest = keep_data.with_name(f"{keep_data.name}-unused") if unused else keep_data
         # With what a repair has moved aside. Not the directory itself, which may be a disk of its own; then this copies.
         for entry in sorted((root / ETCD_DATA).glob("*")):
-            keep_data.mkdir(mode=0o700, parents=True, exist_ok=True)
-            shutil.move(str(entry), str(keep_data / entry.name))
+            rest.mkdir(mode=0o700, parents=True, exist_ok=True)
+            shutil.move(str(entry), str(rest / entry.name))
     empty(root / ETCD_DATA)
     of_etcd = [root / ETCD_CA, root / ETCD_CA_KEY] if keep_etcd_authority else []
     if of_etcd:

@@ -8,6 +8,7 @@ from __future__ import annotations
 import os
 import shutil
 from pathlib import Path
+from time import gmtime, strftime
 from typing import Any, Callable, Sequence
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
@@ -15,6 +16,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._host import packet
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import node_remains
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner, run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.hosts_change import set_entries
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import owners_files
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_config import REGISTRATION
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import reset
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.installation import configured_cri_socket
@@ -34,6 +36,8 @@ IN_CONTAINER = (
 # Whose lines in /etc/hosts: those of the roles node and endpoint.
 OWNERS = ("nodes", "endpoint")
 HOSTS_FILE = "etc/hosts"
+# Copies of the owner's static pods, in a directory for each reset.
+REMOVED = "var/lib/quorum.kubeadm/removed-static-pods"
 
 CleaningError = Refused  # its name in earlier releases
 
@@ -75,6 +79,15 @@ class Cleaning:
     def credentials(self, given: Sequence[str]) -> None:
         """Remove the copies of credentials that would still open the cluster. Call while the host has the CAs by which they are recognised."""
         self._remove_all([*node_remains.backed_up_credentials(self._root, given), *node_remains.replaced_credentials(self._root)])
+
+    def keep_static_pods(self) -> str:
+        """Copy the owner's static pods and the files that they mount; return a notice for the owner, empty if there are none."""
+        pods, kept = owners_files.manifests(self._root), self._root / REMOVED / strftime("%Y%m%dT%H%M%SZ", gmtime())
+        if not pods:
+            return ""
+        names = ", ".join(pod.name for pod in pods)
+        self._change(f"copy {names} to {kept}", owners_files.copy, owners_files.of_static_pods(self._root), self._root, kept)
+        return f"the reset removes your static pods ({names}), and keeps a copy with the files that they mount in {kept}"
 
     def kubernetes(self) -> None:
         """Undo what kubeadm did. The CA stays for now: by it and a mark the host is known as one that is not clean yet."""

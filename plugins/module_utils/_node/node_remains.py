@@ -21,7 +21,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.key_pairs impo
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state import backups
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.authorities import AUTHORITIES, read_authorities
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ETCD_DATA, KUBERNETES, PKI, ROTATION, certificates_dir
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node.restored_node import BEGUN, KEPT, STAGED
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.restored_node import BEGUN, KEPT, RECORD, STAGED
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.unit_files import PROPERTIES, unit_properties
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.daemons import NEEDRESTART, UNATTENDED_UPGRADES
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import STANDALONE_KUBELET
@@ -50,7 +50,7 @@ FILES = (
     "var/lib/quorum-kubeadm",
     ENDPOINT_RECORD,
     # Keys and data that a restore began with which was killed.
-    *(place.lstrip("/") for place in (STAGED, BEGUN)),
+    *(place.lstrip("/") for place in (STAGED, BEGUN, RECORD)),
     "usr/local/libexec/quorum-kubeadm",
     f"{SYSTEMD}/{KUBELET}.d/20-quorum-kubeadm.conf",
     STANDALONE_KUBELET,

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import filecmp
 import json
 import os
@@ -13,8 +14,10 @@ from datetime import datetime, timezone
 from pathlib import Path
 from typing import Mapping, TypedDict
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd_snapshot
-from ansible_collections.quorum.kubeadm.plugins.module_utils._recovery import finalizers
+from ansible_collections.quorum.kubeadm.plugins.module_utils._recovery import finalizers, snapshot_contents
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state import shared_keys
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import CertificateError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import LEASE, MAINTENANCE, parse_node
@@ -22,8 +25,15 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import c
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.node_drain import CORDONED_BY, MAINTENANCE_ANNOTATIONS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.pending_drains import PENDING, is_pending
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ETCD_DATA, ETCD_MANIFEST, PKI, UNFINISHED_MARK, read_authority
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import is_dedicated, read_ca_hash
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import (
+    ETCD_DATA,
+    ETCD_MANIFEST,
+    PKI,
+    SUPER_ADMIN_KUBECONFIG,
+    UNFINISHED_MARK,
+    read_authority,
+)
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import Directories, is_dedicated, read_ca_hash, read_directories, usual_directories
 
 # All that the control plane begins with is made ready here, before anything is stopped ...
 STAGED = "/var/lib/quorum.kubeadm/restore"
@@ -31,14 +41,31 @@ STAGED = "/var/lib/quorum.kubeadm/restore"
 BEGUN = "/var/lib/quorum.kubeadm/restoring"
 # Each time what was there goes into a directory of its own, so that nothing that was kept is ever overwritten.
 KEPT = "/var/lib/quorum.kubeadm/replaced"
-# What a member of etcd has.
+# On every control plane, from the stop of the old cluster until the restore has ended.
+RECORD = "/var/lib/quorum.kubeadm/unfinished-restore.json"
+# What a member of etcd has, unless its manifest names another directory.
 DATABASE = f"{ETCD_DATA}/member/snap/db"
 SNAPSHOT, DATA, FILES = "etcd.db", "data", "files"
 # The path of a snapshot that was on this node before, so that a run which goes on with a killed one knows it by its name.
 ORIGIN = "origin"
 
 
-class FoundSnapshot(TypedDict):
+class Record(TypedDict):
+    """What identifies the data of a restore."""
+
+    revision: int
+    """Of the last change in the snapshot."""
+    first_revision: int
+    """With which etcd starts. It is later than that of any data that are replaced."""
+    uid: str | None
+    """Of the namespace kube-system."""
+
+
+class _Contents(TypedDict, total=False):
+    encrypted: snapshot_contents.Encrypted
+
+
+class FoundSnapshot(_Contents):
     """A file on this node that a cluster may be restored from, and the cluster's CA that is here."""
 
     path: str
@@ -115,9 +142,52 @@ def _staged_before(root: Path, path: str) -> Path | None:
 def data_revision(root: Path) -> int | None:
     """Return the revision of the last change in the data of this node's member of etcd, which need not be at work; None where there is none."""
     try:
-        return etcd_snapshot.revision(root / DATABASE)
+        return etcd_snapshot.revision(read_directories(root).database)
     except (OSError, etcd_snapshot.SnapshotError):
         return None
+
+
+def read_record(root: Path) -> Record | None:
+    """Return the record of a restore that has not ended."""
+    try:
+        found = json.loads(text_of(root / RECORD.lstrip("/")))
+        return Record(revision=int(found["revision"]), first_revision=int(found["first_revision"]), uid=found["uid"])
+    except (ValueError, KeyError, TypeError):
+        return None
+
+
+def restore_facts(root: Path) -> dict[str, object]:
+    """Return what the plan of a restore needs to know of a host."""
+    return {
+        "restorable": keys_to_restore(root),
+        "key_histories": key_histories(root),
+        "etcd_database": f"/{read_directories(root).database.relative_to(root)}",
+        "unfinished_restore": read_record(root),
+    }
+
+
+def verify_served(kubectl: Kubectl, root: Path) -> int | None:
+    """Raise Refused unless an API server serves the restored data; return its revision, or None without a record."""
+    record = read_record(root)
+    if record is None:
+        return None
+    served = json.loads(kubectl("get", "--raw", "/api/v1/namespaces?fieldSelector=metadata.name%3Dkube-system"))
+    revision, uids = int(served["metadata"]["resourceVersion"]), [one["metadata"]["uid"] for one in served["items"]]
+    if revision < record["first_revision"]:
+        wrong = f"it is at revision {revision}, and the restored data start at {record['first_revision']}"
+    elif record["uid"] and uids != [record["uid"]]:
+        wrong = f"its namespace kube-system does not have the UID {record['uid']}"
+    else:
+        return revision
+    raise Refused(
+        f"the API server does not serve the snapshot's data: {wrong}. Check etcd's --data-dir and its volume, and the API server's --etcd-servers and "
+        "--etcd-prefix. Correct them in the inventory, and run again with -e restore_again=yes"
+    )
+
+
+def given_directories(given: Mapping[str, str] | None, root: Path) -> Directories:
+    """Return the directories that a module's option names, or the usual ones."""
+    return Directories(*(root / given[name].lstrip("/") for name in Directories._fields)) if given else usual_directories(root)
 
 
 def has_no_hash(path: str) -> bool:
@@ -138,6 +208,9 @@ def find(root: Path, path: str) -> FoundSnapshot:
             found["revision"] = etcd_snapshot.revision(file)
         elif not etcd_snapshot.is_database(file):
             found["problem"] = f"{path} is no database of etcd"
+        # A running member changes its database meanwhile. The staged copy is read again, before anything stops.
+        with contextlib.suppress(etcd_snapshot.SnapshotError):
+            found["encrypted"] = snapshot_contents.read(file).encrypted
         authority = read_authority(keys)
         if authority:
             found["ca_certificate"], found["ca_hash"] = authority
@@ -152,7 +225,7 @@ def find(root: Path, path: str) -> FoundSnapshot:
 
 def require_room(root: Path, size: int) -> None:
     """Raise NoRoomError unless there is room for a snapshot of this size, and for the data that are made of it: there, and where etcd has them."""
-    staged, data = root / STAGED.lstrip("/"), root / ETCD_DATA
+    staged, data = root / STAGED.lstrip("/"), read_directories(root).data
     # Of an archive, a killed run has left what is brought anew. A member's own data may be the only ones.
     if not (staged / ORIGIN).exists():
         shutil.rmtree(staged, ignore_errors=True)
@@ -175,7 +248,7 @@ def stage_own(root: Path, path: str) -> None:
     require_room(root, (root / path.lstrip("/")).stat().st_size)
     stage_files(root, shared_keys.read(root))
     # Not for the database that an earlier restore has set aside.
-    endpoints = local_endpoints(root) if os.path.realpath(root / path.lstrip("/")) == os.path.realpath(root / DATABASE) else []
+    endpoints = local_endpoints(root) if os.path.realpath(root / path.lstrip("/")) == os.path.realpath(read_directories(root).database) else []
     try:
         if not endpoints:
             raise etcd_snapshot.SnapshotError("nobody to ask")
@@ -204,27 +277,33 @@ def stage_files(root: Path, files: Mapping[str, str]) -> None:
     shared_keys.write({path: text for path, text in files.items() if path.lstrip("/") in shared_keys.RESTORED}, staged / FILES)
 
 
-def _move_data(place: Path, root: Path) -> None:
-    data = root / ETCD_DATA
-    data.mkdir(mode=0o700, parents=True, exist_ok=True)
-    shutil.move(str(place / DATA / "member"), str(data / "member"))
+def _move_data(place: Path, directories: Directories) -> None:
+    directories.data.mkdir(mode=0o700, parents=True, exist_ok=True)
+    shutil.move(str(place / DATA / "member"), str(directories.data / "member"))
+    usual = directories.data / "member/wal"
+    if directories.wal != usual:
+        directories.wal.mkdir(mode=0o700, parents=True, exist_ok=True)
+        for file in usual.glob("*.wal"):
+            shutil.move(str(file), str(directories.wal / file.name))
 
 
-def begin_member(root: Path) -> None:
+def begin_member(root: Path, directories: Directories | None = None) -> None:
     """Bring the staged data to where a dedicated host's etcd looks for them."""
-    _move_data(root / STAGED.lstrip("/"), root)
+    _move_data(root / STAGED.lstrip("/"), directories or usual_directories(root))
     shutil.rmtree(root / STAGED.lstrip("/"))
 
 
-def begin(root: Path, with_data: bool = True) -> None:
+def begin(root: Path, with_data: bool = True, directories: Directories | None = None) -> None:
     """Bring keys and data to where kubeadm and etcd look for them."""
     staged, begun = root / STAGED.lstrip("/"), root / BEGUN.lstrip("/")
     shutil.rmtree(begun, ignore_errors=True)
     os.rename(staged, begun)
     staged_files = (path for path in (begun / FILES).rglob("*") if path.is_file())
     shared_keys.write({str(path.relative_to(begun / FILES)): path.read_text(encoding="utf-8") for path in staged_files}, root)
+    # One that was kept for a static pod may be of another CA. kubeadm writes a new one.
+    (root / SUPER_ADMIN_KUBECONFIG).unlink(missing_ok=True)
     if with_data:
-        _move_data(begun, root)
+        _move_data(begun, directories or usual_directories(root))
 
 
 def end(root: Path) -> None:

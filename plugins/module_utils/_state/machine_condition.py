@@ -151,7 +151,7 @@ def _pid_namespace(root: Path) -> str:
     return re.sub(r"\D", "", os.readlink(link)) if link.is_symlink() else ""
 
 
-def _pod_of(path: Path) -> tuple[str, str] | None:
+def pod_of(path: Path) -> tuple[str, str] | None:
     """Return the namespace and name of the pod in a file."""
     try:
         text = text_if_readable(path) if path.is_file() and path.stat().st_size < LARGEST_MANIFEST else ""
@@ -168,7 +168,7 @@ def duplicate_manifests(names: Sequence[str], root: Path) -> list[list[str]]:
         return []
     files: dict[tuple[str, str] | None, list[str]] = {}
     for name in names:
-        files.setdefault(_pod_of(root / MANIFESTS / name), []).append(name)
+        files.setdefault(pod_of(root / MANIFESTS / name), []).append(name)
     return [group for pod, group in files.items() if pod and len(group) > 1]
 
 

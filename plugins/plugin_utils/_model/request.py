@@ -12,12 +12,13 @@ from datetime import datetime, timezone
 from typing import Any, NotRequired, TypedDict
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import Cluster
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.address_movers import Mover
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.facts import EndpointUse, OldEndpoint
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.scheduled_snapshots import ScheduledSnapshots
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.machine import Interface, Route, System
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.kubelet_serving import KubeletServing
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certificates import Certificate
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node.restored_node import FoundSnapshot, RestorableKeys
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.restored_node import FoundSnapshot, Record, RestorableKeys
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.upgrade_trial import ComponentTrial
 from ansible_collections.quorum.kubeadm.plugins.module_utils._rotation.progress import Progress
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.repository_keys import ExpiringKey
@@ -137,6 +138,9 @@ class Node(Membership):
     etcd_revision: int | None
     key_histories: NotRequired[list[KeyHistory]]
     restorable: NotRequired[RestorableKeys | None]
+    etcd_database: NotRequired[str]
+    unfinished_restore: NotRequired[Record | None]
+    address_movers: NotRequired[list[Mover]]
     restoring: bool
     upgrade: UpgradeFacts | None
     has_old_endpoint: NotRequired[bool]

@@ -10,6 +10,7 @@ from dataclasses import dataclass
 from typing import NotRequired, TypedDict
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import Cluster
+from ansible_collections.quorum.kubeadm.plugins.module_utils._recovery.snapshot_contents import Encrypted
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.shared_keys import KeyHistory
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import Membership
 from ansible_collections.quorum.kubeadm.plugins.module_utils._uploads.names import SUFFIX
@@ -41,6 +42,8 @@ class Snapshot(TypedDict):
     """What the cluster was; None where the file is etcd's data alone."""
     encryption: dict[str, str]
     """The file by which Secrets in it are encrypted, by its path on control planes; nothing where they are not, or it is not known."""
+    encrypted: NotRequired[Encrypted]
+    """The keys that its objects name, for a file on a host."""
 
 
 def commands_to_view(snapshot: Snapshot, file: str) -> str:
@@ -62,7 +65,7 @@ class Restoration:
     serving: tuple[str, ...]
     """Those of them whose API server is ready, but one that a run has just begun to restore."""
     restored: Mapping[str, str | None]
-    """Those of them that have what an earlier run has made of this snapshot, where the cluster itself tells nothing, and why: the one that has most first."""
+    """Those of them that have what an unfinished restore has made of this snapshot while no API server answers, and why: the one that has most first."""
     bump: int
     """How many revisions after the snapshot etcd begins."""
 

@@ -17,6 +17,9 @@ def _balancer(situation: Situation) -> Balancer:
     # What an interrupted `init` left behind listens where the test would.
     restored = situation.request.restoration
     ready = not course.initialise or (all(host.state == "clean" for host in situation.control_planes) and not (restored and restored.replaced))
+    # A killed restore has stopped the owner's static pods, which may be the load balancer.
+    if restored and any(host.found["condition"]["leftovers"]["static_pods"] for host in situation.control_planes if host.found):
+        ready = False
     # The API server of an interrupted join may answer or not. It would count as a stranger, and end the run that resets it.
     rejoining = any(course.steps[host.host] == "rejoin" for host in situation.control_planes)
     backends = [host for host in situation.control_planes if course.initialise or (host.found and host.found["api_ready"])]

@@ -20,6 +20,7 @@ import yaml
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import (
     FILE,
+    FILE_FLAG,
     IDENTITY,
     KMS,
     PLAIN,
@@ -111,6 +112,27 @@ def _archived(situation: Situation) -> list[Layout]:
     return [layout(yaml.safe_load(text) or {}) for text in texts]
 
 
+def has_own_file(inputs: ClusterInputs) -> bool:
+    """Whether the API servers are given an EncryptionConfiguration of the owner's."""
+    return any(flag.get("name") == FILE_FLAG for flag in (inputs.kubeadm_config.get("apiServer") or {}).get("extraArgs") or [])
+
+
+def _named_in_snapshot(situation: Situation) -> list[Layout]:
+    """The providers that the objects in a snapshot on a host name. No file tells their secrets, so each is taken for the known key of its name."""
+    restoration, inputs = situation.request.restoration, situation.inputs
+    encrypted = restoration.snapshot.get("encrypted", {}) if restoration and restoration.snapshot and not has_own_file(inputs) else {}
+    known = united([described(inputs), *there(situation).values()])
+    marks = {key["name"]: mark(key["name"], key["secret"]) for key in inputs.encryption_keys}
+    made: Layout = {}
+    for resource, used in encrypted.items():
+        entry = next((name for name in (resource, f"*.{resource.partition('.')[2]}", "*.*") if name in known), resource)
+        present = {(one["kind"], one["name"]) for one in known.get(entry, [])}
+        for kind, name in used:
+            if (kind, name) not in present:
+                made.setdefault(entry, []).append(Provider(kind=kind, name=name, mark="" if kind == KMS else marks.get(name, "")))
+    return [made] if made else []
+
+
 def there(situation: Situation) -> dict[str, Layout]:
     """What the control planes of the cluster have, by host; of a cluster that is restored, what those had that are replaced."""
     replaced = situation.request.restoration.replaced if situation.request.restoration else {}
@@ -120,7 +142,7 @@ def there(situation: Situation) -> dict[str, Layout]:
 
 def needed(situation: Situation) -> Layout:
     """All providers by which objects may have been encrypted that the cluster has, or will have."""
-    return united([*_archived(situation), *there(situation).values()])
+    return united([*_archived(situation), *there(situation).values(), *_named_in_snapshot(situation)])
 
 
 def first_file(host: Host, situation: Situation) -> Layout:

@@ -16,17 +16,15 @@ import struct
 from collections import Counter
 from itertools import islice
 from pathlib import Path
-from typing import BinaryIO, Iterator, TypedDict
+from typing import TypedDict
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd_snapshot import ATTEMPTS, BRANCH, MAGIC, SnapshotError, revision
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd_snapshot import ATTEMPTS, SnapshotError, revision
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.grpc_call import fields
+from ansible_collections.quorum.kubeadm.plugins.module_utils._recovery.database_pages import MALFORMED, Pages
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.shared_keys import by_hash
 
-LEAF = 2
 ALARMS = {1: "NOSPACE", 2: "CORRUPT"}
-# What parsing raises if a page is damaged, or if a running member has used it again meanwhile.
-MALFORMED = (OverflowError, struct.error, ValueError, LookupError, TypeError, RecursionError)
 # Every cluster that kubeadm has made has one of these.
 OF_A_CLUSTER = ("clusterrolebindings/kubeadm:", "deployments/", "daemonsets/")
 _LEASE = re.compile(r"/leases/kube-system/[^/]+$")
@@ -62,53 +60,11 @@ class Origin(TypedDict):
     """Whether it certainly has nothing that kubeadm creates."""
 
 
-class _Pages:
-    """The last transaction of a database."""
-
-    def __init__(self, file: BinaryIO) -> None:
-        self._file = file
-        magic, _version, self._size = self._numbers(16, "=III")
-        self._size = self._size if magic == MAGIC else os.sysconf("SC_PAGESIZE")
-        metas = [self._numbers(page + 16, "=I12xQ16xQQ") for page in (0, self._size)]
-        self.transaction, self._root, pages = max((number, root, pages) for magic, root, pages, number in metas if magic == MAGIC)
-        self.length = pages * self._size
-
-    def read(self, place: int, length: int, limit: int = 4096) -> bytes:
-        # In a damaged page, a length may be any number.
-        return os.pread(self._file.fileno(), min(length, limit), place)
-
-    def _numbers(self, place: int, layout: str) -> tuple[int, ...]:
-        return struct.unpack(layout, self.read(place, struct.calcsize(layout)))
-
-    def _below(self, page: int, step: int = 1) -> Iterator[tuple[bytes, int, int]]:
-        flags, count = self._numbers(page + 8, "=HH")
-        if flags not in (BRANCH, LEAF):
-            raise ValueError
-        for element in range(page + 16, page + 16 * (count + 1), 16)[::step]:
-            if flags == BRANCH:
-                yield from self._below(self._numbers(element + 8, "=Q")[0] * self._size, step)
-            else:
-                start, key, value = self._numbers(element + 4, "=III")
-                yield self.read(element + start, key), element + start + key, value
-
-    def bucket(self, name: bytes, step: int = 1) -> Iterator[tuple[bytes, int, int]]:
-        """Each key, with the place and the length of its value. A step of -1 begins with the last."""
-        for key, place, _length in self._below(self._root * self._size):
-            if key == name:
-                # A small bucket has its only page behind its header.
-                yield from self._below(self._numbers(place, "=Q")[0] * self._size or place + 16, step)
-
-    def changes(self, step: int = 1) -> Iterator[tuple[str, int, int]]:
-        """The key of each revision, with the place and the length of its KeyValue."""
-        for _revision, place, length in self.bucket(b"key", step):
-            yield next(fields(self.read(place, length, 512)), (1, b""))[1].decode(errors="replace"), place, length
-
-
 def why_torn(path: Path) -> str | None:
     """Return what is certainly wrong with a database. That it cannot be read says something about the disk, and raises OSError."""
     try:
         with path.open("rb") as file:
-            needed = _Pages(file).length
+            needed = Pages(file).length
             # In this order: bbolt grows the file before it commits.
             size = os.fstat(file.fileno()).st_size
     except FileNotFoundError:
@@ -122,7 +78,7 @@ def contents(path: Path) -> Contents | None:
     """Read a database that may be in use; None if that fails."""
     for _attempt in range(ATTEMPTS):
         with contextlib.suppress(OSError, *MALFORMED), path.open("rb") as file:
-            pages = _Pages(file)
+            pages = Pages(file)
             found = Contents(members=[], removed=[key.decode() for key, _place, _length in pages.bucket(b"members_removed")], alarms={}, revision=0)
             for key, place, length in pages.bucket(b"members"):
                 one = json.loads(pages.read(place, length))
@@ -130,7 +86,7 @@ def contents(path: Path) -> Contents | None:
             for key, _place, _length in pages.bucket(b"alarm"):
                 alarm = dict(fields(key))
                 found["alarms"].setdefault(ALARMS[alarm[2]], []).append(format(alarm.get(1, 0), "x"))
-            if _Pages(file).transaction == pages.transaction:
+            if Pages(file).transaction == pages.transaction:
                 with contextlib.suppress(SnapshotError):  # It has no key yet.
                     found["revision"] = revision(path)
                 return found
@@ -156,7 +112,7 @@ def last_write(path: Path) -> int | None:
     """
     for _attempt in range(ATTEMPTS):
         with contextlib.suppress(OSError, *MALFORMED), path.open("rb") as file:
-            pages = _Pages(file)
+            pages = Pages(file)
             leases = (pages.read(place, length) for key, place, length in islice(pages.changes(-1), LAST_CHANGES) if _LEASE.search(key))
             return max(map(_renewal, islice(leases, LAST_LEASES)), default=0) or None
     return None
@@ -167,7 +123,7 @@ def origin(path: Path, deadline: Deadline) -> Origin:
     cas: list[str] | None = None
     is_cluster = False
     with contextlib.suppress(OSError, *MALFORMED), path.open("rb") as file:
-        pages = _Pages(file)
+        pages = Pages(file)
         for key, place, length in pages.changes():
             is_cluster = is_cluster or any(f"/{prefix}" in key for prefix in OF_A_CLUSTER)
             if cas is None and key.endswith("/configmaps/kube-system/kube-root-ca.crt"):
@@ -201,7 +157,7 @@ def largest(path: Path, seconds: float = 20) -> str:
     sizes: Counter[str] = Counter()
     deadline, whole = Deadline(seconds), False
     with contextlib.suppress(OSError, *MALFORMED), path.open("rb") as file:
-        pages = _Pages(file)
+        pages = Pages(file)
         for key, _place, length in pages.changes():
             if not deadline.left:
                 break

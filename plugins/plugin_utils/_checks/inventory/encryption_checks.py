@@ -81,6 +81,7 @@ def check_encryption_keys(situation: Situation) -> Iterator[Problem]:
     where = f"{FILE} on {listed(sorted(holders))} has it"
     if not holders and restoration and restoration.snapshot:
         where = " and ".join(f"{commands_to_view(restoration.snapshot, file)} show it" for file in restoration.snapshot["encryption"])
+        where = where or f"{restoration.snapshot['path']} needs it, and an archive or inventory of that time has it"
     stop = f"to turn encryption off, also set {PROVIDER}: {IDENTITY}, and run `ansible-playbook quorum.kubeadm.rotate_encryption_key`"
     for one in (one for number, one in enumerate(lacking) if one not in lacking[:number]):
         if one["kind"] == KMS:
@@ -140,3 +141,28 @@ def check_own_keys(situation: Situation) -> Iterator[Problem]:
                 f"{path} lacks the key {names} for a resource that {hosts} encrypt with it now, so objects in etcd would become unreadable",
                 "copy the file from a control plane into the inventory. Remove a key only after another one comes first and all objects were rewritten",
             )
+
+
+def check_snapshot_keys(situation: Situation) -> Iterator[Problem]:
+    """Keys that a snapshot on a host needs, and that the owner's EncryptionConfiguration lacks."""
+    restoration = situation.request.restoration
+    if not (restoration and restoration.snapshot and encryption.has_own_file(situation.inputs)):
+        return
+    found = situation.hosts[situation.course.primary].found
+    there = found["encryption"] if found else EncryptionAtRest(flag=None, layout=None)
+    path, described = there.get("host_path", there["flag"]), dict(_described_files(situation))
+    # The inventory's file replaces the one on the host. Of a file that cannot be read, nothing is known.
+    is_replaced = any(file["path"] == path for file in situation.inputs.files)
+    layouts = list(described.values()) or ([] if is_replaced else [there.get("own_layout", {})])
+    lacking = {
+        f"{name} ({kind}, for {resource})"
+        for resource, used in restoration.snapshot.get("encrypted", {}).items()
+        for kind, name in used
+        if any(layouts) and not any((one["kind"], one["name"]) == (kind, name) for made in layouts for one in readers(resource, made))
+    }
+    if lacking:
+        yield Problem(
+            "cluster_files" if described else situation.course.primary,
+            f"{listed(described) or path} lacks the key {listed(sorted(lacking))}, with which objects in the snapshot are encrypted",
+            "add it after the present key; an archive or inventory of that time has it",
+        )

@@ -38,3 +38,20 @@ def endpoint_hosts(situation: Situation) -> list[frozenset[str]]:
     found = {frozenset(owners[one] for one in addresses) for addresses in _resolutions(situation) if addresses and addresses <= owners.keys()}
     named = [host for host in hosts if situation.endpoint_host in (host.name, host.found["hostname"] if host.found else None)]
     return sorted(found, key=sorted) or [frozenset([host.host]) for host in named]
+
+
+def floating_hosts(situation: Situation) -> list[Host]:
+    """The hosts on which a program of the owner's can serve the endpoint's virtual IP; none if nothing shows who moves it."""
+    if not situation.endpoint_type.balanced:
+        return []
+    hosts = [(host, host.found) for host in (*situation.hosts.values(), *situation.leaving) if host.found]
+    addresses = {address for resolution in _resolutions(situation) for address in resolution}
+    wanted = {situation.endpoint_host, *map(str, addresses)}
+    holders = [host for host, _found in hosts if any(address in addresses - _own_addresses(host) for _name, address, _network in host.networks())]
+    movers = [host for host, found in hosts if any(wanted.intersection(one["addresses"]) for one in found.get("address_movers", []))]
+    # A configuration that could not be read names no address. It counts if the host that has the address has such a one.
+    unknown = [host for host, found in hosts if any(not one["addresses"] for one in found.get("address_movers", []))]
+    able = [*movers, *(host for host in unknown if host not in movers)] if movers or any(host in unknown for host in holders) else []
+    # The address is of no use on a host without the API server or proxy behind it.
+    listening = [host for host, found in hosts if host in able and any(one["port"] == situation.endpoint_port for one in found["listening"])]
+    return listening if any(host in listening for host in holders) else able

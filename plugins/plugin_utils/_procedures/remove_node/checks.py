@@ -14,7 +14,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.authorities.
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.etcd import dedicated
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host, may_serve
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.leaving import known_members
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.network.endpoint_hosts import endpoint_hosts
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.network.endpoint_hosts import endpoint_hosts, floating_hosts
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.remove_node import removal
 
@@ -104,6 +104,17 @@ def check_endpoint_host(situation: Situation) -> Iterator[Problem]:
                 f"the endpoint {situation.endpoint_host_port} leads only there, so the other nodes and all clients would lose the API",
                 f"{first} describe another endpoint, and run `ansible-playbook quorum.kubeadm.change_endpoint`",
             )
+
+
+def check_floating_hosts(situation: Situation) -> Iterator[Problem]:
+    hosts = floating_hosts(situation)
+    if hosts and all(host in situation.leaving for host in hosts):
+        programs = {one["manifest"] or "the service keepalived" for host in hosts if host.found for one in host.found.get("address_movers", [])}
+        yield Problem(
+            listed(host.host for host in hosts),
+            f"no other host can serve the endpoint {situation.endpoint_host_port}, so the other nodes and all clients would lose the API",
+            f"first set up {listed(sorted(programs))} on a control plane that stays, with its proxy if it has one",
+        )
 
 
 def needs_stacked_etcd(situation: Situation, _visited: Sequence[Host]) -> str:

@@ -32,7 +32,7 @@ REMOVE_NODE = Procedure(
         checks.check_endpoint_without,
     ),
     checks_after=((check_endpoint, check_statistics_password),),
-    obstacles=(checks.check_endpoint_host, check_abandoned),
+    obstacles=(checks.check_endpoint_host, checks.check_floating_hosts, check_abandoned),
     needs_stacked_etcd=checks.needs_stacked_etcd,
     without_stacked_etcd=BY_HAND,
     needs_containerd=lambda situation, _visited: situation.leaving,

@@ -15,7 +15,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems impo
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import read_inputs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.etcd.topology import ETCD_TOPOLOGIES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import NO_ETCD
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import ControllerFiles
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import YES, ControllerFiles
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Node, Request
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.restoration import PlannedRestore, Restoration, Snapshot
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
@@ -33,11 +33,21 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore
 )
 
 NAME = "restore"
+AGAIN = "restore_again"
 
 
 def is_restored(cluster: Cluster | None) -> bool:
     """Whether the cluster that lives is one that `restore` has brought back, and only its further nodes are left to join."""
     return cluster is not None and cluster["lease"] is not None and cluster["lease"]["procedure"] == NAME
+
+
+def _begins_again(request: Request) -> bool:
+    return request.words.get(AGAIN) in YES
+
+
+def _is_unfinished(snapshot: Snapshot, hosts: Mapping[str, Node]) -> bool:
+    """Whether a restore of this snapshot has stopped the old cluster, and not ended. A later revision alone may also come from a repair."""
+    return any(record and record["revision"] == snapshot["revision"] for record in (node.get("unfinished_restore") for node in hosts.values()))
 
 
 def restoring(request: Request, snapshot: Snapshot | None, problem: Problem | None = None) -> Request:
@@ -56,9 +66,11 @@ def restoring(request: Request, snapshot: Snapshot | None, problem: Problem | No
     # By its own account it may still be initialising: under a name that the snapshot does not have, its Node has no label until kubeadm has set it.
     serves = [host for host, node in there.items() if node["restoring"] and node["api_ready"]]
     # Others write to it since its API server is ready, which is before the Lease can say so.
-    if serves and request.cluster and request.cluster["reachable"] and alone:
+    if serves and request.cluster and request.cluster["reachable"] and alone and not _begins_again(request):
         serving: dict[str, Node] = {host: {**as_found.found[host], "state": "control_plane"} for host in serves}
         return rotations.as_restored(replace(request, found={**as_found.found, **serving}, cluster={**request.cluster, "lease": lease}), None)
+    # What lives tells by its Lease whether its restore has come to its end.
+    is_told = _begins_again(request) or bool(request.cluster and request.cluster["reachable"])
     no_members: Any = {"external_etcd": {"members": [], "problem": None}} if request.etcd_hosts else {}
     return replace(
         request,
@@ -70,8 +82,7 @@ def restoring(request: Request, snapshot: Snapshot | None, problem: Problem | No
             problem=problem,
             replaced=there,
             serving=tuple(host for host, node in there.items() if node["api_ready"] and not node["restoring"]),
-            # What lives tells by its Lease whether its restore has come to its end.
-            restored={} if snapshot is None or (request.cluster and request.cluster["reachable"]) else restored_from(snapshot, there),
+            restored=restored_from(snapshot, there) if snapshot and not is_told and _is_unfinished(snapshot, control_planes) else {},
             bump=revision_bump(snapshot, there, request.now) if snapshot else 0,
         ),
     )
@@ -101,7 +112,8 @@ def questions(host: str, words: Mapping[str, str]) -> dict[str, Any]:
 
 def prepare(request: Request, controller: ControllerFiles) -> Request:
     request = edited_containerd.left_alone(request)
-    return rotations.as_restored(request, None) if is_restored(request.cluster) else restoring(request, *_snapshot(request, controller))
+    continues = is_restored(request.cluster) and not _begins_again(request)
+    return rotations.as_restored(request, None) if continues else restoring(request, *_snapshot(request, controller))
 
 
 def _snapshot(request: Request, controller: ControllerFiles) -> tuple[Snapshot | None, Problem | None]:

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.membership_checks import check_outside_etcd, check_registered
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.encryption_checks import check_snapshot_keys
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.visits.procedure_checks import check_nodes_serve, check_words
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import DISCARD_SETTINGS, TAKEOVER, Procedure
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore import checks, download, plan, summary
@@ -15,7 +16,9 @@ RESTORE = Procedure(
     playbook="quorum.kubeadm.restore",
     aspects=frozenset({"description", "reached", "machines", "one cluster", "building", "unchanged", "alone", "encrypting"}),
     gives_steps=True,
-    words=("restore", "restore_over", download.IDENTITY, TAKEOVER, DISCARD_SETTINGS),
+    words=("restore", "restore_over", plan.AGAIN, download.IDENTITY, TAKEOVER, DISCARD_SETTINGS),
+    switches=(plan.AGAIN,),
+    checks=(checks.check_first_serves_endpoint, check_snapshot_keys),
     checks_after=((check_registered, check_outside_etcd), (check_nodes_serve, check_words), (check_nodes_serve, checks.check_restoration)),
     questions=plan.questions,
     prepare=plan.prepare,

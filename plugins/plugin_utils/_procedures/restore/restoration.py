@@ -88,6 +88,7 @@ def from_host(host: str, found: FoundSnapshot | None) -> Snapshot:
         ca_certificate=found["ca_certificate"],
         cluster=None,
         encryption={},
+        encrypted=found.get("encrypted", {}),
     )
 
 
@@ -131,8 +132,19 @@ def lacking_keys(snapshot: Snapshot, described: Mapping[str, str]) -> Problem | 
     return None
 
 
+def with_encryption(archived: Mapping[str, Any], described: Mapping[str, Any]) -> dict[str, Any]:
+    """An archive's ClusterConfiguration with the inventory's flag for encryption and its volumes, if those were edited into the manifests only."""
+    stored, own = archived.get("apiServer") or {}, described.get("apiServer") or {}
+    flags, volumes = stored.get("extraArgs") or [], stored.get("extraVolumes") or []
+    added = [flag for flag in own.get("extraArgs") or [] if flag["name"] == encryption_at_rest.FILE_FLAG]
+    if not added or any(flag["name"] == encryption_at_rest.FILE_FLAG for flag in flags):
+        return dict(archived)
+    further = [one for one in own.get("extraVolumes") or [] if all(one[field] != other[field] for other in volumes for field in ("name", "mountPath"))]
+    return {**archived, "apiServer": {**stored, "extraArgs": [*flags, *added], "extraVolumes": [*volumes, *further]}}
+
+
 def restored_from(snapshot: Snapshot, control_planes: Mapping[str, Mapping[str, Any]]) -> dict[str, str | None]:
-    """The control planes whose data were restored from a snapshot, each with what is wrong with its API server; the one with the last change first.
+    """The control planes whose data a restore or a repair has continued after a snapshot, each with what is wrong with its API server; the one with the last change first.
 
     A restored etcd begins so many revisions later that nothing else leads there. One that has only begun to be a control plane has nothing of anybody's yet.
     """

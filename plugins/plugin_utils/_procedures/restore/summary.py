@@ -8,12 +8,40 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.replaced_node import KEPT
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import verb
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.restored_node import DATABASE
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import STATIC_PODS
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed, verb
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import of_situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host, grouped
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.restoration import Restoration, Snapshot
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore import edited_containerd, newer_data, rotations
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore.restoration import lost
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore.checks import database_of
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore.restoration import lost, restored_from
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.site.summary import summary as site_summary
+
+
+def _owners_manifests(host: Host) -> str:
+    if host.found is None or not host.in_run:
+        return ""
+    kubeadms = {f"{name}.yaml" for name in STATIC_PODS}
+    copies = {name for group in host.found["condition"].get("duplicate_manifests", []) if kubeadms.intersection(group) for name in group}
+    return listed(name for name in host.found["condition"]["leftovers"]["static_pods"] if name not in kubeadms | copies)
+
+
+def _other_data(situation: Situation, restored: Restoration, snapshot: Snapshot) -> Iterator[str]:
+    """Data that the owner may have meant instead of the snapshot."""
+    holder = snapshot["host"]
+    if holder and snapshot["path"] == f"/{DATABASE}" != database_of(situation, holder):
+        yield f"etcd on {holder} does not use {snapshot['path']}. For its present data, use -e restore={holder}:{database_of(situation, holder)}."
+    newer = list(newer_data.warnings(of_situation(situation), snapshot))
+    yield from newer
+    continued = [] if restored.serving or newer else list(restored_from(snapshot, restored.replaced))
+    if continued:
+        yield (
+            f"A repair or a restore has continued the data on {listed(continued)} after this snapshot. They are replaced, and kept in {KEPT}. "
+            f"To continue with them instead, use -e restore={continued[0]}:{database_of(situation, continued[0])}."
+        )
 
 
 def summary(situation: Situation) -> list[str]:
@@ -21,8 +49,10 @@ def summary(situation: Situation) -> list[str]:
     if not (restored and restored.snapshot):
         return site_summary(situation)
     kept = list(restored.replaced)
+    pods = grouped(situation.control_planes, _owners_manifests)
     rows = [
         (kept, f"{verb(kept, 'stops', 'stop')} first; what {verb(kept, 'it has', 'they have')} is kept in {KEPT}"),
+        *((hosts, f"{verb(hosts, 'keeps', 'keep')} the static pods in {names}") for names, hosts in pods.items() if names),
         (["lost"], lost(restored.snapshot, situation.request.now)),
     ]
     source = restored.snapshot.get("url", restored.snapshot["path"])
@@ -35,10 +65,10 @@ def warnings(situation: Situation) -> Iterator[str]:
     if situation.request.restoration is None:
         yield (
             "An earlier run has restored this cluster, and this one goes on with its work, whatever -e restore names. To replace the cluster by another "
-            f"snapshot, run again when this run has ended, with -e restore_over={situation.inputs.name}."
+            f"snapshot, add -e restore_again=yes -e restore_over={situation.inputs.name}."
         )
     elif situation.request.restoration.snapshot:
-        yield from newer_data.warnings(of_situation(situation), situation.request.restoration.snapshot)
+        yield from _other_data(situation, situation.request.restoration, situation.request.restoration.snapshot)
         yield from rotations.warnings(situation.request, situation.request.restoration.snapshot)
         if tried := [one["new"] for node in situation.request.found.values() for one in node.get("trial", {}).values()]:
             yield f"The restore ends the trial of Kubernetes {tried[0]}."

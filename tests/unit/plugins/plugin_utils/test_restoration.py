@@ -37,6 +37,7 @@ SNAPSHOT = Snapshot(
     cluster=copy.deepcopy(CLUSTER),  # type: ignore[typeddict-item]
     encryption={},
 )
+RECORD = {"revision": 48213, "first_revision": 1_000_048_213, "uid": None}
 DEAD = {host: node(host) for host in CONTROL_PLANES}
 WORKING = {host: worker(host) for host in WORKERS}
 
@@ -169,7 +170,7 @@ def test_what_serves_is_not_restored_again_although_no_lease_says_that_it_was() 
 )
 def test_what_was_written_since_a_restore_is_not_replaced_while_nobody_serves(revision: int | None, differs: dict[str, Any], again: bool) -> None:
     """Its run was killed late, and so the user's command is the same, with the word that was meant for the cluster before it."""
-    begun = control_plane("cp1", api_ready=False, api_problem="etcd failed", etcd_revision=revision, **differs)
+    begun = control_plane("cp1", api_ready=False, api_problem="etcd failed", etcd_revision=revision, unfinished_restore=RECORD, **differs)
     asked: dict[str, Any] = {"words": {"restore_over": "kubernetes"}}
     if again:
         assert steps(restored({**DEAD, **WORKING, "cp1": begun}, **asked))["cp1"] == "init"
@@ -178,7 +179,8 @@ def test_what_was_written_since_a_restore_is_not_replaced_while_nobody_serves(re
         (problem,) = refused({**DEAD, **WORKING, "cp1": begun}, **asked, cluster=cluster)
         assert problem == (
             "- cp1: has what an earlier run has restored from this snapshot, and what was written since, but no API server tells of it (etcd failed); "
-            "run again when one is ready; if none can be, restore what is there, by -e restore=cp1:/var/lib/etcd/member/snap/db"
+            "run again when one is ready; if none can be, restore what is there, by -e restore=cp1:/var/lib/etcd/member/snap/db; "
+            "to discard it and begin with the snapshot again, add -e restore_again=yes"
         )
     # A cluster that tells of itself was restored to the end, once.
     assert restored({**DEAD, **WORKING, "cp1": begun}, **asked, cluster=CLUSTER)["restore"]

@@ -1,0 +1,102 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The owner's static pods and files in the directories that `kubeadm reset` empties. Such a pod may serve the endpoint."""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import re
+import shutil
+from pathlib import Path
+from typing import Iterable, Iterator
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import yaml_reader
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import replace, text_if_readable
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.machine_condition import pod_of
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import KUBERNETES, MANIFESTS, PKI, STATIC_PODS, SUPER_ADMIN_KUBECONFIG
+
+# Has the files during a reset, so that the run after a killed one finds them.
+HELD = "var/lib/quorum.kubeadm/held-during-reset"
+KUBELET = "var/lib/kubelet"
+# What kubeadm, the kubelet and this collection create.
+GENERATED = re.compile(
+    rf"{KUBERNETES}/((admin|super-admin|kubelet|bootstrap-kubelet|controller-manager|scheduler)\.conf|api-server|quorum\.kubeadm|tmp|manifests)(/.*)?"
+    rf"|{PKI}/((ca|ca-chain|retired-cas|sa|apiserver|apiserver-(etcd|kubelet)-client|front-proxy-(ca|client)|etcd/(ca|server|peer|healthcheck-client))"
+    r"\.(crt|key|pub)|rotation/.*|quorum\.kubeadm.*|(etcd/)?\..*)"
+    rf"|{KUBELET}/((pods|pki|plugins|plugins_registry|device-plugins|pod-resources)(/.*)?|(instance-)?config\.yaml|kubeadm-flags\.env|\w+_state)"
+)
+
+
+def manifests(root: Path) -> list[Path]:
+    """Return the manifests that are not kubeadm's. A copy of one of those, such as etcd.yaml.bak, would start the old component again."""
+    names, pods = {f"{name}.yaml" for name in STATIC_PODS}, {("kube-system", name) for name in STATIC_PODS}
+    return [path for path in sorted((root / MANIFESTS).glob("[!.]*")) if path.is_file() and path.name not in names and pod_of(path) not in pods]
+
+
+def mounted(manifest: Path, root: Path) -> list[Path]:
+    """Return the paths of the host that a static pod mounts."""
+    entries = yaml_reader.scalars(text_if_readable(manifest))
+    return [root / os.path.normpath(entry.value).lstrip("/") for entry in entries if entry.path[-2:] == ("hostPath", "path")]
+
+
+def _files(path: Path, root: Path) -> Iterator[Path]:
+    if GENERATED.fullmatch(str(path.relative_to(root))):
+        return
+    if path.is_symlink() or path.is_file():
+        yield path
+    elif path.is_dir():
+        yield from (file for entry in sorted(path.iterdir()) for file in _files(entry, root))
+
+
+def of_static_pods(root: Path) -> list[Path]:
+    """Return the owner's manifests, and the owner's files that they mount from the directories of Kubernetes."""
+    pods = manifests(root)
+    # Who mounts all of the kubelet's directory wants the volumes of pods.
+    mounts = [path for pod in pods for path in mounted(pod, root) if path.is_relative_to(root / KUBERNETES) or root / KUBELET in path.parents]
+    return list(dict.fromkeys([*pods, *(file for path in mounts for file in _files(path, root))]))
+
+
+def copy(files: Iterable[Path], source: Path, target: Path) -> None:
+    """Copy files to the same paths below another directory, each in one step, with their owners and modes and those of their directories."""
+    for file in files:
+        relative = file.relative_to(source)
+        for directory in reversed(relative.parents):
+            if not (target / directory).exists():
+                (target / directory).mkdir(mode=0o700, parents=True)
+                if directory.name:
+                    _like(source / directory, target / directory)
+        # The kubelet passes over a name that begins with a dot.
+        beside = (target / relative).with_name(f".{file.name}.quorum")
+        beside.unlink(missing_ok=True)
+        if file.is_symlink():
+            beside.symlink_to(os.readlink(file))
+            os.replace(beside, target / relative)
+        else:
+            shutil.copyfile(file, beside)
+            _like(file, beside)
+            replace(beside, target / relative)
+
+
+def _like(original: Path, copied: Path) -> None:
+    status = original.stat()
+    os.chown(copied, status.st_uid, status.st_gid)
+    shutil.copystat(original, copied)
+
+
+@contextlib.contextmanager
+def preserved(root: Path, initialises: bool = False) -> Iterator[None]:
+    """Put back the owner's files that a reset in this block removes, or that a killed one has removed. The kubelet is stopped until kubeadm starts it."""
+    held = root / HELD
+    # Flags of the control plane may name the owner's files among the certificates.
+    files = [*of_static_pods(root), *(file for entry in sorted((root / PKI).glob("*")) for file in _files(entry, root))]
+    # kube-vip's guide mounts this one on the first control plane, and a join does not write it.
+    super_admin = root / SUPER_ADMIN_KUBECONFIG
+    if not initialises and super_admin.is_file() and any(super_admin in mounted(pod, root) for pod in manifests(root)):
+        files.append(super_admin)
+    copy(files, root, held)
+    yield
+    kept = [path for path in sorted(held.rglob("*")) if (path.is_symlink() or path.is_file()) and not path.name.endswith(".quorum")]
+    copy((path for path in kept if not os.path.lexists(root / path.relative_to(held))), held, root)
+    shutil.rmtree(held, ignore_errors=True)

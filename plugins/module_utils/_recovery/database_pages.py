@@ -1,0 +1,59 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Read etcd's database without etcd, by bbolt's layout (internal/common)."""
+
+from __future__ import annotations
+
+import os
+import struct
+from typing import BinaryIO, Iterator
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd_snapshot import BRANCH, MAGIC
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.grpc_call import fields
+
+LEAF = 2
+# What parsing raises if a page is damaged, or if a running member has used it again meanwhile.
+MALFORMED = (OverflowError, struct.error, ValueError, LookupError, TypeError, RecursionError)
+
+
+class Pages:
+    """The last transaction of a database."""
+
+    def __init__(self, file: BinaryIO) -> None:
+        self._file = file
+        magic, _version, self._size = self._numbers(16, "=III")
+        self._size = self._size if magic == MAGIC else os.sysconf("SC_PAGESIZE")
+        metas = [self._numbers(page + 16, "=I12xQ16xQQ") for page in (0, self._size)]
+        self.transaction, self._root, pages = max((number, root, pages) for magic, root, pages, number in metas if magic == MAGIC)
+        self.length = pages * self._size
+
+    def read(self, place: int, length: int, limit: int = 4096) -> bytes:
+        # In a damaged page, a length may be any number.
+        return os.pread(self._file.fileno(), min(length, limit), place)
+
+    def _numbers(self, place: int, layout: str) -> tuple[int, ...]:
+        return struct.unpack(layout, self.read(place, struct.calcsize(layout)))
+
+    def _below(self, page: int, step: int = 1) -> Iterator[tuple[bytes, int, int]]:
+        flags, count = self._numbers(page + 8, "=HH")
+        if flags not in (BRANCH, LEAF):
+            raise ValueError
+        for element in range(page + 16, page + 16 * (count + 1), 16)[::step]:
+            if flags == BRANCH:
+                yield from self._below(self._numbers(element + 8, "=Q")[0] * self._size, step)
+            else:
+                start, key, value = self._numbers(element + 4, "=III")
+                yield self.read(element + start, key), element + start + key, value
+
+    def bucket(self, name: bytes, step: int = 1) -> Iterator[tuple[bytes, int, int]]:
+        """Each key, with the place and the length of its value. A step of -1 begins with the last."""
+        for key, place, _length in self._below(self._root * self._size):
+            if key == name:
+                # A small bucket has its only page behind its header.
+                yield from self._below(self._numbers(place, "=Q")[0] * self._size or place + 16, step)
+
+    def changes(self, step: int = 1) -> Iterator[tuple[str, int, int]]:
+        """The key of each revision, with the place and the length of its KeyValue."""
+        for _revision, place, length in self.bucket(b"key", step):
+            yield next(fields(self.read(place, length, 512)), (1, b""))[1].decode(errors="replace"), place, length
