@@ -47,8 +47,8 @@ def cluster(stage="none", record=None, old=OLD, down=(), **others):
         more = dict.fromkeys(("etcd", "front_proxy", "service_account"), OTHER) if host in CONTROL_PLANES and "foreign" not in others.values() else {}
         found["authorities"] = {"trusted": {"cluster": text, **more}, "chain": None, "retired": OLD * (own == "ended"), "rotation": record if is_in else None}
         found.update(ca_hash=public_key_pin(text), rotation={"reached": own if is_in else "before", "keyless": [], "own_flags": {}})
-    for node in state["cluster"]["nodes"]:
-        node["ready"] = node["name"] not in down
+    for one in state["cluster"]["nodes"]:
+        one["ready"] = one["name"] not in down
     return state
 
 
