@@ -84,6 +84,9 @@ def _faults(facts: Facts, read: Mapping[str, Files], host: str) -> list[Fault]:
     wrong = [stem for stem in AUTHORITIES if any(fault["name"] == f"{stem}.crt" for fault in faults)]
     faults = [fault for fault in faults if fault["problem"] != FOREIGN or authority_of(fault["name"]) not in wrong]
     faults = ours(faults, _etcd_role(facts, host))
+    # A kubeconfig may name another control plane, and then does not lead to this one.
+    peers = {name for one in facts.hosts.values() if one.host != host for name in (one.name, one.address)}
+    faults = [fault for fault in faults if not peers.issuperset(fault["problem"].removeprefix(f"{LACKS_NAME} ").split(", "))]
     # By a clock that is behind, a good certificate is not valid yet.
     if max(facts.found[host].get("clock_ahead", [0])) < -APART:
         faults = [fault for fault in faults if not fault["problem"].startswith(EARLY)]

@@ -85,6 +85,12 @@ def test_a_name_that_the_client_does_not_verify_is_not_missed(make):
     assert not problems(root)
 
 
+def test_the_address_of_another_control_plane_is_not_missed(make):
+    root = make("cp1")
+    edit(root / "etc/kubernetes/admin.conf", "api.lab.test", "192.0.2.2")
+    assert causes(root) and not causes(root, make("cp2"))
+
+
 @pytest.mark.parametrize(("ahead", "count"), [(0, 1), (-90000, 0)])
 def test_a_certificate_of_the_future_counts_only_by_a_right_clock(make, ahead, count):
     root = make("cp1")
