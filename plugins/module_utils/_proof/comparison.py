@@ -78,7 +78,7 @@ def _meaning(reply: Reply) -> str:
         return "forbidden" if reply.status == 403 else str(reply.status)
     if reply.content.get("kind") == "SelfSubjectReview":
         user = reply.content["status"]["userInfo"]
-        return f"{user['username']} in {', '.join(sorted(user.get('groups', [])))}"
+        return str(user["username"])
     return f"UID {reply.content['metadata']['uid']}" if reply.content.get("kind") == "Node" else "success"
 
 

@@ -15,7 +15,10 @@ def flags(*pairs, **more):
 # Each with the line that has to name it.
 SETTINGS = {
     "audience": (flags(("api-audiences", "https://elsewhere.example.org")), "- a service account token from before the change asks who it is: 401"),
-    "no-node-authorizer": (flags(("authorization-mode", "RBAC")), r"- the kubelet's certificate reads the Node cp\d: 403"),
+    "kubelet-client": (
+        flags(("kubelet-client-certificate", f"{PKI}/front-proxy-client.crt"), ("kubelet-client-key", f"{PKI}/front-proxy-client.key")),
+        "- admin.conf reaches the kubelet, as for logs: 401",
+    ),
     "certificate": (
         flags(("tls-cert-file", f"{PKI}/etcd/server.crt"), ("tls-private-key-file", f"{PKI}/etcd/server.key")),
         "- admin.conf asks who it is: the server's certificate is not valid",
@@ -23,8 +26,8 @@ SETTINGS = {
     "signing-key": (flags(("service-account-signing-key-file", f"{PKI}/front-proxy-client.key")), "- a token that it issues now asks who it is: 401"),
     "no-deployments": (flags(("runtime-config", "apps/v1=false")), "- admin.conf lists Deployments: 404"),
 }
-# The canary does not find a file by a relative path, so the real API server has to show it.
+# The path of its file works only in the container, so the real API server has to show it.
 IN_PLACE = flags(
-    ("service-account-key-file", "keys/front-proxy-client.key"), extraVolumes=[{"name": "keys", "hostPath": PKI, "mountPath": "/keys", "readOnly": True}]
+    ("service-account-key-file", "/keys/../keys/front-proxy-client.key"), extraVolumes=[{"name": "keys", "hostPath": PKI, "mountPath": "/keys", "readOnly": True}]
 )
 TAKEN_BACK = ("is ready, but does not answer its clients as before", "The old settings are back on this node, and it serves with them", r"^✗  cp\d")

@@ -67,7 +67,7 @@ def differences(monkeypatch, changed, before):
         (lambda server, asking, request: None, ""),
         (
             lambda server, asking, request: server == OWN and asking["token"] == OLD_TOKEN and UNAUTHORIZED,
-            "\n- a service account token from before the change asks who it is: 401 Unauthorized (before: pod in all)",
+            "\n- a service account token from before the change asks who it is: 401 Unauthorized (before: pod)",
         ),
         (
             lambda server, asking, request: server == PEER and asking["token"] == NEW_TOKEN and UNAUTHORIZED,
