@@ -58,6 +58,7 @@ LAYERS = [
     "plugin_utils._drill",
     "plugin_utils._packages",
     "plugin_utils._procedures",
+    "plugin_utils._states",
     "plugin_utils._plan",
     "plugin_utils._report",
     "plugin_utils._terminal",

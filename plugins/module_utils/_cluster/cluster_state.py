@@ -26,6 +26,8 @@ HOOK_PENDING = f"{OURS}hook-pending"
 LEASE = "quorum.kubeadm"
 PROCEDURE, STEPS, FAILED = (f"{OURS}{name}" for name in ("procedure", "steps", "failed"))
 OPTIONS = f"{OURS}options"
+# The playbook that holds it without recording any progress, such as `site`. The other annotations may be those of an unfinished procedure.
+BORROWER = f"{OURS}borrower"
 # How those steps continue, after their time, which say that a host is done.
 COMPLETED = "completed "
 
@@ -73,9 +75,10 @@ class Budget(TypedDict):
 
 
 class _OfNewerLeases(TypedDict, total=False):
-    """The options of the command that started the run."""
+    """The options of the command that started the run, and the playbook that has borrowed the Lease."""
 
     options: str
+    borrower: str
 
 
 class ProcedureLease(_OfNewerLeases):
@@ -200,7 +203,19 @@ def parse_lease(lease: Mapping[str, Any] | None) -> ProcedureLease | None:
     )
     if OPTIONS in annotations:
         parsed["options"] = annotations[OPTIONS]
+    if BORROWER in annotations:
+        parsed["borrower"] = annotations[BORROWER]
     return parsed
+
+
+def holding_procedure(lease: Mapping[str, Any]) -> str:
+    """The procedure of the run that holds a parsed Lease."""
+    return str(lease.get("borrower") or lease["procedure"])
+
+
+def is_only_borrowed(lease: Mapping[str, Any]) -> bool:
+    """Whether a parsed Lease has no record of an unfinished procedure."""
+    return bool(lease.get("borrower") == lease["procedure"])
 
 
 def strict_budgets(budgets: Iterable[Mapping[str, Any]]) -> list[Budget]:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import MAINTENANCE
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import MAINTENANCE, holding_procedure, is_only_borrowed
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import UNFINISHED_STATES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.connections import DISK_ERRORS, explain
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed, remove_command
@@ -29,7 +29,7 @@ def _lines(machine: Machine) -> tuple[str, ...]:
 def holders(facts: Facts) -> dict[str, str]:
     """The procedure of each other run that has the Lease or the lock of a repair."""
     lease = (facts.cluster or {}).get("lease")
-    runs = {**{read["lock"]: REPAIR for read in facts.damage("activity").values()}, **({lease["run"]: lease["procedure"]} if lease else {})}
+    runs = {**{read["lock"]: REPAIR for read in facts.damage("activity").values()}, **({lease["run"]: holding_procedure(lease)} if lease else {})}
     return {run: name for run, name in runs.items() if run and facts.judge(run) != "own"}
 
 
@@ -106,7 +106,7 @@ def _stopped(facts: Facts) -> Iterator[Cause]:
 
 
 def _unfinished_joins(facts: Facts) -> Iterator[Cause]:
-    """`site`, `reset` and `restore` hold no Lease. A node that is being reset has the same mark as one that joins."""
+    """`site`, `reset` and `restore` may have left no Lease. A node that is being reset has the same mark as one that joins."""
     restoring = [host for host, found in facts.found.items() if found.get("restoring")]
     joining = [host for host, found in facts.found.items() if found["state"] in UNFINISHED_STATES and host not in _leaving(facts)]
     if restoring or joining:
@@ -144,8 +144,9 @@ def _unfinished(facts: Facts) -> Iterator[Cause]:
     evidence += [text for host, text in backends.items() if host in left]
     explains = PROXY_LINES if any(facts.hosts[host].control_plane or facts.hosts[host].proxy for host in left if host in facts.hosts) else ()
     if lease and lease["procedure"] != REPAIR:
-        name, options = lease["procedure"], lease.get("options")
-        command = f"ansible-playbook quorum.kubeadm.{name} {options or ''}".strip()
+        # A borrower has recorded nothing, and `site` returns its Lease.
+        name, again, options = lease["procedure"], *(("site", "") if is_only_borrowed(lease) else (lease["procedure"], lease.get("options")))
+        command = f"ansible-playbook quorum.kubeadm.{again} {options or ''}".strip()
         command += f" -e {TAKEOVER}=yes" if lease["run"] and facts.judge(lease["run"]) == "unknown" else ""
         ended = f"it failed: {lease['failed']}" if lease["failed"] else f"its run, started at {lease['since']}, is dead and still has the Lease"
         remedy = f"run `{command}`{' with the same options as before' * (options is None)}, which continues it"

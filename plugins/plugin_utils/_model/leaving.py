@@ -34,6 +34,17 @@ def is_in_service(host: Host, situation: Situation) -> bool:
     return host.state in MEMBER_STATES and any(node["name"] == host.name for node in nodes)
 
 
+def lost_members(situation: Situation) -> list[str]:
+    """The hosts whose Node or etcd member is down, and whose machine does not answer or is a new one. A worker outside the run was not asked."""
+    request = situation.request
+    down = [node["name"] for node in request.cluster["nodes"] if not node["ready"]] if request.cluster and not request.restoration else []
+    down += [member["name"] for member in known_members(situation) if not member["healthy"]]
+    # A rolling procedure has left new machines out of its situation.
+    new = [host for host, found in request.found.items() if found["state"] == "clean" and host in down]
+    silent = [host.host for host in situation.with_kubelet if host.found is None and host.name in down and (host.in_run or host.host in request.silent)]
+    return [*silent, *new]
+
+
 def dead_members(situation: Situation) -> list[str]:
     """The members of etcd that do not answer, and of which no host of the inventory has the machine or takes the place: by the names to remove them by."""
     answering = [host for host in situation.nodes if host.host in situation.course.joining or host.state not in (None, "clean")]

@@ -17,7 +17,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.cha
     check_read_files,
     check_version,
 )
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.damage_checks import check_damage, check_no_repair, warn_of_damage
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.damage_checks import check_damage, warn_of_damage
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.membership_checks import (
     check_clusters,
     check_first_init,
@@ -30,7 +30,6 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.mem
 )
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.name_constraints import check_name_constraints, check_renewed_names
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.own_authorities import check_own_authorities, warn_of_authorities
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.rotation_checks import check_no_rotation, check_none_missed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory import encryption_checks, endpoint_checks
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.address_checks import check_addresses, check_families, check_networks, check_room
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.control_plane_checks import (
@@ -80,10 +79,11 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.etcd.topolog
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import Aspect, Check, Procedure
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Postponed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.earlier_runs import check_lease, check_old_endpoint, warn_of_nodes_left
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.earlier_runs import warn_of_nodes_left
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.registry import refused_words
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.firewall_rules import check_firewall, warn_of_firewalls
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.metrics import warn_of_metrics
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._states.table import check_states
 
 # In the order of a message that has several.
 CHECKS: tuple[tuple[Aspect, Check], ...] = (
@@ -154,8 +154,7 @@ CHECKS: tuple[tuple[Aspect, Check], ...] = (
     ("one cluster", check_renewed_names),
     ("one cluster", check_clusters),
     ("one cluster", etcd_checks.check_hosts),
-    ("one cluster", check_no_rotation),
-    ("registered", check_none_missed),
+    ("alone", check_states),
     ("registered", check_registered),
     ("registered", check_outside_etcd),
     ("building", check_first_init),
@@ -170,9 +169,6 @@ CHECKS: tuple[tuple[Aspect, Check], ...] = (
     ("unchanged", etcd_checks.check_unchanged),
     ("building", check_read_files),
     ("unchanged", check_calico),
-    ("alone", check_lease),
-    ("alone", check_no_repair),
-    ("alone", check_old_endpoint),
     ("walking", procedure_checks.check_words),
     ("walking", procedure_checks.check_nodes_serve),
     ("walking", check_hidden_manifests),
@@ -233,9 +229,9 @@ WITHOUT_CLUSTER = (
 
 
 def checks_of(procedure: Procedure) -> Iterator[Check]:
-    """The shared checks of its aspects, and its own."""
+    """The shared checks of its aspects, and its own. The table of states applies to every procedure."""
     for aspect, check in CHECKS:
-        if aspect in procedure.aspects:
+        if aspect in procedure.aspects or check is check_states:
             yield check
         yield from (own for shared, own in procedure.checks_after if shared is check)
     yield from procedure.checks

@@ -9,10 +9,7 @@ import shlex
 from collections.abc import Iterator
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import MAINTENANCE
-from ansible_collections.quorum.kubeadm.plugins.module_utils._renewal.status import TIMER
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import as_option, listed
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.visits.procedure_checks import _only_forgets
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import PREFIX
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import TAKEOVER
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Request
@@ -27,37 +24,6 @@ def options_of(request: Request, limit: str) -> str:
     shown[version] = request.variables[request.hosts[0]].get(version)
     names = sorted(name for name in request.said if name != TAKEOVER and (name in procedure.words or name.startswith(PREFIX)))
     return " ".join([*([f"--limit {shlex.quote(limit)}"] if limit else []), *(as_option(name, shown.get(name, "...")) for name in names)])
-
-
-def check_lease(situation: Situation) -> Iterator[Problem]:
-    """Whether another procedure is at work, or was cut short: the latter matters to those alone that leave nodes half done themselves."""
-    lease, procedure = situation.lease, situation.request.procedure
-    if lease is None:
-        return
-    what, by = f"{lease['procedure']} is running", f"begun at {lease['since']} by {lease['run']}"
-    dead = f"if that run is dead, add -e {TAKEOVER}=yes"
-    earlier = PROCEDURES.get(lease["procedure"])
-    if situation.request.lease_verdict == "alive":
-        yield Problem("this cluster", f"{what}, {by}", "wait until it has ended")
-    elif lease["run"].startswith(f"{TIMER} on ") and "registered" in procedure.aspects and TAKEOVER not in procedure.words:
-        lost = f"if that host is lost, run `ansible-playbook quorum.kubeadm.remove_node` for it with -e {TAKEOVER}=yes"
-        yield Problem("this cluster", f"{what}, {by}", f"wait until it has ended; {lost}")
-    elif situation.said(TAKEOVER) or TAKEOVER not in procedure.words:
-        return
-    elif situation.request.lease_verdict == "unknown" and lease["run"]:
-        yield Problem("this cluster", f"{what}, {by}, and this controller cannot tell whether that run is alive", f"wait until it has ended; {dead}")
-    elif lease["procedure"] != procedure.name and not _only_forgets(situation):
-        ended = lease["failed"] or f"its run, {by}, is dead"
-        command = f"run `ansible-playbook {earlier.playbook}` again first, with the same options" if earlier else "end it first"
-        yield Problem("this cluster", f"{lease['procedure']} did not finish ({ended})", f"{command}, or add -e {TAKEOVER}=yes to leave it as it is")
-
-
-def check_old_endpoint(situation: Situation) -> Iterator[Problem]:
-    """`site` would remove the old endpoint's port and line in /etc/hosts, and `reconfigure` its names from the certificates, while clients still use it."""
-    procedure, hosts = situation.request.procedure, situation.with_old_endpoint
-    if hosts and situation.request.restoration is None and (procedure.gives_steps or procedure.applies_settings):
-        write = "run `ansible-playbook quorum.kubeadm.change_endpoint` again first, until it has removed the old endpoint"
-        yield Problem("this cluster", f"change_endpoint did not finish on {listed(hosts)}", write)
 
 
 def warn_of_nodes_left(situation: Situation) -> Iterator[str]:

@@ -7,18 +7,15 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.activity import LOCK
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import UNFINISHED_STATES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_REPAIR, listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.activity import dead_runs, holders
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.cause import Cause, Rank
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.diagnoses import diagnose
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import of_situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.text import headline
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.former_addresses import former
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import TAKEOVER
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 
 
@@ -62,15 +59,3 @@ def check_damage(situation: Situation) -> Iterator[Problem]:
 
 def warn_of_damage(situation: Situation) -> list[str]:
     return [f"{headline(cause)}. If this run does not correct it, {RUN_REPAIR}." for cause in _causes(situation)]
-
-
-def check_no_repair(situation: Situation) -> Iterator[Problem]:
-    """A repair has no Lease while the cluster takes no writes."""
-    facts, can_take_over = of_situation(situation), TAKEOVER in situation.request.procedure.words
-    for run in (run for run in holders(facts) if run not in dead_runs(facts)):
-        hosts, is_alive = [host for host, read in facts.damage("activity").items() if read["lock"] == run], facts.judge(run) == "alive"
-        is_refused_by_lease = situation.lease and situation.lease["run"] == run and (is_alive or can_take_over)
-        if hosts and not is_refused_by_lease:
-            release = f"add -e {TAKEOVER}=yes" if can_take_over else f"delete /{LOCK} on {listed(hosts)}"
-            write = "wait until it has ended" + ("" if is_alive else f"; this controller cannot tell whether that run is alive. If it is dead, {release}")
-            yield Problem("this cluster", f"repair is running, begun by {run}", write)

@@ -9,10 +9,11 @@ from collections.abc import Iterator
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.hosts_file import is_loopback_name
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.connections import UNKNOWN, explain
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed, remove_command
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import is_dns_name
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import grouped
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.leaving import lost_members
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 
 # By the id of /etc/os-release; of EL the first number of the version counts.
@@ -34,7 +35,10 @@ def _unreached(situation: Situation, hosts: list[str]) -> Iterator[Problem]:
     silent = [situation.hosts[host] for host in hosts]
     for reason, alike in grouped(silent, lambda host: explain(said[host.host]) if host.host in said else None).items():
         why = f" ({reason.wrong})" if reason else ""
-        yield Problem(listed(alike), f"could not be reached or read{why}", reason.write if reason else UNKNOWN)
+        # check_nodes_serve says this for the procedures that visit nodes.
+        lost = [] if "walking" in situation.request.procedure.aspects else [host for host in alike if host in lost_members(situation)]
+        gone = f"; if the machine is gone, run `{remove_command(lost)}`" if lost else ""
+        yield Problem(listed(alike), f"could not be reached or read{why}", (reason.write if reason else UNKNOWN) + gone)
 
 
 def check_reached(situation: Situation) -> Iterator[Problem]:

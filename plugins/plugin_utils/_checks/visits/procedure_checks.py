@@ -18,7 +18,8 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation im
 
 def _only_forgets(situation: Situation) -> bool:
     """Whether all who leave are machines that are gone: to forget them takes nothing away from anybody, and no other procedure comes to its end before."""
-    return bool(situation.leaving) and not any(host.found for host in situation.leaving)
+    replaced = [host for host in situation.leaving if (host.node or host.etcd_only) and host.state == "clean" and not host.in_service]
+    return bool(situation.leaving) and not any(host.found for host in situation.leaving if host not in replaced)
 
 
 def check_words(situation: Situation) -> Iterator[Problem]:

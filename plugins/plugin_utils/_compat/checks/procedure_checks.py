@@ -6,8 +6,9 @@
 from __future__ import annotations
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.visits.procedure_checks import check_nodes_serve, check_words
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.earlier_runs import check_lease, warn_of_nodes_left
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.earlier_runs import warn_of_nodes_left
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.renew_certificates.checks import check_authorities
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._states.table import check_states as check_lease
 
 __all__ = [
     "check_authorities",

@@ -10,7 +10,7 @@ from collections.abc import Iterator, Sequence
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.proxy_daemons import HAPROXY, KEEPALIVED
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_config import API
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import MEMBER_STATES
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_REPAIR, listed, verb
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_REPAIR, listed, remove_command, verb
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory import endpoint_checks
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines.machine_checks import check_own_names
@@ -34,7 +34,7 @@ def check_whole_cluster(situation: Situation) -> Iterator[Problem]:
         yield Problem(
             listed(missing),
             f"{verb(missing, 'is', 'are')} in the cluster and not among the inventory's members, and would keep the old endpoint",
-            "write every node into the inventory, or take it out of the cluster with quorum.kubeadm.remove_node",
+            f"write every node into the inventory; if its machine is gone or was replaced, run `{remove_command(missing)}`",
         )
     for host in situation.nodes:
         if host.found and host.state not in (*MEMBER_STATES, "clean"):

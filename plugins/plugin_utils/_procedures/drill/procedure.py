@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import Procedure
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import TAKEOVER, Procedure
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.drill import checks, foreign_proxies
 
 DRILL_WORDS = (
@@ -20,7 +20,7 @@ DRILL = Procedure(
     playbook="quorum.kubeadm.drill",
     aspects=frozenset({"description", "reached", "one cluster", "registered", "serving", "existing", "alone"}),
     # The inputs of the role that the playbook leaves to the user.
-    words=tuple(DRILL_WORDS.split()),
+    words=(*DRILL_WORDS.split(), TAKEOVER),
     checks=(foreign_proxies.check_proxies, checks.check_no_renewal_due),
     planned=foreign_proxies.planned,
 )

@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.visits.procedure_checks import check_words
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import Procedure
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import TAKEOVER, Procedure
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.reset import checks, summary
 
 RESET = Procedure(
@@ -14,7 +14,7 @@ RESET = Procedure(
     playbook="quorum.kubeadm.reset",
     # It helps where a cluster was built by half, and where no API server serves.
     aspects=frozenset({"description", "reached", "alone", "volumes"}),
-    words=("reset", "remove_packages"),
+    words=("reset", "remove_packages", TAKEOVER),
     switches=("remove_packages",),
     checks=(check_words, checks.check_reset),
     needs_containerd=lambda situation, _visited: [host for host in situation.nodes if host.in_run],

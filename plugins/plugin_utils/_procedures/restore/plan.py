@@ -10,7 +10,7 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any, cast
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import Cluster
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import Cluster, is_only_borrowed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem, RefusedValue
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import read_inputs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.etcd.topology import ETCD_TOPOLOGIES
@@ -38,7 +38,7 @@ AGAIN = "restore_again"
 
 def is_restored(cluster: Cluster | None) -> bool:
     """Whether the cluster that lives is one that `restore` has brought back, and only its further nodes are left to join."""
-    return cluster is not None and cluster["lease"] is not None and cluster["lease"]["procedure"] == NAME
+    return cluster is not None and cluster["lease"] is not None and cluster["lease"]["procedure"] == NAME and not is_only_borrowed(cluster["lease"])
 
 
 def _begins_again(request: Request) -> bool:
@@ -71,6 +71,8 @@ def restoring(request: Request, snapshot: Snapshot | None, problem: Problem | No
         return rotations.as_restored(replace(request, found={**as_found.found, **serving}, cluster={**request.cluster, "lease": lease}), None)
     # What lives tells by its Lease whether its restore has come to its end.
     is_told = _begins_again(request) or bool(request.cluster and request.cluster["reachable"])
+    # Only the user can say that a run on another controller is dead.
+    lease = request.cluster["lease"] if request.cluster and request.lease_verdict == "unknown" else lease
     no_members: Any = {"external_etcd": {"members": [], "problem": None}} if request.etcd_hosts else {}
     return replace(
         request,

@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import FILE
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_REPAIR
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_REPAIR, remove_command
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render import encryption
@@ -29,4 +29,5 @@ def check_rotation(situation: Situation) -> Iterator[Problem]:
     living, known = situation.request.cluster, [host.name for host in members]
     for node in living["nodes"] if living else ():
         if node["control_plane"] and node["name"] not in known:
-            yield Problem(node["name"], "is a control plane, and not in the inventory: it could not read what the others write", "write it into the inventory")
+            write = f"write it into the inventory; if its machine is gone or was replaced, run `{remove_command([node['name']])}`"
+            yield Problem(node["name"], "is a control plane, and not in the inventory: it could not read what the others write", write)

@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.volume_checks import ABANDON_VOLUMES, check_abandoned
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import DISCARD_SETTINGS, IGNORE_ADMISSION, Procedure
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import DISCARD_SETTINGS, IGNORE_ADMISSION, TAKEOVER, Procedure
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.site import checks, losses, plan, summary
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade import trial
 
@@ -17,7 +17,7 @@ SITE = Procedure(
         {"description", "reached", "machines", "one cluster", "registered", "building", "serving", "unchanged", "alone", "encrypting", "volumes"}
     ),
     gives_steps=True,
-    words=(DISCARD_SETTINGS, ABANDON_VOLUMES, IGNORE_ADMISSION),
+    words=(TAKEOVER, DISCARD_SETTINGS, ABANDON_VOLUMES, IGNORE_ADMISSION),
     switches=(ABANDON_VOLUMES,),
     owns_prefix=False,
     obstacles=(check_abandoned, trial.check_joining),

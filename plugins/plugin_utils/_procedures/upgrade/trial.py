@@ -14,7 +14,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.emulation im
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import as_option, listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.trial.state import START, WAYS_OUT, trial_of
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.trial.state import WAYS_OUT, trial_of
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.upgrade import Upgrade, minor
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import bundle_contents
 
@@ -76,20 +76,19 @@ def was_interrupted(situation: Situation) -> bool:
     return situation.lease is not None and as_option(WORD, value=True) in (situation.lease.get("options") or "")
 
 
+def is_finish_meant(situation: Situation) -> bool:
+    """Whether the word says what is meant, or the run changes no minor version."""
+    return WORD in situation.request.words or not _versions(situation)
+
+
 def check_finish_is_meant(situation: Situation) -> Iterator[Problem]:
     """Without the word, the run cannot be taken back."""
-    request, trial = situation.request, trial_of(situation.request.found)
-    if WORD in request.words or not _versions(situation):
-        return
-    for name in sorted(request.said):
+    for name in () if is_finish_meant(situation) else sorted(situation.request.said):
         # Ansible's name for what follows -e without an equals sign.
         if name == "_raw_params":
             yield Problem("-e", "has a name without a value", f"write it like -e {WORD}=yes")
         elif not name.startswith("upgrade_") and difflib.get_close_matches(name.lower(), (WORD, "trial_upgrade"), cutoff=0.8):
             yield Problem(f"-e {name}", "does not begin a trial", f"write -e {WORD}=yes, or add -e {WORD}=no")
-    if was_interrupted(situation) or (trial and trial.lacking):
-        write = f"continue it by {START}, or add -e {WORD}=no for an upgrade that cannot be rolled back"
-        yield Problem("this cluster", "has an incomplete trial", write)
 
 
 def check_kept(situation: Situation) -> Iterator[Problem]:

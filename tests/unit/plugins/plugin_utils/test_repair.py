@@ -226,7 +226,7 @@ def test_which_procedures_name_repair(arguments, refused):
 
 def test_a_repair_from_another_controller_locks_others_out():
     locked = world(cp2={"lock": "elsewhere"})
-    assert problems(**locked, procedure="reset", words={"reset": "kubernetes"})[0].endswith("delete /run/quorum.kubeadm.repair on cp2")
+    assert problems(**locked, procedure="reset", words={"reset": "kubernetes"})[0].endswith("add -e procedure_takeover=yes")
     assert problems(**locked, procedure="reboot")[0].endswith("add -e procedure_takeover=yes")
     assert problems(**locked, procedure="reboot", words={"procedure_takeover": True}) == []
 
