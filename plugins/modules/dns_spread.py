@@ -13,15 +13,18 @@ version_added: 0.6.0
 author: Quorum contributors (@quorum)
 description:
   - If CoreDNS has several pods, all ready and on the same node, deletes one of them and waits for its replacement. The others serve meanwhile.
-  - Waits up to a minute for another node that takes pods, and deletes nothing without one. Warns if the replacement is not ready on another node.
+  - Deletes nothing unless another node takes pods. If the replacement is not ready on another node, the module warns, and annotates the remaining pod with
+    C(quorum.kubeadm/not-spread).
 extends_documentation_fragment:
   - quorum.kubeadm.attributes.changes
   - quorum.kubeadm.cluster.kubeconfig
   - quorum.kubeadm.internal
-attributes:
-  check_mode:
-    description: Does nothing, because no node has joined.
 options:
+  new_nodes:
+    description: Whether nodes have just joined. The module then waits up to a minute until one takes pods, and tries again despite the annotation.
+    type: bool
+    default: true
+    version_added: 0.20.0
   timeout:
     description: Seconds to wait for the replacement.
     type: float
@@ -35,7 +38,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 nodes:
-  description: The nodes that have a ready pod of CoreDNS. Empty in check mode.
+  description: The nodes that have a ready pod of CoreDNS.
   returned: success
   type: list
   elements: str
@@ -54,15 +57,18 @@ def main() -> None:
     module = AnsibleModule(
         argument_spec={
             "kubeconfig": {"type": "path", "default": "/etc/kubernetes/admin.conf"},
+            "new_nodes": {"type": "bool", "default": True},
             "timeout": {"type": "float", "default": 120},
         },
         supports_check_mode=True,
     )
     try:
-        deleted, nodes = ("", []) if module.check_mode else spread(Kubectl(module.params["kubeconfig"], Deadline(module.params["timeout"])))
+        kubectl, new_nodes = Kubectl(module.params["kubeconfig"], Deadline(module.params["timeout"])), module.params["new_nodes"]
+        # In check mode, the new nodes and perhaps the cluster do not exist.
+        deleted, nodes = ("", []) if module.check_mode and new_nodes else spread(kubectl, new_nodes=new_nodes, check_mode=module.check_mode)
     except KubectlError as error:
         module.fail_json(msg=str(error))
-    if deleted and len(nodes) < 2:
+    if deleted and len(nodes) < 2 and not module.check_mode:
         module.warn(f"The pod {deleted} was replaced, but CoreDNS is ready on one node only: see `kubectl --namespace kube-system get pods -o wide`.")
     module.exit_json(changed=bool(deleted), nodes=nodes)
 

@@ -14,6 +14,8 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl impor
 
 # By kubeadm's Deployment.
 TOLERATED = ("node-role.kubernetes.io/control-plane", "CriticalAddonsOnly")
+# On a pod whose sibling was replaced in vain, as the owner's affinity or full nodes can cause. Otherwise every run would delete a pod.
+IN_VAIN = "quorum.kubeadm/not-spread"
 
 
 def pods(kubectl: Kubectl) -> list[KubernetesObject]:
@@ -35,15 +37,21 @@ def _has_other_node(kubectl: Kubectl, name: str) -> bool:
     return any(node["metadata"]["name"] != name and takes_pods(node) for node in kubectl.pages("/api/v1/nodes"))
 
 
-def spread(kubectl: Kubectl, sleep: Callable[[float], None] = time.sleep) -> tuple[str, list[str]]:
+def spread(kubectl: Kubectl, sleep: Callable[[float], None] = time.sleep, new_nodes: bool = True, check_mode: bool = False) -> tuple[str, list[str]]:
     """If all replicas are ready on one node, delete one: kubeadm's anti-affinity puts the next elsewhere. Return its name, and the nodes that serve DNS."""
     found = pods(kubectl)
     nodes = nodes_of(found)
-    if len(found) < 2 or len(nodes) != 1 or not all(map(is_ready, found)):
+    was_tried = any(IN_VAIN in pod["metadata"].get("annotations", {}) for pod in found)
+    if len(found) < 2 or len(nodes) != 1 or not all(map(is_ready, found)) or (was_tried and not new_nodes):
         return "", nodes
-    if not wait_until(lambda: _has_other_node(kubectl, nodes[0]), kubectl.deadline.anew(SCHEDULING), PAUSE, sleep):
+    if not wait_until(lambda: _has_other_node(kubectl, nodes[0]), kubectl.deadline.anew(SCHEDULING if new_nodes else 0), PAUSE, sleep):
         return "", nodes
     name = found[-1]["metadata"]["name"]
+    if check_mode:
+        return name, nodes
     kubectl.within()("delete", "pod", name, "--namespace=kube-system", "--ignore-not-found", "--wait=false")
     wait_until(lambda: sum(map(is_ready, pods(kubectl))) >= len(found), kubectl.deadline.anew(), PAUSE / 4, sleep)
-    return name, nodes_of(pods(kubectl))
+    nodes = nodes_of(pods(kubectl))
+    if len(nodes) < 2:
+        kubectl.within().attempt("annotate", "pod", found[0]["metadata"]["name"], "--namespace=kube-system", "--overwrite", f"{IN_VAIN}=true")
+    return name, nodes

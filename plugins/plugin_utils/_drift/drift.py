@@ -436,7 +436,8 @@ def _recorded(host: str, flag: str, seen: Seen) -> list[str]:
 
 def _labels(host: str, seen: Seen) -> Iterator[Difference]:
     node = seen.nodes.get(seen.members[host]["name"])
-    if node is None:
+    # What was read before the run does not have the labels that it has set.
+    if node is None or host in seen.plan.get("marked", ()):
         return
     flags = [flag["value"] for flag in _registration(host, seen).get("kubeletExtraArgs", []) if flag["name"] == "node-labels"]
     wanted = dict(_label(text) for value in flags for text in value.split(",") if text) | seen.members[host]["inputs"]["node_labels"]

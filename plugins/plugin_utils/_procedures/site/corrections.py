@@ -22,7 +22,7 @@ ON_HOSTS = {
     "remove the approver of kubelet certificates": ("__kubelet_certificates_stopped", "__kubelet_certificates_deleted", "__kubelet_certificates_removed"),
 }
 POD_NETWORK = ("__calico_applied", "__manifests_applied")
-FETCHED, REVOKED = "__kubeadm_init_fetched", "__site_revoked"
+FETCHED, REVOKED, SPREAD = "__kubeadm_init_fetched", "__site_revoked", "__site_spread"
 
 
 class Correction(TypedDict):
@@ -59,6 +59,7 @@ def completed(predicted: Sequence[Correction], plan: Mapping[str, Any], has_chan
         "update the kubeconfig on the controller": has_changed(plan["primary"], FETCHED),
         # With --limit, that task may have run for workers alone.
         "revoke the join credentials of an earlier run": plan["revoke"] and not plan["joining"] and any(has_changed(host, REVOKED) for host in plan["nodes"]),
+        "spread CoreDNS over two nodes": not plan["joining"] and any(has_changed(host, SPREAD) for host in plan["nodes"]),
     }
     further = [Correction(hosts=[], changes=[change]) for change, is_made in of_cluster.items() if is_made]
     return [*of_hosts(changes), *(one for one in predicted if not one["hosts"]), *further]

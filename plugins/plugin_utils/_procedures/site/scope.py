@@ -56,7 +56,7 @@ def scope(plan: Mapping[str, Any], run: Sequence[str], differences: Mapping[str,
         initialise=among({*control_planes, *plan["etcd_hosts"]} if plan["restore"] or plan["etcd"]["joining"] else {plan["primary"]}, machines),
         new_primary=[plan["primary"]] if plan["initialise"] else [],
         # The last play also has the tasks for the whole cluster, so it needs a host.
-        finish=among(working | control_planes, machines) or machines[:1],
+        finish=among(working | control_planes | set(plan["marked"]), machines) or machines[:1],
         unchanged=[host for host in run if host not in working],
         deferred=deferred,
         primary_and_deferred=[plan["primary"], *deferred] if deferred else [],

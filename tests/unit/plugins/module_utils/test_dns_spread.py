@@ -24,11 +24,11 @@ class WithNodes(Cluster):
     def __init__(self, *states, taints):
         super().__init__(*states)
         self.nodes = [{"metadata": {"name": "cp1"}, "spec": {}}, {"metadata": {"name": "cp2"}, "spec": {"taints": taints}}]
-        self.deleted = []
+        self.deleted, self.annotated = [], []
 
     def run(self, argv, stdin, seconds):
-        if "delete" in argv:
-            self.deleted.append(argv[argv.index("pod") + 1])
+        if "delete" in argv or "annotate" in argv:
+            (self.deleted if "delete" in argv else self.annotated).append(argv[argv.index("pod") + 1])
             return Result(0, "", "")
         return Result(0, json.dumps({"kind": "NodeList", "items": self.nodes}), "") if "--raw" in argv else super().run(argv, stdin, seconds)
 
@@ -48,3 +48,26 @@ def test_no_pod_is_deleted(pods, taints):
     cluster = WithNodes(pods, taints=taints)
     assert dns_spread.spread(cluster.kubectl, cluster.sleep)[0] == ""
     assert cluster.deleted == []
+
+
+@pytest.mark.parametrize(("check_mode", "deleted"), [(False, ["kube-dns-cp1"]), (True, [])])
+def test_pods_on_one_node_are_spread_although_no_node_has_joined(check_mode, deleted):
+    cluster = WithNodes(TOGETHER, APART, taints=[])
+    assert dns_spread.spread(cluster.kubectl, cluster.sleep, new_nodes=False, check_mode=check_mode)[0] == "kube-dns-cp1"
+    assert (cluster.deleted, cluster.annotated) == (deleted, [])
+
+
+def test_without_new_nodes_none_is_awaited():
+    cluster = WithNodes(TOGETHER, taints=[NOT_READY])
+    assert dns_spread.spread(cluster.kubectl, lambda _seconds: pytest.fail("it waits"), new_nodes=False)[0] == ""
+
+
+def test_a_replacement_on_the_same_node_is_not_repeated_until_nodes_join():
+    cluster = WithNodes(TOGETHER, taints=[])
+    dns_spread.spread(cluster.kubectl, cluster.sleep, new_nodes=False)
+    assert cluster.annotated == ["kube-dns-cp1"]
+    tried = pod("kube-dns")
+    tried["metadata"]["annotations"] = {dns_spread.IN_VAIN: "true"}
+    for new_nodes in (False, True):
+        cluster = WithNodes([tried, pod("kube-dns")], taints=[])
+        assert bool(dns_spread.spread(cluster.kubectl, cluster.sleep, new_nodes=new_nodes)[0]) is new_nodes

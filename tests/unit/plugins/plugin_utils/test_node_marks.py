@@ -61,3 +61,13 @@ def test_a_taint_that_empties_nodes_is_told_before() -> None:
     assert made["warnings"] == [
         "w2 and w3: the taint a=b:NoExecute immediately evicts every pod there that does not tolerate it, whatever its PodDisruptionBudget says."
     ]
+
+
+@pytest.mark.parametrize(("tokens", "marked"), [([], []), ([{"id": "abcdef", "description": "", "expires": None, "ours": True}], ["w1"])])
+def test_a_node_that_a_killed_run_has_joined_gets_its_labels(tokens, marked):
+    """w2 has got them, and w3 has not registered with the taint, so it is older than that input."""
+    inputs = {"cluster_node_labels": {"node-role.kubernetes.io/worker": ""}, "cluster_node_taints": ["a=b:NoSchedule"]}
+    taints = [{"key": "a", "value": "b", "effect": "NoSchedule"}]
+    differs = {"w1": {"taints": taints}, "w2": {"taints": taints, "annotations": {"quorum.kubeadm/marks": "a:NoSchedule"}}}
+    cluster = {**CLUSTER, "bootstrap_tokens": tokens, "nodes": [{**node, **differs.get(node["name"], {})} for node in CLUSTER["nodes"]]}
+    assert plan(hosts=dict.fromkeys(("w1", "w2", "w3"), inputs), found=living(), cluster=cluster)["marked"] == marked
