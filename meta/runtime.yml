@@ -74,7 +74,6 @@ plugin_routing:
     pending_hook: *on_host
     pod_probe: *on_host
     pod_restart: *on_host
-    procedure_lease: *on_host
     proxy_info: *on_host
     proxy_server: *on_host
     recovery_exemptions: *on_host

@@ -12,6 +12,12 @@
   vars:
     plan: "{{ planned.plan }}"
   tasks:
+    # It goes with the cluster.
+    - name: Acquire the Lease
+      ansible.builtin.import_tasks: tasks/lease/borrow.yml
+      vars:
+        __lease_borrower: reset
+
     - name: Reset the host
       ansible.builtin.include_tasks: tasks/nodes/reset.yml
 

@@ -18,6 +18,15 @@
     node: "{{ plan.nodes[inventory_hostname] | default(plan.etcd_hosts[inventory_hostname]) }}"
     ways: "{{ plan.ways[inventory_hostname] | default([]) }}"
   tasks:
+    - name: Acquire the Lease
+      ansible.builtin.import_tasks: tasks/lease/borrow.yml
+      vars:
+        __lease_borrower: "{{ (procedure | default('') == 'restore') | ternary('restore', 'site') }}"
+        # No task runs after a play has failed.
+        __lease_until_exit: true
+      # What a restored API server has before the restore takes its Lease is from the snapshot.
+      when: plan.restore is none or plan.restore.path | length > 0
+
     - name: Check the Helm releases
       ansible.builtin.import_tasks: tasks/charts/releases.yml
       vars:
@@ -230,6 +239,14 @@
   vars:
     plan: "{{ planned.plan }}"
   tasks:
+    - name: Acquire the Lease of the new cluster
+      quorum.kubeadm.procedure_lease:
+        state: borrowed
+        run: "{{ plan.lease.run }}"
+        procedure: site
+        until_exit: true
+      when: plan.restore is none and not ansible_check_mode
+
     # Should this run fail, the node is no longer new to the next one.
     - name: Set the labels and taints of the primary
       ansible.builtin.import_tasks: tasks/site/marks.yml
@@ -349,13 +366,20 @@
   vars:
     plan: "{{ planned.plan }}"
   tasks:
-    - name: Revoke the join credentials
-      quorum.kubeadm.join_credentials:
-        state: absent
-      when: plan.revoke
-      delegate_to: "{{ plan.primary }}"
-      run_once: true
-      register: __site_revoked
+    # In this order, since credentials that are left tell the next run that labels may be missing.
+    - name: Complete the joins
+      block:
+        - name: Set the labels and taints of new nodes
+          ansible.builtin.import_tasks: tasks/site/marks.yml
+          when: trouble is not defined
+      always:
+        - name: Revoke the join credentials
+          quorum.kubeadm.join_credentials:
+            state: absent
+          when: plan.revoke
+          delegate_to: "{{ plan.primary }}"
+          run_once: true
+          register: __site_revoked
 
     - name: Copy etcd's CA to the control planes
       ansible.builtin.include_tasks: tasks/etcd/control_planes.yml
@@ -398,9 +422,6 @@
       delegate_to: "{{ plan.primary }}"
       run_once: true
 
-    - name: Set the labels and taints of new nodes
-      ansible.builtin.import_tasks: tasks/site/marks.yml
-
     - name: Wait for kube-proxy and CoreDNS
       quorum.kubeadm.wait_for_addons:
         nodes: "{{ plan.awaited }}"
@@ -413,9 +434,12 @@
 
     - name: Spread CoreDNS over two nodes
       quorum.kubeadm.dns_spread:
-      when: plan.joining | length > 0 and plan.nodes | length > 1 and not ansible_check_mode
+        new_nodes: "{{ plan.initialise or plan.joining | length > 0 }}"
+      # kubeadm leaves both replicas on the first node, and the first run on an adopted cluster changes nothing.
+      when: plan.nodes | length > 1 and (plan.joining | length > 0 or not plan.inputs.kubeadm_defaults)
       delegate_to: "{{ plan.primary }}"
       run_once: true
+      register: __site_spread
 
     - name: Install the charts
       ansible.builtin.import_tasks: tasks/charts/releases.yml
@@ -430,6 +454,15 @@
 
     - name: Detect drift in the control plane files
       ansible.builtin.import_tasks: tasks/drift/own_files.yml
+
+    - name: Release the Lease
+      quorum.kubeadm.procedure_lease:
+        state: returned
+        run: "{{ plan.lease.run }}"
+        procedure: site
+      when: procedure | default('') != 'restore' and not ansible_check_mode
+      delegate_to: "{{ plan.primary }}"
+      run_once: true
 
     - name: Print the summary
       quorum.kubeadm.cluster_summary:

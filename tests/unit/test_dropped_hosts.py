@@ -19,6 +19,7 @@ PLAN = {
     "nodes": {"cp1": {}},
     "primary": "cp1",
     "revoke": False,
+    "marked": [],
     "etcd": {"needing_authority": []},
     "visits": {},
     "inputs": {"measure": False},

@@ -10,7 +10,18 @@ import re
 from datetime import datetime
 from typing import Any
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import COMPLETED, FAILED, LEASE, OPTIONS, PROCEDURE, STEPS
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import (
+    BORROWER,
+    COMPLETED,
+    FAILED,
+    LEASE,
+    OPTIONS,
+    PROCEDURE,
+    STEPS,
+    holding_procedure,
+    is_only_borrowed,
+    parse_lease,
+)
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError, KubernetesObject
 
 NAMESPACE = "--namespace=kube-system"
@@ -47,13 +58,37 @@ def lease(run: str, procedure: str, step: str, failed: str, before: KubernetesOb
     }
 
 
+def borrowed(run: str, procedure: str, before: KubernetesObject | None, now: datetime) -> KubernetesObject:
+    """Return the Lease for a run that records no progress. The record of an unfinished procedure stays, and a run of that procedure takes it as usual."""
+    told, wanted = parse_lease(before), lease(run, procedure, "", "", before, now)
+    if before is None or told is None or is_only_borrowed(told):
+        wanted["metadata"]["annotations"][BORROWER] = procedure
+    elif told["procedure"] != procedure:
+        failed = told["failed"] or f"{told['run']}: it was interrupted"
+        wanted["metadata"]["annotations"] = {**before["metadata"].get("annotations", {}), FAILED: failed, BORROWER: procedure}
+    return wanted
+
+
+def _returned(before: KubernetesObject) -> KubernetesObject:
+    annotations = {name: value for name, value in before["metadata"]["annotations"].items() if name != BORROWER}
+    return {**before, "metadata": {**before["metadata"], "annotations": annotations}, "spec": {**before["spec"], "holderIdentity": ""}}
+
+
+def read(kubectl: Kubectl) -> KubernetesObject | None:
+    return next(iter(kubectl.objects(NAMESPACE, "get", "lease", LEASE, "--ignore-not-found")), None)
+
+
+def is_borrowed_by(before: KubernetesObject | None, run: str) -> bool:
+    told = parse_lease(before)
+    return told is not None and told["run"] == run and "borrower" in told
+
+
 def refusal(before: KubernetesObject | None, run: str, takes_over: str) -> str:
     """Say why the run cannot have the Lease; nothing where it can."""
-    holder = (before["spec"].get("holderIdentity") or "") if before else ""
-    if holder in ("", run, takes_over):
+    told = parse_lease(before)
+    if told is None or told["run"] in ("", run, takes_over):
         return ""
-    procedure = before["metadata"].get("annotations", {}).get(PROCEDURE, "a procedure") if before else ""
-    return f"{procedure} {RUNNING}, started by {holder}: wait until it has ended"
+    return f"{holding_procedure(told) or 'a procedure'} {RUNNING}, started by {told['run']}: wait until it has ended"
 
 
 def left_by_another(before: KubernetesObject | None, run: str) -> str:
@@ -64,7 +99,7 @@ def left_by_another(before: KubernetesObject | None, run: str) -> str:
 
 
 def work(kubectl: Kubectl, given: dict[str, Any], check_mode: bool, now: datetime) -> bool:
-    """Bring the Lease into the state; return whether that changed it. Raises KubectlError, also when another run was quicker."""
+    """Bring the Lease into the state; return whether that counts as a change. Raises KubectlError, also when another run was quicker."""
     while True:
         try:
             return _work(kubectl, given, check_mode, now)
@@ -74,9 +109,19 @@ def work(kubectl: Kubectl, given: dict[str, Any], check_mode: bool, now: datetim
                 raise
 
 
+def _give_back(kubectl: Kubectl, before: KubernetesObject) -> None:
+    if is_only_borrowed(parse_lease(before) or {}):
+        kubectl(NAMESPACE, "delete", "lease", LEASE, "--ignore-not-found")
+    else:
+        kubectl("replace", "-f", "-", stdin=json.dumps(_returned(before)))
+
+
 def _work(kubectl: Kubectl, given: dict[str, Any], check_mode: bool, now: datetime) -> bool:
-    found = kubectl.objects(NAMESPACE, "get", "lease", LEASE, "--ignore-not-found")
-    before = found[0] if found else None
+    before = read(kubectl)
+    if given["state"] == "returned":
+        if before and is_borrowed_by(before, given["run"]) and not check_mode:
+            _give_back(kubectl, before)
+        return False
     why = refusal(before, given["run"], given["takes_over"]) or (left_by_another(before, given["run"]) if given.get("unattended") else "")
     if given["state"] == "free":
         if before is None or why:
@@ -87,8 +132,10 @@ def _work(kubectl: Kubectl, given: dict[str, Any], check_mode: bool, now: dateti
     if why:
         raise KubectlError(why)
     failed = given["failed"] if given["state"] == "marked" else ""
+    is_borrowed = given["state"] == "borrowed"
     if not check_mode:
-        wanted = lease(given["run"], given["procedure"], given["step"], failed, before, now, given.get("options"))
+        run, procedure = given["run"], given["procedure"]
+        wanted = borrowed(run, procedure, before, now) if is_borrowed else lease(run, procedure, given["step"], failed, before, now, given.get("options"))
         # Neither overwrites what another run has written since it was read.
         kubectl("replace" if before else "create", "-f", "-", stdin=json.dumps(wanted))
-    return before is None or before["spec"].get("holderIdentity") != given["run"] or bool(given["step"] or failed)
+    return not is_borrowed and (before is None or before["spec"].get("holderIdentity") != given["run"] or bool(given["step"] or failed))

@@ -16,7 +16,7 @@ from urllib.parse import urlsplit
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result, Runner, run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import FAILURES, request
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import FAILED, LEASE, PROCEDURE
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import BORROWER, FAILED, LEASE, PROCEDURE
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint import haproxy_socket, proxy_status
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd, external, scheduled_snapshots
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import administrators_context, why_not_ready
@@ -161,6 +161,8 @@ def snapshots(root: Path, runner: Runner = _run) -> Iterator[Sample]:
 def lease_samples(lease: Mapping[str, Any]) -> Iterator[Sample]:
     annotations = lease["metadata"].get("annotations", {})
     labels = {"procedure": annotations.get(PROCEDURE, "")}
+    if annotations.get(BORROWER) == labels["procedure"]:
+        return  # These samples silence alerts during a visit, and `site` and `drill` make none.
     yield Sample("procedure_failed", FAILED in annotations, labels)
     yield Sample("procedure_last_step_timestamp_seconds", _seconds(lease["spec"].get("renewTime")), labels)
 

@@ -8,19 +8,15 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.kubelet_serving import SELF_SIGNED
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certificates import ETCD_CLIENT, RENEWED_BY_KUBEADM
 from ansible_collections.quorum.kubeadm.plugins.module_utils._renewal.timing import is_due
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 
 
 def check_no_renewal_due(situation: Situation) -> Iterator[Problem]:
-    """A drill holds no Lease, so a timer could begin its turn during one."""
-    signing = {host.host for host in (*situation.control_planes, *situation.etcd_members)}
-    foreign = set() if situation.etcd.dedicated or situation.etcd.beside_api_servers else {ETCD_CLIENT}
-    for host in situation.hosts.values():
-        if host.found and "renewal" in host.found and host.found["renewal"]["installed"]:
-            names = set(RENEWED_BY_KUBEADM) - foreign if host.host in signing else set()
-            if any(is_due(one, situation.request.now) for one in host.found["certificates"] if one["name"] in names or one["path"] == f"/{SELF_SIGNED}"):
+    """A worker's timer cannot see the drill's Lease, and restarts the kubelet."""
+    for host in situation.nodes:
+        if not host.control_plane and host.found and "renewal" in host.found and host.found["renewal"]["installed"]:
+            if any(is_due(one, situation.request.now) for one in host.found["certificates"] if one["path"] == f"/{SELF_SIGNED}"):
                 write = "wait until it has, or run `ansible-playbook quorum.kubeadm.renew_certificates -e renew_all=yes` first"
                 yield Problem(host.host, "certificates are due, and its timer may renew them during a fault", write)

@@ -109,6 +109,44 @@ def test_a_dead_runs_is_taken_over_with_its_steps() -> None:
         server.work(run="z", takes_over="x")
 
 
+def test_a_borrowed_lease_keeps_others_out_and_is_no_change():
+    server = ApiServer(None)
+    assert not server.work(state="borrowed", procedure="site")
+    for other in ({"state": "held"}, {"state": "borrowed"}, {"state": "held", "unattended": "yes"}):
+        with pytest.raises(KubectlError, match="site is already running on this cluster, started by x"):
+            server.work(run="y", **other)
+    assert not server.work(run="y", state="returned") and server.told["run"] == "x"
+    assert not server.work(state="returned") and server.told is None
+
+
+def test_a_borrower_keeps_the_record_of_an_unfinished_procedure():
+    server = ApiServer(HELD)
+    server.work(run="y", takes_over="x", state="borrowed", procedure="site")
+    # That one is killed too.
+    server.work(run="z", takes_over="y", state="borrowed", procedure="drill")
+    assert procedure_lease.refusal(server.lease, "other", "").startswith("drill is already running")
+    server.work(run="z", state="returned")
+    assert server.told == {**parse_lease(HELD), "run": "", "since": server.told["since"], "failed": "x: it was interrupted"}
+
+
+def test_the_lease_of_a_dead_borrower_leaves_no_record():
+    server = ApiServer(None)
+    server.work(state="borrowed", procedure="drill")
+    server.work(run="y", takes_over="x", state="borrowed", procedure="site")
+    server.work(run="y", state="returned")
+    assert server.told is None
+
+
+@pytest.mark.parametrize("then", [{"state": "held"}, {"state": "borrowed", "procedure": "reboot"}])
+def test_a_lease_that_records_progress_is_not_returned(then):
+    """As that of a restore, which has to outlive its run."""
+    server = ApiServer(HELD)
+    server.work(state="borrowed", procedure="site")
+    server.work(**then)
+    server.work(state="returned")
+    assert (server.told["run"], server.told["procedure"], "borrower" in server.told) == ("x", "reboot", False)
+
+
 def test_two_that_find_none_do_not_both_get_it() -> None:
     server = ApiServer(None)
     found = server.run

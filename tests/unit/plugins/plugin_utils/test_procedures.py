@@ -71,8 +71,8 @@ def test_the_plan_documents_every_procedure() -> None:
 
 def test_the_drills_words_are_its_roles_inputs_but_for_those_of_the_playbook() -> None:
     inputs = set(read(ROOT / "roles/drill/meta/argument_specs.yml")["argument_specs"]["main"]["options"])
-    given = {name for play in read(ROOT / "playbooks/drill.yml") for task in play.get("tasks", []) for name in task.get("vars", {})}
-    assert given < inputs and set(DRILL.words) == inputs - given
+    given = {name for play in read(ROOT / "playbooks/drill.yml") for task in play.get("tasks", []) for name in task["block"][-1]["vars"]}
+    assert given < inputs and set(DRILL.words) == inputs - given | {"procedure_takeover"}
 
 
 def test_the_reboots_words_are_its_roles_inputs_and_those_of_the_plan() -> None:

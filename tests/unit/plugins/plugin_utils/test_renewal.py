@@ -160,5 +160,10 @@ def test_a_timers_turn_stops_procedures_that_hold_no_lease(procedure: str) -> No
 def test_no_drill_while_a_certificate_is_due_for_a_timer() -> None:
     timer = {"renewal": {"installed": True}}
     plan(found({"cp1": {"apiserver": 59}, "cp2": {"apiserver": 61, "kubelet-client": 40}, "w1": {"admin.conf": 40}}, cp2=timer, w1=timer), "drill")
-    with pytest.raises(Refused, match="cp2: certificates are due"):
-        plan(found({"cp2": {"apiserver": 59}}, cp2=timer), "drill")
+    # The Lease keeps the timer of a control plane waiting.
+    plan(found({"cp2": {"apiserver": 59}}, cp2=timer), "drill")
+    there = found({"w1": {"kubelet": 59}}, w1=timer)
+    for certificate in there["w1"]["certificates"]:
+        certificate["path"] = "/var/lib/kubelet/pki/kubelet.crt" if certificate["name"] == "kubelet" else certificate["path"]
+    with pytest.raises(Refused, match="w1: certificates are due"):
+        plan(there, "drill")
