@@ -13,7 +13,7 @@ import pytest
 import yaml
 from harness import by_hand, client, in_use, together
 from harness.commands import report
-from harness.machines import CONTROL_PLANES, CP1, CP2, CP3, W1
+from harness.machines import CONTROL_PLANES, CP1, CP2, W1
 from harness.waiting import in_parallel, wait_for
 
 VIP, MOVED = "198.18.64.10", "/var/lib/etcd-restored"
@@ -108,8 +108,9 @@ def endpoint_answers():
 
 
 def hand_over(node, manifest):
+    """The last control plane gets the address, so that it has to move to the one that is restored first."""
     peers = "\n".join(other.address for other in CONTROL_PLANES if other != node)
-    node.write(f"{OWN}/keepalived.conf", KEEPALIVED % {"priority": 200 - CONTROL_PLANES.index(node), "address": node.address, "peers": peers})
+    node.write(f"{OWN}/keepalived.conf", KEEPALIVED % {"priority": 200 + CONTROL_PLANES.index(node), "address": node.address, "peers": peers})
     node.write(f"{OWN}/haproxy.conf", HAPROXY)
     node.shell(WITHOUT_OURS)
     node.write(MANIFEST, manifest)
@@ -197,12 +198,12 @@ def test_what_is_refused_stops_nothing(adopted, vault):
     report(*run.lines("nothing was stopped|ERROR"))
     assert control_plane_containers() == before
 
-    for node in (CP2, CP3):
+    for node in (CP1, CP2):
         node.run("mv", MANIFEST, "/root/vip.yaml")
     try:
-        report(*adopted.refuses("remove_node", vault, remove="cp1").says("cp1: no other host can serve the endpoint").lines("no other host"))
+        report(*adopted.refuses("remove_node", vault, remove="cp3").says("cp3: no other host can serve the endpoint").lines("no other host"))
     finally:
-        for node in (CP2, CP3):
+        for node in (CP1, CP2):
             node.run("mv", "/root/vip.yaml", MANIFEST)
 
 

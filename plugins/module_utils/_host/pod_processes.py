@@ -17,7 +17,7 @@ from pathlib import Path
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_if_readable
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts, wait_until
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.host_pods import LOGS, PODS
 
 # Seconds.
@@ -52,6 +52,18 @@ def processes(pods: Mapping[str, str], root: Path) -> dict[int, str]:
         if name := next((pods[uid] for uid in uids if uid in pods), None):
             found[int(process.name)] = name
     return found
+
+
+def terminate(pods: Mapping[str, str], root: Path, seconds: float) -> None:
+    """Ask the processes of these pods to end, and wait for at most so long. Not the sandbox's, whose end may kill the others."""
+
+    def running() -> list[int]:
+        return [pid for pid in processes(pods, root) if text_if_readable(root / f"proc/{pid}/comm") != "pause\n"]
+
+    for pid in running():
+        with contextlib.suppress(ProcessLookupError):
+            os.kill(pid, signal.SIGTERM)
+    wait_until(lambda: not running(), Deadline(seconds), 0.1)
 
 
 def kill(pods: Mapping[str, str], root: Path) -> None:

@@ -16,6 +16,7 @@ from typing import TYPE_CHECKING, Any, Callable, Iterator, Mapping, Sequence, Tu
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result, Runner, run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_config import Document, render, reset_configuration
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_output import redact
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.owners_files import stop_pods
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.backups import recording
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import Directories, is_dedicated, read_directories
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import (
@@ -227,6 +228,7 @@ def reset(
     pods = pod_processes.known_pods(root)
     # The reset removes the manifests that tell both.
     directories, is_ours = read_directories(root), read_traces(root).local_etcd_expected or is_dedicated(root)
+    stop_pods(runner, root)
     result = kubeadm(runner, ["reset"], [reset_configuration(cri_socket, str(emptied), ["remove-etcd-member"])])
     # kubeadm also succeeds if the runtime has not stopped a pod, and etcd must not run while its data are moved.
     pod_processes.kill({**pods, **pod_processes.known_pods(root)}, root)

@@ -13,13 +13,17 @@ from pathlib import Path
 from typing import Iterable, Iterator
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import yaml_reader
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import replace, text_if_readable
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host import pod_processes
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.machine_condition import pod_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import KUBERNETES, MANIFESTS, PKI, STATIC_PODS, SUPER_ADMIN_KUBECONFIG
 
 # Has the files during a reset, so that the run after a killed one finds them.
 HELD = "var/lib/quorum.kubeadm/held-during-reset"
 KUBELET = "var/lib/kubelet"
+# Seconds, as for a pod by default.
+GRACE_PERIOD = 30.0
 # What kubeadm, the kubelet and this collection create.
 GENERATED = re.compile(
     rf"{KUBERNETES}/((admin|super-admin|kubelet|bootstrap-kubelet|controller-manager|scheduler)\.conf|api-server|quorum\.kubeadm|tmp|manifests)(/.*)?"
@@ -33,6 +37,16 @@ def manifests(root: Path) -> list[Path]:
     """Return the manifests that are not kubeadm's. A copy of one of those, such as etcd.yaml.bak, would start the old component again."""
     names, pods = {f"{name}.yaml" for name in STATIC_PODS}, {("kube-system", name) for name in STATIC_PODS}
     return [path for path in sorted((root / MANIFESTS).glob("[!.]*")) if path.is_file() and path.name not in names and pod_of(path) not in pods]
+
+
+def stop_pods(runner: Runner, root: Path) -> None:
+    """Let the owner's static pods end in order. `kubeadm reset` kills them, and a killed kube-vip or keepalived leaves its address on the interface."""
+    # The kubelet appends the node's name.
+    prefixes = tuple(f"{pod[1]}-" for pod in map(pod_of, manifests(root)) if pod)
+    pods = {uid: name for uid, name in pod_processes.known_pods(root).items() if name.startswith(prefixes)}
+    if pods:
+        runner(["systemctl", "stop", "kubelet.service"])
+        pod_processes.terminate(pods, root, GRACE_PERIOD)
 
 
 def mounted(manifest: Path, root: Path) -> list[Path]:

@@ -102,6 +102,20 @@ def test_the_owners_pod_and_files_outlast_a_reset(root, killed):
     assert classify(read_traces(root)) == "clean"
 
 
+def test_the_owners_pod_may_release_its_address_before_the_reset(root, monkeypatch):
+    done = []
+    for pid, (name, uid, program) in enumerate([("vip-cp1", "aa", "keepalived"), ("vip-cp1", "aa", "pause"), ("etcd-cp1", "bb", "etcd")], 1):
+        lay_out(root, {f"var/log/pods/kube-system_{name}_{uid}/log": "", f"proc/{pid}/cgroup": f"0::/kubepods/pod{uid}/1", f"proc/{pid}/comm": f"{program}\n"})
+
+    def kill(pid, number):
+        done.append((pid, number.name))
+        shutil.rmtree(root / f"proc/{pid}")
+
+    monkeypatch.setattr(owners_files.os, "kill", kill)
+    reset(lambda argv, stdin=None: done.append(tuple(argv[:2])) or Result(0, "", ""), "", False, root)
+    assert done[:3] == [("systemctl", "stop"), (1, "SIGTERM"), ("kubeadm", "reset")]
+
+
 def test_init_writes_its_own_super_admin_kubeconfig(root):
     with owners_files.preserved(root, initialises=True):
         reset(resetting(root), "", False, root)
