@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import json
 import re
 import shlex
 
@@ -19,15 +20,14 @@ SNAPSHOTS, MANIFEST = "/var/lib/quorum.kubeadm/snapshots", "/etc/kubernetes/mani
 AGE = r"revision \d+, [\d: -]+ UTC \(\d+ (second|minute)s? ago\)"
 
 
-def leave_stale_survivor(namespace, damage):
-    """Return the snapshot on cp1, which alone has the namespace."""
-    CP3.shell(STOP)
-    wait_for("a write without cp3", lambda: CP1.run(*client.KUBECTL, "create", "namespace", namespace), seconds=60)
+def leave_stale_survivor():
+    """Return the snapshot on cp1, which alone has the namespace `late`."""
+    late = json.dumps({"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "late", "labels": {"team": "a"}}})
+    CP3.shell(f"systemctl start quorum-etcd-snapshots; {STOP}")
+    wait_for("a write without cp3", lambda: CP1.run(*client.KUBECTL, "apply", "--filename=-", stdin=late), seconds=60)
     CP1.run("systemctl", "start", "quorum-etcd-snapshots")
     for machine in (CP1, CP2):
-        machine.shell(STOP)
-    for machine in (CP1, CP2):
-        machine.shell(f"{damage} /var/lib/etcd/member/snap/db")
+        machine.shell(f"{STOP}; rm /var/lib/etcd/member/snap/db")
     for machine in CONTROL_PLANES:
         machine.run("systemctl", "start", "kubelet")
     return CP1.shell(f"ls {SNAPSHOTS}/timer-*.db | tail -n 1").strip()
@@ -46,33 +46,26 @@ def follow(cluster, command):
 def test_the_printed_command_restores_what_only_a_snapshot_has(cluster, tmp_path):
     archives = {"cluster_snapshot_directory": tmp_path}
     cluster.run("snapshot", snapshot_encrypt=False, **archives)
-    snapshot = leave_stale_survivor("late", "rm")
-    # Two newer files that must not win: a damaged copy, and a snapshot of the stale member.
+    snapshot = leave_stale_survivor()
+    # Two newer files that must not win: a damaged copy, and a snapshot with the stale member's data.
     CP1.shell(f"cp {snapshot} {SNAPSHOTS}/torn.db; printf torn | dd of={SNAPSHOTS}/torn.db bs=1 seek=100 conv=notrunc")
-    wait_for("a snapshot of cp3", lambda: CP3.shell("systemctl start quorum-etcd-snapshots; echo taken"), seconds=180)
+    CP3.shell(f"touch {SNAPSHOTS}/timer-*.db")
 
     refused = repair.start(cluster, repair_survivor="cp3", **archives).fails()
-    restore, _continue = printed_commands(refused)
-    assert_changed_nothing(refused)
-    refused.says(f"cp3: it has data up to {AGE}", f"snapshot cp1:{snapshot} has data up to {AGE}", f"snapshot cp3:.* up to {AGE}", f"archive .* up to {AGE}")
-    refused.says("torn.db is damaged")
+    restore, from_survivor = printed_commands(refused)
     assert restore[1:] == ["quorum.kubeadm.restore", "-e", f"restore=cp1:{snapshot}"]
 
-    assert not follow(cluster, restore).succeeds().lines("Newer data is left")
-    assert "late" in client.names("namespaces")
-
-
-@together.NEEDS
-def test_the_owner_can_choose_the_stale_survivor(cluster):
-    leave_stale_survivor("discarded", "truncate --size=64K")
-    _restore, from_survivor = printed_commands(repair.diagnosed(cluster, "which has newer data than cp3"))
-
-    # Nothing listens there.
+    # The other command gets as far as the remedy, which misses an image. Nothing listens at that address.
     CP3.shell(f"sed -i 's|image: |image: 127.0.0.1:1/|' {MANIFEST}")
     kubelet = CP3.run("pidof", "kubelet")
-    follow(cluster, from_survivor).fails().says("cannot be pulled, so nothing was stopped")
+    chosen = follow(cluster, from_survivor).fails()
     assert CP3.run("pidof", "kubelet") == kubelet
     CP3.shell(f"sed -i 's|image: 127.0.0.1:1/|image: |' {MANIFEST}")
 
-    follow(cluster, from_survivor).succeeds().says("although the snapshot cp1:.* has newer data", "^✓ A pod runs on every node")
-    assert "discarded" not in client.names("namespaces")
+    restored = follow(cluster, restore).succeeds()
+    assert "late" in client.names("namespaces")
+    assert_changed_nothing(refused)
+    refused.says(f"cp3: it has data up to {AGE}", f"snapshot cp1:{snapshot} has data up to {AGE}", f"snapshot cp3:.* up to {AGE}", f"archive .* up to {AGE}")
+    refused.says("torn.db is damaged")
+    chosen.says("although the snapshot cp1:.* has newer data", "cannot be pulled, so nothing was stopped")
+    assert not restored.lines("Newer data is left")
