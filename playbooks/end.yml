@@ -9,7 +9,8 @@
   ignore_unreachable: true
   vars:
     plan: "{{ planned.plan }}"
-    failed: "{{ walk.visits.nodes | quorum.kubeadm.failed_visits(hostvars, at_end=true) + outside_visits + late_harm }}"
+    failed: "{{ walk.visits.nodes | quorum.kubeadm.failed_visits(hostvars, at_end=true) + outside_visits + ([] if is_intended else late_harm) }}"
+    is_intended: "{{ plan.words.ignore_changed_answers | default(false, true) | bool }}"
     late_harm: >-
       {{ measured_records.results | default([]) | map(attribute='harm', default=[]) | flatten | map('regex_replace', '^', 'a client saw harm: ') }}
     outside_visits: "{{ (dropped_out | length > 0) | ternary([dropped_out | join(', ') ~ ': dropped out of the run after an error'], []) }}"

@@ -46,7 +46,7 @@ MEANINGS = {
     "rotate_finish": (NO, "Whether to make the last stage, which distrusts the old authorities and cannot be taken back."),
     "rotate_revert": (NO, "Whether to take the rotation back."),
     "restart_pods": (NO, "Whether to restart the pods that may [depend on an old authority](operations/ca-dependents.md)."),
-    "ignore_changed_answers": (NO, "Whether to go on although an API server answers its clients differently with the new settings."),
+    "ignore_changed_answers": (NO, "Whether to go on although clients get other answers with the new settings."),
     "ignore_dependents": (NO, "Whether to distrust the old authorities although something is seen to depend on them."),
     "repair": ("none", "The name of the cluster, to confirm that [the remedies](operations/repair.md) are applied."),
     "repair_discard_newer": ("`false`", "Whether etcd may continue from `repair_survivor` although a snapshot, an archive or another member has newer data."),

@@ -1,7 +1,7 @@
 ---
 minor_changes:
   - Every procedure that restarts an API server, and the renewal timer, compare its answers to ``admin.conf``, a kubelet and pods before and after the change.
-    A difference stops the run at that node. ``reconfigure`` tries new settings in a second process first; ``-e ignore_changed_answers=yes`` skips both.
+    A difference stops the run at that node. ``reconfigure`` tries new settings in a second process first; ``-e ignore_changed_answers=yes`` goes on regardless.
   - The measuring clients are read after each visit. Wrong answers, a lost write, or more failures than the visit explains stop the run before the next node.
   - reconfigure - a new ``service-account-issuer`` is introduced in two steps, and removing the issuer that signs is refused.
 bugfixes:

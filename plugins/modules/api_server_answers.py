@@ -23,9 +23,10 @@ options:
   state:
     description:
       - V(recorded) comes before a change. If the record of an earlier change is still there, another control plane is asked.
-      - V(compared) comes after it, and fails if an answer differs.
+      - V(compared) comes after it, and fails if an answer differs, even if the other control planes give the same: they may have changed at the same time.
+      - V(absent) deletes the record.
     type: str
-    choices: [recorded, compared]
+    choices: [recorded, compared, absent]
     default: recorded
 """
 
@@ -56,12 +57,14 @@ ROOT = Path("/")
 
 def main() -> None:
     """Entry point."""
-    module = AnsibleModule(argument_spec={"state": {"type": "str", "choices": ["recorded", "compared"], "default": "recorded"}}, supports_check_mode=True)
+    state = {"type": "str", "choices": ["recorded", "compared", "absent"], "default": "recorded"}
+    module = AnsibleModule(argument_spec={"state": state}, supports_check_mode=True)
     if module.check_mode:
         module.exit_json(changed=False, recorded=False)
     try:
-        if module.params["state"] == "compared":
-            comparison.check(ROOT)
+        if module.params["state"] == "compared" and (baseline := comparison.recorded(ROOT)):
+            comparison.check(ROOT, {**baseline, "peers": []})
+        if module.params["state"] != "recorded":
             comparison.forget(ROOT)
         elif not comparison.record(ROOT):
             module.warn("This API server does not answer admin.conf, so its answers after the change cannot be compared.")

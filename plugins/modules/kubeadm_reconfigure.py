@@ -103,7 +103,7 @@ restored:
 from functools import partial
 from pathlib import Path
 from tempfile import TemporaryDirectory
-from typing import Any, Mapping, TypedDict
+from typing import Any, Callable, Mapping, TypedDict
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet_server, static_pods
 from ansible_collections.quorum.kubeadm.plugins.module_utils._proof import canary, comparison
@@ -152,14 +152,15 @@ def planned(params: Mapping[str, Any], work: Path, runner: Runner, root: Path = 
     return Change(wanted, documents(node, version, None) if params["certificate"] else [])
 
 
-def try_api_server(change: Change, root: Path) -> None:
+def try_api_server(change: Change, root: Path, warn: Callable[[str], object]) -> None:
     """Try the settings that the API server is about to get, in its manifest or in the files that this names."""
     wanted = [file["wanted"] for file in change.files if component_of(file["path"]) == static_pods.KUBE_APISERVER]
-    if wanted or static_pods.outdated(root, [static_pods.KUBE_APISERVER]):
-        canary.check(wanted[0] if wanted else text_of(root / API_SERVER_MANIFEST), root)
+    changes = wanted or static_pods.outdated(root, [static_pods.KUBE_APISERVER])
+    if changes and (why := canary.check(wanted[0] if wanted else text_of(root / API_SERVER_MANIFEST), root)):
+        warn(f"The new settings were not tried in a second API server first: {why}.")
 
 
-def reconfigure(params: Mapping[str, Any], change: Change, check_mode: bool, runner: Runner, root: Path = ROOT) -> Outcome:
+def reconfigure(params: Mapping[str, Any], change: Change, check_mode: bool, runner: Runner, root: Path = ROOT, warn: Callable[[str], object] = str) -> Outcome:
     """Make the change."""
     outdated = static_pods.outdated(root)
     started = [component for component in (*COMPONENTS, KUBELET) if component in change.components or component in outdated]
@@ -170,7 +171,7 @@ def reconfigure(params: Mapping[str, Any], change: Change, check_mode: bool, run
         with kubelet_server.elsewhere(runner, root, when=static_pods.ETCD in started):
             if static_pods.ETCD in started:
                 last_check.wait_until_spare(root)
-            before = partial(try_api_server, change, root) if params.get("canary") else lambda: None
+            before = partial(try_api_server, change, root, warn) if params.get("canary") else lambda: None
             started = Trial(runner, PATIENCE, root, before, partial(comparison.check, root)).run(change)
     return Outcome(changed=bool(started), started=started, files=[file["path"] for file in change.files], diff=differences(change))
 
@@ -209,7 +210,7 @@ def main() -> None:
         with exclusively() as runner, TemporaryDirectory() as work:
             change = planned(module.params, Path(work), runner)
             back_up(module, (TextFile(file["path"], file["wanted"], 0o600) for file in change.files))
-            module.exit_json(**reconfigure(module.params, change, module.check_mode, runner))
+            module.exit_json(**reconfigure(module.params, change, module.check_mode, runner, warn=module.warn))
     except KubeadmError as error:
         # It refuses the documents: no component has been touched.
         if not module.check_mode:

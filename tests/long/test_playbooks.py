@@ -233,7 +233,8 @@ def test_reconfigure_takes_a_harmful_setting_back(cluster):
     before = CP1.checksum("/etc/kubernetes/manifests/kube-apiserver.yaml")
     cluster.fails("reconfigure", cluster_kubeadm_config={**RECONFIGURED["cluster_kubeadm_config"], **harmful.IN_PLACE}).says(*harmful.TAKEN_BACK)
     assert CP1.checksum("/etc/kubernetes/manifests/kube-apiserver.yaml") == before
-    client.wait_for_pods()
+    cluster.run("reconfigure")
+    assert_works(SMALL)
 
 
 @needs(RECONFIGURED, SMALL)

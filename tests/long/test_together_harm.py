@@ -51,7 +51,9 @@ def nobody_loses_a_request(cluster, tmp_path):
 
 def assert_stopped_at_the_first(cluster, settings, *lines):
     before = [node.checksum(MANIFEST) for node in CONTROL_PLANES]
+    apis = client.names("apiservices")
     run = cluster.fails("reconfigure", cluster_kubeadm_config=settings)
+    assert client.names("apiservices") == apis
     report(*run.lines("^[✓!✗]  |^- .*before: "))
     run.says(*lines)
     assert len(run.lines("^✗  ")) == 1

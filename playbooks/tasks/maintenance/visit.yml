@@ -83,6 +83,7 @@
       vars:
         step: check
         serving: "{{ visit.serving }}"
+      when: not plan.words.ignore_changed_answers | default(false, true) | bool
 
     - name: Complete the visit
       ansible.builtin.include_tasks: visit_completed.yml
@@ -98,6 +99,18 @@
         visit_failed: >-
           {{ ansible_failed_task.name | default('Load a role or task file') or ansible_failed_task.action }}:
           {{ ansible_failed_result | default({}) | quorum.kubeadm.why_failed }}{{ ' (hook ' ~ visit_hook ~ ')' if visit_hook | default('') else '' }}
+
+    # Otherwise the next run would begin by changing another node.
+    - name: Mark the node that clients have seen harm from, so that it is visited first
+      quorum.kubeadm.node_drain:
+        node: "{{ visit.name }}"
+        state: entered
+        run: "{{ plan.lease.run }}"
+      delegate_to: "{{ visit.serving }}"
+      become: true
+      when: visit.returns and __measured_checked | default({}) is failed
+      register: __marked_again
+      failed_when: false
 
     - name: Recover a node that is unchanged or was rolled back
       when: inventory_hostname not in plan.etcd_hosts and (visit_stage == 'enter' or ansible_failed_result.restored | default(false))

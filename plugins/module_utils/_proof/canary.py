@@ -13,7 +13,7 @@ import re
 import socket
 from collections.abc import Iterator, Mapping
 from pathlib import Path
-from typing import Callable
+from typing import Any, Callable
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import yaml_reader
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import running
@@ -23,6 +23,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import loopback
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import static_pods
 from ansible_collections.quorum.kubeadm.plugins.module_utils._proof import comparison
+from ansible_collections.quorum.kubeadm.plugins.module_utils._proof.client import Credential, Reply, Request, ask
 from ansible_collections.quorum.kubeadm.plugins.module_utils._proof.credentials import ADMINISTRATOR
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ApiServer, read_api_server
 
@@ -31,6 +32,9 @@ STARTING = 120.0
 # Without a watch cache it starts sooner, and needs a fraction of the memory.
 FLAGS = ("--endpoint-reconciler-type=none", "--watch-cache=false")
 CONTAINER = ("spec", "containers", yaml_reader.ITEM)
+APIS = "/apis/apiregistration.k8s.io/v1/apiservices"
+BUILT_IN_APIS = Request(f"{APIS}?labelSelector=kube-aggregator.kubernetes.io/automanaged%3Donstart")
+CLIENT_CAS = "/api/v1/namespaces/kube-system/configmaps/extension-apiserver-authentication"
 
 
 def _by_name(manifest: str, path: tuple[str, ...], *field: str) -> dict[str, str]:
@@ -94,24 +98,49 @@ def _serves(server: ApiServer, pair: str, is_running: Callable[[], bool]) -> boo
     return 200 in statuses or (bool(statuses) and statuses <= {401, 403})
 
 
-def check(manifest: str, root: Path) -> None:
-    """Raise Harmful if an API server with the flags of this manifest does not answer as recorded.
+@contextlib.contextmanager
+def undoing_its_writes(server: ApiServer, administrator: Credential) -> Iterator[None]:
+    """A server that starts registers exactly the APIs that it has, and publishes its client CAs. The running servers would not correct either."""
+
+    def registered(reply: Reply) -> dict[str, Any]:
+        return {one["metadata"]["name"]: one for one in reply.content.get("items", [])}
+
+    services, authorities = ask(server, administrator, BUILT_IN_APIS, Request(CLIENT_CAS))
+    try:
+        yield
+    finally:
+        (later,) = ask(server, administrator, BUILT_IN_APIS)
+        before, after = (registered(services), registered(later)) if services.succeeded and later.succeeded else ({}, {})
+        lost = [{"metadata": {"name": name, "labels": one["metadata"]["labels"]}, "spec": one["spec"]} for name, one in before.items() if name not in after]
+        ask(
+            server,
+            administrator,
+            *(Request(APIS, "POST", one) for one in lost),
+            *(Request(f"{APIS}/{name}", "DELETE") for name in after if name not in before),
+            *([Request(CLIENT_CAS, "PATCH", {"data": authorities.content["data"]})] if authorities.succeeded else []),
+        )
+
+
+def check(manifest: str, root: Path) -> str:
+    """Raise Harmful if an API server with the flags of this manifest does not answer as recorded. Return why they could not be tried, if so.
 
     It runs the program of the present one, outside a container. If it does not start that way, or the node lacks the memory, the real one has to show it.
     """
     baseline, own, processes = comparison.recorded(root), read_api_server(root), static_pods.processes(static_pods.KUBE_APISERVER, root)
     if not (baseline and own and processes):
-        return
+        return ""
     process = root / f"proc/{processes[0].pid}"
     if _kibibytes(root / "proc/meminfo", "MemAvailable") < _kibibytes(process / "status", "RssAnon"):
-        return
-    server = _free_place(own)
-    with running([str(process / "exe"), *arguments(manifest, server)], environment(manifest), STARTING + 2 * comparison.PASSING) as is_running:
-        if not _serves(server, baseline["credentials"][ADMINISTRATOR]["pair"], is_running):
-            return
+        return "the node lacks the memory"
+    server, administrator = _free_place(own), baseline["credentials"][ADMINISTRATOR]
+    command = [str(process / "exe"), *arguments(manifest, server)]
+    with undoing_its_writes(own, administrator), running(command, environment(manifest), STARTING + 2 * comparison.PASSING) as is_running:
+        if not _serves(server, administrator["pair"], is_running):
+            return "it did not start outside a container"
         found = comparison.lasting(lambda: comparison.differences(server, baseline, own.port))
         if found and is_running():
             raise comparison.Harmful(
                 f"The new settings were tried in a second API server on {baseline['node']}, which got no traffic. "
                 f"It does not answer clients as before:{comparison.described(found)}"
             )
+    return ""

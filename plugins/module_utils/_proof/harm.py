@@ -14,8 +14,8 @@ Record = Sequence[Any]
 """As drill_client writes it."""
 
 LOST_WRITE = "an acknowledged write is missing"
-# The client's or the server's timeout, a busy server, an election of etcd, and a webhook whose pod is drained.
-_LATE = re.compile(r"no answer within|^\w+: (429|504) |etcdserver: |failed checks: etcd|[Tt]ime(d )?out|deadline exceeded|failed calling webhook")
+# The client's or the server's timeout, a busy server, an election or a restart of etcd, and a webhook whose pod is drained.
+_LATE = re.compile(r"no answer within|^\w+: (429|504) |etcdserver: |failed checks: etcd|[Tt]ime(d )?out|deadline exceeded|code = Unavailable|failed calling webhook")
 # A server that says that it is not ready is like one that does not answer.
 _WRONG = re.compile(r"\w+: (401|403|404|5\d\d) (?!failed checks)")
 # No restart explains these.
@@ -26,6 +26,7 @@ FAILED_TWICE = 5
 AT_START = 2.0
 # So many reads in a row show that the endpoint serves again, behind a balancer that sends them to each server in turn.
 IN_A_ROW = 10
+QUICK = 0.5
 
 
 def _kind(error: str) -> str:
@@ -52,11 +53,18 @@ def found(records: Sequence[Record], first: int, redundant: bool) -> list[str]:
     before = _from_before(records)
     failures = [one for one in _failures(records[first:]) if _kind(one[3]) not in before]
     wrong = [one for one in failures if _CERTAIN.search(one[3]) or (redundant and _WRONG.match(one[3]))]
+    # A write is not repeated, and one error of a server decides nothing.
+    wrong = [] if len(wrong) == 1 and re.match(r"\w+: 5", wrong[0][3]) else wrong
     twice = [one for one in failures if redundant and one not in wrong and one[0] == "r" and one[4] is not None and not _LATE.search(one[4])]
     return _counted(wrong, "got a wrong answer") + _counted(twice if len(twice) > FAILED_TWICE else [], "failed twice")
 
 
 def ongoing(records: Sequence[Record]) -> list[str]:
-    """Return the failures among the last reads. A wrong answer counts even if it is older than the run, which would spread its cause."""
-    before, last = _from_before(records), [one for one in records if one[0] == "r"][-IN_A_ROW:]
-    return _counted([one for one in _failures(last) if _WRONG.match(one[3]) or _kind(one[3]) not in before], f"fail among the last {len(last)}")
+    """Return the failures among the last requests. A read's wrong answer counts even if it is older than the run, which would spread its cause."""
+    before = _from_before(records)
+    reads, writes, controls = ([one for one in records if one[0] == kind][-IN_A_ROW:] for kind in "rwd")
+    # No answer at all is not lateness while the API servers themselves answer quickly.
+    if all(one[3] for one in reads) and controls and all(one[3] is None and one[2] - one[1] < QUICK for one in controls):
+        return _counted(reads, "in a row fail")
+    failures = _failures([*reads, *writes[-2:]])
+    return _counted([one for one in failures if (one[0] == "r" and _WRONG.match(one[3])) or _kind(one[3]) not in before], "still fail")

@@ -31,7 +31,9 @@ def test_an_error_of_the_api_is_recorded_by_its_message():
         ([("readyz: 401 Unauthorized", None)], True, False),
         (['write: 403 configmaps "w1-0" is forbidden'], True, False),
         ([('object: 404 configmaps "w1-0" not found', None)], True, False),
-        (["write: 500 Internal error occurred: no matching prefix found"], True, False),
+        (["write: 500 Internal error occurred: no matching prefix found"] * 2, True, False),
+        (["write: 500 Internal error occurred: no matching prefix found"], False, False),
+        (["write: 500 rpc error: code = Unavailable desc = error reading from server: EOF"] * 2, False, False),
         ([(BAD_CERTIFICATE, None)], True, True),
         ([f"write: {harm.LOST_WRITE}"], True, True),
         ([(REFUSED, REFUSED)] * 6, True, False),
@@ -56,7 +58,7 @@ def test_what_failed_before_the_run_stops_it_only_while_reads_get_wrong_answers(
     denied, unauthorized = "write: 403 denied by a policy", ("readyz: 401 Unauthorized", None)
     seen = records(denied, unauthorized, (REFUSED, None), at=0.5) + records(denied, unauthorized)[1:]
     assert harm.found(seen, 0, True) == []
-    assert harm.ongoing(seen) == ["1 of its requests fail among the last 10 (readyz: 401 Unauthorized)"]
+    assert harm.ongoing(seen) == ["1 of its requests still fail (readyz: 401 Unauthorized)"]
     assert harm.ongoing(seen + records((REFUSED, None))[1:]) == []
 
 
@@ -64,3 +66,10 @@ def test_an_outage_has_to_end():
     down = records((REFUSED, REFUSED))
     assert harm.ongoing(down)
     assert harm.ongoing(down + records()[1:]) == []
+    assert harm.ongoing(records("write: 403 forbidden")) == ["1 of its requests still fail (write: 403 forbidden)"]
+
+
+@pytest.mark.parametrize(("seconds", "stops"), [(0.01, True), (1.5, False)])
+def test_an_endpoint_that_never_answers_is_not_late_while_the_servers_are_quick(seconds, stops):
+    silent = records(*[("connect: no answer within 2 s",) * 2] * 10)
+    assert bool(harm.ongoing(silent + [["d", 50.0, 50 + seconds, None, "cp1"]] * 10)) is stops
