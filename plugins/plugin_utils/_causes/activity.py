@@ -145,7 +145,8 @@ def _unfinished(facts: Facts) -> Iterator[Cause]:
     explains = PROXY_LINES if any(facts.hosts[host].control_plane or facts.hosts[host].proxy for host in left if host in facts.hosts) else ()
     if lease and lease["procedure"] != REPAIR:
         # A borrower has recorded nothing, and `site` returns its Lease.
-        name, again, options = lease["procedure"], *(("site", "") if is_only_borrowed(lease) else (lease["procedure"], lease.get("options")))
+        name = lease["procedure"]
+        again, options = ("site", "") if is_only_borrowed(lease) else (name, lease.get("options"))
         command = f"ansible-playbook quorum.kubeadm.{again} {options or ''}".strip()
         command += f" -e {TAKEOVER}=yes" if lease["run"] and facts.judge(lease["run"]) == "unknown" else ""
         ended = f"it failed: {lease['failed']}" if lease["failed"] else f"its run, started at {lease['since']}, is dead and still has the Lease"

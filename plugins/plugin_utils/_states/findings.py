@@ -94,12 +94,12 @@ def interrupted_repair(situation: Situation) -> Iterator[Problem]:
 
 
 def interrupted_restore(situation: Situation) -> Iterator[Problem]:
-    """Until the restored API server serves, only a mark on its host says so."""
-    marked = [host for host, found in situation.request.found.items() if found.get("restoring")]
+    """Until the restored API server serves, only marks on the control planes say so."""
+    marked = [host for host, found in situation.request.found.items() if found.get("restoring") or found.get("unfinished_restore")]
     if left_by(situation) == RESTORE:
         yield from _left(situation)
     elif marked and not any(found["api_ready"] for found in situation.request.found.values()) and not situation.said(TAKEOVER):
-        write = f"run `ansible-playbook {PROCEDURES[RESTORE].playbook}` again first, with the same options"
+        write = f"run `ansible-playbook {PROCEDURES[RESTORE].playbook}` again first, with the same options, or add -e {TAKEOVER}=yes to leave it as it is"
         yield Problem(listed(marked), "restore did not finish", write)
 
 

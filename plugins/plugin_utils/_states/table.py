@@ -228,7 +228,7 @@ STATES = (
 
 
 def check_states(situation: Situation) -> Iterator[Problem]:
-    """The problems of all states in which the table refuses this run. A procedure of another collection has no cells, and is treated like its closest one."""
+    """The problems of all states in which the table refuses this run. A procedure without cells is treated like `reconfigure` or `verify`."""
     procedure = situation.request.procedure
     closest = "reconfigure" if "alone" in procedure.aspects else "verify"
     for state in STATES:

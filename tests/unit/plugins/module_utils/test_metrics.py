@@ -16,7 +16,7 @@ from pathlib import Path
 import pytest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import FAILURES, request
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.procedure_lease import lease
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.procedure_lease import borrowed, lease
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import EtcdError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.scheduled_snapshots import next_due
 from ansible_collections.quorum.kubeadm.plugins.module_utils._metrics import collectors, exporter, exposition, listeners
@@ -77,6 +77,10 @@ def test_etcd_with_a_lost_member_and_an_alarm():
 def test_the_lease_of_a_procedure(failed):
     found = values(collectors.lease_samples(lease("run", "upgrade", "", failed, None, datetime.fromtimestamp(1000, timezone.utc))))
     assert found == {"procedure_failed upgrade": bool(failed), "procedure_last_step_timestamp_seconds upgrade": 1000}
+
+
+def test_the_lease_of_a_drill_silences_no_alert():
+    assert not list(collectors.lease_samples(borrowed("run", "drill", None, datetime.fromtimestamp(1000, timezone.utc))))
 
 
 @pytest.mark.parametrize(

@@ -243,6 +243,12 @@ def test_a_run_on_another_controller_keeps_out_all_that_change_something(name):
         assert outcome(World(holder, "elsewhere"), f"{started(name)} -e procedure_takeover=yes")[0]
 
 
+@pytest.mark.parametrize("mark", [{"restoring": True}, {"unfinished_restore": {"revision": 1}}])
+def test_site_builds_no_new_cluster_where_a_restore_has_stopped_the_old_one(mark):
+    with pytest.raises(RefusedPlan, match="cp1: restore did not finish; run `ansible-playbook quorum.kubeadm.restore` again"):
+        make_plan(request(found={"cp1": node("cp1", **mark)}))
+
+
 def test_a_killed_restore_that_has_only_borrowed_the_lease_begins_again():
     assert not restore_plan.is_restored({"lease": {**LEASE, "procedure": "restore", "borrower": "restore"}})
 
