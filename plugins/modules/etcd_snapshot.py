@@ -114,7 +114,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcdutl, external, upgrade_snapshots
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner, run
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import EtcdError, client, local_endpoints
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import EtcdError, client, local_endpoints, patiently
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd_snapshot import TIME, SnapshotError, fetch, revision, surplus
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import BusyError, exclusively
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import read_images
@@ -170,7 +170,7 @@ def main() -> None:
             if elsewhere:
                 written = external.fetch_snapshot(elsewhere, path, params["timeout"], ROOT)
             else:
-                written = fetch(local_endpoints(ROOT)[0], path, client(ROOT), params["timeout"], copies=2 if trial else 1)
+                written = patiently(lambda: fetch(local_endpoints(ROOT)[0], path, client(ROOT), params["timeout"], copies=2 if trial else 1))
             status = tried(path, run) if trial else None
             last = status.revision if status else revision(path) if elsewhere else None
             old = surplus(directory, f"{params['name']}-", max(params["keep"], 1), TIME)

@@ -21,7 +21,6 @@ import urllib.request
 from pathlib import Path
 from typing import Any, BinaryIO, Callable, Iterable, Iterator, NamedTuple
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import patiently
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import grpc_call
 
 PATH = "/v3/maintenance/snapshot"
@@ -208,10 +207,6 @@ def fetch(endpoint: str, path: Path, context: ssl.SSLContext, timeout: float = 6
     context: trusts etcd's CA, and has a certificate for its clients. timeout: seconds that etcd may be silent. copies: how many the caller will have of the
     database beside this file, itself included. Raises SnapshotError when etcd does not answer, or not with a snapshot, and where there is no room for it.
     """
-    return patiently(lambda: _fetch_once(endpoint, path, context, timeout, copies))
-
-
-def _fetch_once(endpoint: str, path: Path, context: ssl.SSLContext, timeout: float, copies: int) -> Written:
     path.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
     partial = path.with_name(f".{path.name}.partial")
     descriptor = os.open(partial, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600)

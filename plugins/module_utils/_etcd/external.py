@@ -47,7 +47,7 @@ def fetch_snapshot(external: Mapping[str, Any], path: Path, timeout: float, root
     """Fetch a snapshot from a healthy member: one that has lost the others would give its old data."""
     context = client(external, root)
     healthy = etcd.first_healthy(etcd.asker_with(context), external["endpoints"])
-    return etcd_snapshot.fetch(healthy, path, context, timeout)
+    return etcd.patiently(lambda: etcd_snapshot.fetch(healthy, path, context, timeout))
 
 
 def key_prefix(flag: str | None) -> str:

@@ -21,7 +21,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._recovery import fi
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state import shared_keys
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import CertificateError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import LEASE, MAINTENANCE, parse_node
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import client, local_endpoints
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import client, local_endpoints, patiently
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.node_drain import CORDONED_BY, MAINTENANCE_ANNOTATIONS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.pending_drains import PENDING, is_pending
@@ -252,7 +252,7 @@ def stage_own(root: Path, path: str) -> None:
     try:
         if not endpoints:
             raise etcd_snapshot.SnapshotError("nobody to ask")
-        etcd_snapshot.fetch(endpoints[0], staged / SNAPSHOT, client(root))
+        patiently(lambda: etcd_snapshot.fetch(endpoints[0], staged / SNAPSHOT, client(root)))
     except etcd_snapshot.SnapshotError as error:
         shutil.copyfile(root / path.lstrip("/"), staged / SNAPSHOT)
         (staged / SNAPSHOT).chmod(0o600)

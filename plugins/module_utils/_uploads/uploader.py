@@ -88,7 +88,7 @@ def _write_archive(path: Path, recipients: Sequence[str], ca_hash: str, root: Pa
     context, url = _healthy_member(root)
     with etcd_lock.turn(etcd_lock.asker(context, url)):
         taken = _now()
-        written = etcd_snapshot.fetch(url, database, context, copies=2)
+        written = etcd.patiently(lambda: etcd_snapshot.fetch(url, database, context, copies=2))
     contents = archive.Contents(files=shared_keys.read(root), cluster=dict(cluster(local_kubectl(Deadline(RESTART), root), root)), key="")
     snapshot = {"taken": taken.strftime(archive.TIME), "revision": etcd_snapshot.revision(database), "size": database.stat().st_size, "sha256": written.sha256}
     description = archive.describe({**snapshot, "keys": None}, contents["cluster"], socket.gethostname(), ca_hash, PART, encrypted=False)

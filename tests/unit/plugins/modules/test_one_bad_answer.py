@@ -245,7 +245,9 @@ def test_the_members_of_an_external_etcd(monkeypatch):
 def test_a_snapshot(tmp_path, monkeypatch):
     monkeypatch.setattr(etcd_snapshot, "_parts", answering(CLOSED, [b"data"]))
     monkeypatch.setattr(etcd_snapshot, "verify", answering(None))
-    etcd_snapshot.fetch(URLS[0], tmp_path / "a.db", None)
+    monkeypatch.setattr(etcd, "asker_with", lambda _context: Etcd(1, str(CLOSED)))
+    monkeypatch.setattr(external, "client", answering(None))
+    external.fetch_snapshot({"endpoints": URLS[:1]}, tmp_path / "a.db", 1, None)
     assert (tmp_path / "a.db").read_bytes() == b"data"
 
 
