@@ -7,3 +7,5 @@ bugfixes:
     ``timeouts.controlPlaneComponentHealthCheck`` has lengthened its startup probe.
   - A rollback that is only slow no longer returns the node to the version on trial.
   - A new etcd member is waited for as long as it receives data, and the timeout of a defragmentation grows with the database.
+minor_changes:
+  - etcd_snapshot - the result ``keys`` is also returned as ``key_count``, which Jinja can read with a dot.

@@ -93,8 +93,9 @@ revision:
   returned: success
   type: int
   sample: 48213
-keys:
-  description: The number of keys in it, with O(trial=true); otherwise None. Read it as C(result['keys']), because C(result.keys) is a method.
+key_count:
+  description: The number of keys in it, with O(trial=true); otherwise None. Also returned as C(keys).
+  version_added: 0.20.0
   returned: success
   type: int
   sample: 1893
@@ -164,7 +165,7 @@ def main() -> None:
     # etcdutl comes from the image of this host's member.
     trial = params["trial"] and not elsewhere
     if module.check_mode:
-        module.exit_json(changed=True, **told, size=None, sha256=None, revision=None, keys=None, removed=[])
+        module.exit_json(changed=True, **told, size=None, sha256=None, revision=None, key_count=None, keys=None, removed=[])
     try:
         with exclusively(ROOT, lock=LOCK):
             if elsewhere:
@@ -189,6 +190,7 @@ def main() -> None:
         size=path.stat().st_size,
         sha256=written.sha256,
         revision=last,
+        key_count=status.keys if status else None,
         keys=status.keys if status else None,
         removed=[str(snapshot) for snapshot in old],
     )

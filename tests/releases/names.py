@@ -151,6 +151,8 @@ def plugin_names(root: Path) -> Iterator[Name]:
             own = [fragments.get(fragment.removeprefix("quorum.kubeadm."), {}) for fragment in ([extended] if isinstance(extended, str) else extended)]
             yield from ((f"options {kind}.{name}", key) for part in (page, *own) for key in keys(part.get("options") or {}))
             yield from ((f"results {kind}.{name}", key) for key in keys(texts.get("RETURN") or {}))
+            # Results have no aliases, and ansible-test rejects some released names as entries.
+            yield from ((f"results {kind}.{name}", key) for key in re.findall(r"Also returned as C\((\w+)\)", str(texts.get("RETURN"))))
 
 
 def role_names(root: Path) -> Iterator[Name]:
