@@ -80,7 +80,11 @@ def backups(facts: Facts, seen: Sequence[Seen]) -> tuple[list[str], str]:
     """The evidence and the remedy if no member has the data."""
     left = sources.left(facts, _databases(seen))
     newest = sources.newest(left)
-    return sources.evidence(facts, left, seen), f"restore the newest data that is left: {sources.restore_advice(facts, newest)}" if newest else RESTORE
+    remedy = f"restore the newest data that is left: {sources.restore_advice(facts, newest)}" if newest else RESTORE
+    if newest and newest.kind == sources.DATABASE and (rival := sources.uncompared(newest, left)):
+        remedy = f"choose the data to restore. For the {newest.kind}, {sources.restore_advice(facts, newest)}"
+        remedy += f". For the {rival.kind}, {sources.restore_advice(facts, rival)}"
+    return sources.evidence(facts, left, seen), remedy
 
 
 def _without_survivor(facts: Facts, seen: Sequence[Seen]) -> Iterator[Cause]:
@@ -127,22 +131,27 @@ def diagnose(facts: Facts, seen: Sequence[Seen]) -> Iterator[Cause]:
 
 def _lost(facts: Facts, seen: Sequence[Seen], survivor: Seen, left: Sequence[sources.Source], evidence: Sequence[str], gone: Sequence[str]) -> Cause:
     host, asked, own = survivor.host, str(facts.words.get("repair_survivor") or ""), sources.of_member(survivor)
-    newest = sources.newest(left) or own
-    has_newer, has_consent = sources.is_newer(newest, own), asked == host
+    newer, has_consent = sources.newer_than(own, left), asked == host
+    rival = newer or sources.uncompared(own, left)
+    gone_hosts = f" -e repair_gone={','.join(declared_gone(facts))}" if gone else ""
+    discard = f"run `{facts.command} -e repair_survivor={host}{gone_hosts} -e {DISCARD}=yes`"
     cost = f"any write after {sources.age(own, facts.now)}, the last that {host} has, is lost, even if it was acknowledged; the control plane restarts"
-    if not has_newer:
+    if rival is None:
         remedy = f"continue from {host}, which has the newest intact data, and rebuild the other members from it"
         if not has_consent:
             remedy += f". This needs a consent of its own: add -e repair_survivor={host}" + (f" instead of {asked}" if asked else "")
     elif has_consent and facts.words.get(DISCARD) in YES:
-        remedy = f"continue from {host} and rebuild the other members from it, although {newest.name} has newer data"
+        remedy = f"continue from {host} and rebuild the other members from it, although {rival.name} {'has' if newer else 'may have'} newer data"
+    elif newer:
+        has_consent = False
+        remedy = f"restore the {newer.kind}{newer.host and f' on {newer.host}'}, which has newer data than {host}: {sources.restore_advice(facts, newer)}"
+        remedy += f". To continue from {host} instead, and lose the newer data, {discard}"
+        cost = f"the restore loses any write after {sources.age(newer, facts.now)}; all control planes are set up again"
     else:
         has_consent = False
-        gone_hosts = f" -e repair_gone={','.join(declared_gone(facts))}" if gone else ""
-        remedy = f"restore the {newest.kind}{newest.host and f' on {newest.host}'}, which has newer data than {host}: {sources.restore_advice(facts, newest)}"
-        instead = f"To continue from {host} instead, and lose the newer data, run `{facts.command} -e repair_survivor={host}{gone_hosts} -e {DISCARD}=yes`"
-        remedy += f". {instead}"
-        cost = f"the restore loses any write after {sources.age(newest, facts.now)}; all control planes are set up again"
+        remedy = f"choose between {host} and the {rival.kind}, since it is not known which is newer. If {host} was still in the cluster when the {rival.kind}"
+        remedy += f" was made, {discard}. Otherwise {sources.restore_advice(facts, rival)}"
+        cost = "any write that only the other copy has is lost; the control plane restarts, or with a restore all are set up again"
     continued = step(facts, host, {"remedy": "continue", "cluster": survivor.cluster, "gone": gone}, stale=True)
     # The damaged members have no task, but a full or read-only disk there must hold the step back.
     continued = replace(continued, hosts=list(dict.fromkeys([*continued.hosts, *(one.host for one in seen if one.damage)])))

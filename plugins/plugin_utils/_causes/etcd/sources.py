@@ -54,20 +54,37 @@ class Source:
         return f"the member on {self.host}" if self.kind == MEMBER else f"the {self.kind} {self.place}"
 
 
-def is_newer(one: Source, other: Source) -> bool:
-    """Revisions are exact, but only within one etcd cluster: a restore or a repair raises them, and a restore by hand lowers them.
+def _lead(one: Source, other: Source) -> float | None:
+    """Positive if the first is newer, negative if the other is, and None if that is unknown.
+
+    Revisions are exact, but only within one etcd cluster: a restore or a repair raises them, and a restore by hand lowers them.
 
     One common ID does not prove such a cluster, since etcd derives that of the first member from its address.
     """
     is_same_etcd = len(one.members & other.members) > 1
     apart = None if one.written is None or other.written is None else one.written - other.written
     if one.revision is not None and other.revision is not None and (is_same_etcd or apart is None or abs(apart) <= TOLERANCE):
-        return one.revision > other.revision
-    return one.written is not None if apart is None else apart > 0
+        return one.revision - other.revision
+    return None if apart is None or abs(apart) <= TOLERANCE else apart
+
+
+def is_newer(one: Source, other: Source) -> bool:
+    return (_lead(one, other) or 0) > 0
+
+
+def newer_than(own: Source, sources: Sequence[Source]) -> Source | None:
+    """The first usable source that is newer than this one, or newer than another that is."""
+    newer = [one for one in sources if not one.problem and is_newer(one, own)]
+    return newest(one for one in sources if one != own and (one in newer or any(is_newer(one, other) for other in newer)))
+
+
+def uncompared(own: Source, sources: Sequence[Source]) -> Source | None:
+    """The first usable source that may be newer or older than this one. Two backups of about the same time count as equal."""
+    return newest(one for one in sources if one != own and _lead(one, own) is None and {one.kind, own.kind} & {MEMBER, DATABASE})
 
 
 def newest_first(sources: Iterable[Source]) -> list[Source]:
-    """Those with the same data keep their order."""
+    """Those with the same data, and those that cannot be compared, keep their order."""
 
     def compare(one: Source, other: Source) -> int:
         return is_newer(other, one) - is_newer(one, other)
@@ -148,6 +165,8 @@ def evidence(facts: Facts, sources: Sequence[Source], seen: Sequence[Seen]) -> l
     for one in (one for one in sources if one.kind != MEMBER):
         earlier = "; it is from before a restore or a repair" if ids and one.members and not ids & one.members else ""
         lines.append(f"{one.name} {one.problem}" if one.problem else f"{one.name} has data up to {age(one, facts.now)}{earlier}")
+    if (first := newest(sources)) and (rival := uncompared(first, sources)) and first.kind in (MEMBER, DATABASE):
+        lines.append(f"{rival.name} could not be compared with {first.name}: either may be newer")
     if all(one.kind in (MEMBER, DATABASE) for one in sources):
         lines.append("no snapshot or archive was found")
     if (destination := facts.inputs.get("snapshot_destination")) and any(facts.hosts[host].control_plane for host in facts.silent):

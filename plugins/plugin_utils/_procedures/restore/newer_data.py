@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from dataclasses import replace
 from datetime import datetime
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.etcd import sources
@@ -22,6 +23,9 @@ def warnings(facts: Facts, snapshot: Snapshot) -> Iterator[str]:
     left = sources.left(facts, [sources.of_member(one) for one in survivors(seen_in(facts)) if not one.empty], verify=False)
     taken = datetime.fromisoformat(snapshot["taken"]).timestamp()
     named = sources.Source(sources.SNAPSHOT, snapshot.get("url", snapshot["path"]), snapshot["host"], snapshot["revision"], taken)
-    chosen, newest = next((one for one in left if one.place == named.place), named), sources.newest(left)
-    if newest and sources.is_newer(newest, chosen):
-        yield f"Newer data is left: {newest.name} has data up to {sources.age(newest, facts.now)}. To restore that instead, use -e restore={newest.place}."
+    chosen = next((replace(one, revision=one.revision or named.revision) for one in left if one.place == named.place), named)
+    if newer := sources.newer_than(chosen, left):
+        yield f"Newer data is left: {newer.name} has data up to {sources.age(newer, facts.now)}. To restore that instead, use -e restore={newer.place}."
+    elif rival := sources.uncompared(chosen, left):
+        has = f"could not be compared, and has data up to {sources.age(rival, facts.now)}"
+        yield f"Newer data may be left: {rival.name} {has}. To restore that instead, use -e restore={rival.place}."

@@ -199,3 +199,39 @@ def test_restore_warns_of_newer_data():
     assert f"-e restore=cp1:{DIRECTORY}/timer.db" in warned("/root/old.db", -9000, -900)
     assert warned(f"{DIRECTORY}/timer.db", 9, 20) == "[]"
     assert warned("/root/old.db", -9000, -900, cp2={}, cp3={}) == "[]"
+
+
+def uploaded(time):
+    url = f"s3://backups/production-aaaaaaaa-c21eff35-20261128T{time}Z.tar.age"
+    return url, {"cp2": {"uploads": {"url": url}}}
+
+
+@pytest.mark.parametrize(("time", "written"), [("010000", None), ("173000", None), ("170008", THEN)])
+def test_an_upload_that_cannot_be_compared_with_the_survivor_leaves_the_choice_to_the_owner(time, written):
+    (url, more), survivor = uploaded(time), {**ALONE, "written": written}
+    found = cause(words=CONSENT, more=more, cp3=survivor)
+    assert found.step is None and "has newer data" not in found.remedy and "has the newest" not in found.remedy
+    assert f"the uploaded archive {url} could not be compared with the member on cp3: either may be newer" in found.evidence
+    continues, restores = commands(found)
+    assert restores["restore"] == url
+    assert cause(words=continues, more=more, cp3=survivor).step.hosts[0] == "cp3"
+
+
+@pytest.mark.parametrize("written", [THEN, None])
+def test_an_upload_outranks_a_snapshot_only_beyond_the_tolerance(written):
+    survivor, (url, later) = {**ALONE, "written": written}, uploaded("170100")
+    assert offered([snapshot()], more=uploaded("170009")[1], cp3=survivor) == "cp1:timer.db"
+    assert offered([snapshot()], more=later, cp3=survivor) == url
+
+
+def test_a_database_that_cannot_be_compared_is_not_called_the_newest():
+    url, more = uploaded("010000")
+    found = cause(more=more, cp3={**ALONE, "answers": False, "whole": True, "torn": "it has no valid write-ahead log"})
+    assert [one["restore"] for one in commands(found)] == ["cp3:/var/lib/etcd/member/snap/db", url] and "newest" not in found.remedy
+
+
+def test_restore_warns_of_what_cannot_be_compared():
+    url, more = uploaded("010000")
+    named = {"host": "cp3", "path": "/var/lib/etcd/member/snap/db", "taken": NOW.isoformat(), "revision": None}
+    (warning,) = newer_data.warnings(facts(more=more, cp3=ALONE), named)
+    assert warning.startswith(f"Newer data may be left: the uploaded archive {url} could not be compared")
