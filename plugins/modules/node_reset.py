@@ -18,7 +18,8 @@ description:
     roles configured them.
   - Deletes the cluster's keys and kubeconfigs from the backups in C(/var/lib/quorum.kubeadm), and those that are still valid from what a restore has replaced.
   - Keeps installed programs, containerd and its images, the logs in C(/var/log/pods), etcd snapshots, and the swap settings.
-  - Copies static pods that are not kubeadm's, and the files that they mount, to C(/var/lib/quorum.kubeadm/removed-static-pods).
+  - Copies static pods that are not kubeadm's, the files that they mount, and the registry logins, credential providers and seccomp profiles in
+    C(/var/lib/kubelet) to C(/var/lib/quorum.kubeadm/removed-static-pods).
   - Does not remove the node from the cluster. M(quorum.kubeadm.etcd_member) and M(quorum.kubeadm.lost_node) do that on a remaining control plane.
   - The next run completes an interrupted one. Until then, M(quorum.kubeadm.node_info) reports the host as half joined.
 extends_documentation_fragment: [quorum.kubeadm.attributes.changes, quorum.kubeadm.cluster.pod_subnets]

@@ -22,6 +22,10 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state i
 # Has the files during a reset, so that the run after a killed one finds them.
 HELD = "var/lib/quorum.kubeadm/held-during-reset"
 KUBELET = "var/lib/kubelet"
+# Where the kubelet reads registry logins and seccomp profiles.
+KUBELET_READS = ("config.json", ".dockercfg", "seccomp")
+KUBELET_FLAGS = (f"{KUBELET}/kubeadm-flags.env", "etc/default/kubelet", "etc/sysconfig/kubelet")
+CREDENTIAL_PROVIDER = re.compile(rf"--image-credential-provider-(?:config|bin-dir)[= ]/{KUBELET}/(\w[^\s\"']*)")
 # Seconds, as for a pod by default.
 GRACE_PERIOD = 30.0
 # What kubeadm, the kubelet and this collection create.
@@ -72,6 +76,12 @@ def of_static_pods(root: Path) -> list[Path]:
     return list(dict.fromkeys([*pods, *(file for path in mounts for file in _files(path, root))]))
 
 
+def of_kubelet(root: Path) -> list[Path]:
+    """Return the owner's files that the kubelet reads from its directory."""
+    named = [name for flags in KUBELET_FLAGS for name in CREDENTIAL_PROVIDER.findall(text_if_readable(root / flags))]
+    return list(dict.fromkeys(file for name in (*KUBELET_READS, *named) for file in _files(root / KUBELET / name, root)))
+
+
 def copy(files: Iterable[Path], source: Path, target: Path) -> None:
     """Copy files to the same paths below another directory, each in one step, with their owners and modes and those of their directories."""
     for file in files:
@@ -104,7 +114,7 @@ def preserved(root: Path, initialises: bool = False) -> Iterator[None]:
     """Put back the owner's files that a reset in this block removes, or that a killed one has removed. The kubelet is stopped until kubeadm starts it."""
     held = root / HELD
     # Flags of the control plane may name the owner's files among the certificates.
-    files = [*of_static_pods(root), *(file for entry in sorted((root / PKI).glob("*")) for file in _files(entry, root))]
+    files = [*of_static_pods(root), *of_kubelet(root), *(file for entry in sorted((root / PKI).glob("*")) for file in _files(entry, root))]
     # kube-vip's guide mounts this one on the first control plane, and a join does not write it.
     super_admin = root / SUPER_ADMIN_KUBECONFIG
     if not initialises and super_admin.is_file() and any(super_admin in mounted(pod, root) for pod in manifests(root)):

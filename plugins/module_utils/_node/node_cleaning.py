@@ -9,7 +9,7 @@ import os
 import shutil
 from pathlib import Path
 from time import gmtime, strftime
-from typing import Any, Callable, Sequence
+from typing import Any, Callable, Iterable, Sequence
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import packet_filter
@@ -36,10 +36,15 @@ IN_CONTAINER = (
 # Whose lines in /etc/hosts: those of the roles node and endpoint.
 OWNERS = ("nodes", "endpoint")
 HOSTS_FILE = "etc/hosts"
-# Copies of the owner's static pods, in a directory for each reset.
+# Copies of the owner's static pods and files, in a directory for each reset.
 REMOVED = "var/lib/quorum.kubeadm/removed-static-pods"
 
 CleaningError = Refused  # its name in earlier releases
+
+
+def _some(names: Iterable[str], most: int = 5) -> str:
+    unique = list(dict.fromkeys(names))
+    return ", ".join(unique[:most]) + (f" and {len(unique) - most} more" if len(unique) > most else "")
 
 
 class Cleaning:
@@ -81,13 +86,14 @@ class Cleaning:
         self._remove_all([*node_remains.backed_up_credentials(self._root, given), *node_remains.replaced_credentials(self._root)])
 
     def keep_static_pods(self) -> str:
-        """Copy the owner's static pods and the files that they mount; return a notice for the owner, empty if there are none."""
-        pods, kept = owners_files.manifests(self._root), self._root / REMOVED / strftime("%Y%m%dT%H%M%SZ", gmtime())
-        if not pods:
+        """Copy the owner's static pods, the files that they mount, and the owner's files of the kubelet; return a notice, empty if there are none."""
+        root, kept = self._root, self._root / REMOVED / strftime("%Y%m%dT%H%M%SZ", gmtime())
+        files = [*owners_files.of_static_pods(root), *owners_files.of_kubelet(root)]
+        if not files:
             return ""
-        names = ", ".join(pod.name for pod in pods)
-        self._change(f"copy {names} to {kept}", owners_files.copy, owners_files.of_static_pods(self._root), self._root, kept)
-        return f"the reset removes your static pods ({names}), and keeps a copy with the files that they mount in {kept}"
+        names = _some(f"/{file.relative_to(root)}" for file in files)
+        self._change(f"copy {names} to {kept}", owners_files.copy, files, root, kept)
+        return f"the reset removes your own static pods and files ({names}), and keeps a copy in {kept}"
 
     def kubernetes(self) -> None:
         """Undo what kubeadm did. The CA stays for now: by it and a mark the host is known as one that is not clean yet."""

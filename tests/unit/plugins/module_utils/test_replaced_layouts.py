@@ -236,3 +236,18 @@ def test_only_the_present_revisions_of_a_snapshot_need_keys(root):
         (root / "etcd.db").write_bytes(content)
         with pytest.raises(SnapshotError, match=wrong):
             snapshot_contents.read(root / "etcd.db")
+
+
+def test_the_owners_files_of_the_kubelet_outlast_a_reset(tmp_path):
+    own = {f"var/lib/kubelet/{name}": name for name in ("config.json", "seccomp/profiles/audit.json", "providers.yaml", "bin/ecr")}
+    flags = "--image-credential-provider-config=/var/lib/kubelet/providers.yaml --image-credential-provider-bin-dir /var/lib/kubelet/bin"
+    lay_out(tmp_path, {**own, "var/lib/kubelet/kubeadm-flags.env": f'KUBELET_KUBEADM_ARGS="{flags}"', "var/lib/kubelet/cpu_manager_state": "{}"})
+    with owners_files.preserved(tmp_path):
+        reset(resetting(tmp_path), "", False, tmp_path)
+    assert files(tmp_path) == own
+
+
+def test_a_removed_node_keeps_a_copy_of_the_owners_files_of_the_kubelet(tmp_path):
+    own = {"var/lib/kubelet/config.json": "logins", "var/lib/kubelet/seccomp/audit.json": "{}"}
+    notice = Cleaning(False, None, lay_out(tmp_path, own)).keep_static_pods()
+    assert "/var/lib/kubelet/config.json" in notice and files(Path(notice.rpartition(" ")[2])) == own
