@@ -471,7 +471,7 @@ node:
     address_movers:
       description: >-
         The owner's static pods and keepalived service that may move a virtual IP. Each has a C(manifest), empty for the service, and the C(addresses) and
-        names in its configuration.
+        names in its configuration. Static pods that an interrupted restore or join has set aside are included.
       returned: when there are any
       type: list
       elements: dict

@@ -19,7 +19,8 @@ description:
   - Deletes the cluster's keys and kubeconfigs from the backups in C(/var/lib/quorum.kubeadm), and those that are still valid from what a restore has replaced.
   - Keeps installed programs, containerd and its images, the logs in C(/var/log/pods), etcd snapshots, and the swap settings.
   - Copies static pods that are not kubeadm's, the files that they mount, and the registry logins, credential providers and seccomp profiles in
-    C(/var/lib/kubelet) to C(/var/lib/quorum.kubeadm/removed-static-pods).
+    C(/var/lib/kubelet) to C(/var/lib/quorum.kubeadm/removed-static-pods). Your files that an interrupted restore or join had set aside
+    are moved there too.
   - Does not remove the node from the cluster. M(quorum.kubeadm.etcd_member) and M(quorum.kubeadm.lost_node) do that on a remaining control plane.
   - The next run completes an interrupted one. Until then, M(quorum.kubeadm.node_info) reports the host as half joined.
 extends_documentation_fragment: [quorum.kubeadm.attributes.changes, quorum.kubeadm.cluster.pod_subnets]
@@ -80,7 +81,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_cleaning
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import KUBERNETES
 
 
-def clean(params: Mapping[str, Any], check_mode: bool, runner: Runner, root: Path = ROOT, *, warn: Callable[[str], None] = lambda _text: None) -> dict[str, Any]:
+def clean(params: Mapping[str, Any], check_mode: bool, runner: Runner, root: Path = ROOT, *, warn: Callable[[str], None] = lambda _: None) -> dict[str, Any]:
     """Take off the host what the parameters say."""
     cleaning = Cleaning(check_mode, runner, root)
     served = [unit.partition(".")[0] for unit in node_remains.own_proxies(root)]

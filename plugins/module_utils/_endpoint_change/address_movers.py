@@ -16,6 +16,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command impor
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_if_readable
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.proxy_daemons import KEEPALIVED, read_daemons
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import owners_files
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import MANIFESTS
 
 # In the name of a pod or of its image.
 PROGRAMS = re.compile(r"(?<![a-z])(vip|keepalived|vrrpd?|u?carp)(?![a-z])")
@@ -39,16 +40,19 @@ def _addresses(text: str) -> Iterator[str]:
 
 
 def _static_pods(root: Path) -> Iterator[Mover]:
-    for path in owners_files.manifests(root):
+    # What a killed reset has held comes back with the next run.
+    held = root / owners_files.HELD
+    pods = {path.name: path for base in (held, root) for path in owners_files.manifests(base)}
+    for name, path in sorted(pods.items()):
         text = text_if_readable(path)
         entries = yaml_reader.scalars(text)
         names = [entry.value for entry in entries if entry.name == "image" or entry.path == ("metadata", "name")]
         if yaml_reader.is_true(yaml_reader.first(text, "hostNetwork")) and PROGRAMS.search(" ".join(names)):
-            mounts = owners_files.mounted(path, root)
+            mounts = [mount for base in (root, held) for mount in owners_files.mounted(path, base)]
             files = [file for mount in mounts for file in (mount, mount / "keepalived.conf") if file.name == "keepalived.conf"]
-            named = [value.value for name, value in zip(entries, entries[1:]) if (name.name, name.value, value.name) == ("name", "address", "value")]
+            named = [value.value for key, value in zip(entries, entries[1:]) if (key.name, key.value, value.name) == ("name", "address", "value")]
             found = [*named, *_addresses("\n".join([text, *map(text_if_readable, files)]))]
-            yield Mover(manifest=f"/{path.relative_to(root)}", addresses=list(dict.fromkeys(found)))
+            yield Mover(manifest=f"/{MANIFESTS}/{name}", addresses=list(dict.fromkeys(found)))
 
 
 def read_movers(runner: Runner, root: Path) -> list[Mover]:

@@ -109,6 +109,12 @@ def _like(original: Path, copied: Path) -> None:
     shutil.copystat(original, copied)
 
 
+def held_files(root: Path) -> list[Path]:
+    """Return the files in HELD, relative to it."""
+    held = root / HELD
+    return [path.relative_to(held) for path in sorted(held.rglob("*")) if (path.is_symlink() or path.is_file()) and not path.name.endswith(".quorum")]
+
+
 @contextlib.contextmanager
 def preserved(root: Path, initialises: bool = False) -> Iterator[None]:
     """Put back the owner's files that a reset in this block removes, or that a killed one has removed. The kubelet is stopped until kubeadm starts it."""
@@ -121,6 +127,5 @@ def preserved(root: Path, initialises: bool = False) -> Iterator[None]:
         files.append(super_admin)
     copy(files, root, held)
     yield
-    kept = [path for path in sorted(held.rglob("*")) if (path.is_symlink() or path.is_file()) and not path.name.endswith(".quorum")]
-    copy((path for path in kept if not os.path.lexists(root / path.relative_to(held))), held, root)
+    copy((held / path for path in held_files(root) if not os.path.lexists(root / path)), held, root)
     shutil.rmtree(held, ignore_errors=True)

@@ -21,6 +21,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_co
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import reset
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.installation import configured_cri_socket
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.kubeconfig_copies import find_copies
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import SUPER_ADMIN_KUBECONFIG
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import KUBE_APISERVER, end, processes
 
 ROOT = Path("/")
@@ -89,11 +90,17 @@ class Cleaning:
         """Copy the owner's static pods, the files that they mount, and the owner's files of the kubelet; return a notice, empty if there are none."""
         root, kept = self._root, self._root / REMOVED / strftime("%Y%m%dT%H%M%SZ", gmtime())
         files = [*owners_files.of_static_pods(root), *owners_files.of_kubelet(root)]
-        if not files:
-            return ""
-        names = _some(f"/{file.relative_to(root)}" for file in files)
-        self._change(f"copy {names} to {kept}", owners_files.copy, files, root, kept)
-        return f"the reset removes your own static pods and files ({names}), and keeps a copy in {kept}"
+        # A restore or a join was killed after its reset. The next `init` would put these into another cluster.
+        held = root / owners_files.HELD
+        paths = [path for path in owners_files.held_files(root) if path != Path(SUPER_ADMIN_KUBECONFIG)]
+        files += [root / path for path in paths if (root / path).is_file()]
+        left = [held / path for path in paths if not (root / path).is_file()]
+        copies = {source: found for source, found in ((root, files), (held, left)) if found}
+        for source, found in copies.items():
+            self._change(f"copy {_some(map(str, found))} to {kept}", owners_files.copy, found, source, kept)
+        self._remove_all([held] if held.exists() else [])
+        names = _some(f"/{file.relative_to(source)}" for source, found in copies.items() for file in found)
+        return f"the reset removes your own static pods and files ({names}), and keeps a copy in {kept}" if names else ""
 
     def kubernetes(self) -> None:
         """Undo what kubeadm did. The CA stays for now: by it and a mark the host is known as one that is not clean yet."""

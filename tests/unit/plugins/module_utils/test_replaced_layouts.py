@@ -251,3 +251,24 @@ def test_a_removed_node_keeps_a_copy_of_the_owners_files_of_the_kubelet(tmp_path
     own = {"var/lib/kubelet/config.json": "logins", "var/lib/kubelet/seccomp/audit.json": "{}"}
     notice = Cleaning(False, None, lay_out(tmp_path, own)).keep_static_pods()
     assert "/var/lib/kubelet/config.json" in notice and files(Path(notice.rpartition(" ")[2])) == own
+
+
+@pytest.fixture(name="killed")
+def after_a_killed_restore(root):
+    with pytest.raises(KeyboardInterrupt):
+        replaced_node.set_aside(root, resetting(root, killed=True), "", "first")
+    return root
+
+
+def test_a_removed_node_gives_up_what_a_killed_run_has_held(killed):
+    before = files(killed)
+    assert "vip.yaml" in Cleaning(True, None, killed).keep_static_pods() and files(killed) == before
+    notice = Cleaning(False, None, killed).keep_static_pods()
+    assert files(Path(notice.rpartition(" ")[2])) == OWNERS and not (killed / owners_files.HELD).exists()
+    with owners_files.preserved(killed, initialises=True):
+        pass
+    assert not owners_files.manifests(killed) and not (killed / SUPER_ADMIN).exists()
+
+
+def test_a_held_pod_may_move_the_virtual_ip_again(killed):
+    assert read_movers(None, killed) == [{"manifest": "/etc/kubernetes/manifests/vip.yaml", "addresses": ["api.example.org", "192.0.2.10"]}]
