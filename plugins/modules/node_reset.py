@@ -17,6 +17,7 @@ description:
     collection's units, files and lines in C(/etc/hosts), and copies of the administrator's kubeconfig. Stops HAProxy and keepalived if this collection's
     roles configured them.
   - Deletes the cluster's keys and kubeconfigs from the backups in C(/var/lib/quorum.kubeadm), and those that are still valid from what a restore has replaced.
+    Backups of other files stay, also those of O(files) and of encryption keys; a warning names those that may contain secrets.
   - Keeps installed programs, containerd and its images, the logs in C(/var/log/pods), etcd snapshots, and the swap settings.
   - Copies static pods that are not kubeadm's, the files that they mount, and the registry logins, credential providers and seccomp profiles in
     C(/var/lib/kubelet) to C(/var/lib/quorum.kubeadm/removed-static-pods). Your files that an interrupted restore or join had set aside
@@ -95,7 +96,8 @@ def clean(params: Mapping[str, Any], check_mode: bool, runner: Runner, root: Pat
     # Whoever looks at the host after this was killed takes it for what it is.
     with unfinished("join", root) if is_node else contextlib.nullcontext():
         cleaning.proxies()
-        cleaning.credentials(params["files"])
+        if notice := cleaning.credentials():
+            warn(f"{socket.gethostname()}: {notice}")
         cleaning.kubernetes()
         cleaning.network(params["pod_subnets"])
         cleaning.files(params["files"])

@@ -82,9 +82,15 @@ class Cleaning:
         self.stop(*node_remains.own_proxies(self._root))
         self.stop(*(path.name for path in sorted((self._root / node_remains.SYSTEMD).glob("quorum-*")) if path.is_file()))
 
-    def credentials(self, given: Sequence[str]) -> None:
-        """Remove the copies of credentials that would still open the cluster. Call while the host has the CAs by which they are recognised."""
-        self._remove_all([*node_remains.backed_up_credentials(self._root, given), *node_remains.replaced_credentials(self._root)])
+    def credentials(self) -> str:
+        """Remove the copies of credentials that would still open the cluster; return a notice of other secrets among the backups, empty without any.
+
+        Call while the host has the CAs by which they are recognised.
+        """
+        own, directory = node_remains.backed_up_credentials(self._root), node_remains.backup_directory(self._root)
+        self._remove_all([*own, *node_remains.replaced_credentials(self._root)])
+        names = _some((str(path.relative_to(directory)) for path in node_remains.backups_with_secrets(self._root) if path not in own), 10)
+        return f"backups that may contain secrets stay in {directory} ({names}); delete them if you do not need them" if names else ""
 
     def keep_static_pods(self) -> str:
         """Copy the owner's static pods, the files that they mount, and the owner's files of the kubelet; return a notice, empty if there are none."""

@@ -18,9 +18,18 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._host.pod_networks 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.issuing import authority_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certificates import PLACES
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.key_pairs import public_blocks
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import backups
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.authorities import AUTHORITIES, read_authorities
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ETCD_DATA, KUBERNETES, PKI, ROTATION, certificates_dir
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state import backups, kubeconfig_copies
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.authorities import AUTHORITIES, RETIRED, read_authorities
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import (
+    CA_CERTIFICATE,
+    ETCD_DATA,
+    KUBERNETES,
+    PKI,
+    ROTATION,
+    certificates_dir,
+    located,
+)
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.settings_files import HAPROXY_CERTIFICATES, UPLOAD_SETTINGS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.restored_node import BEGUN, KEPT, RECORD, STAGED
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.unit_files import PROPERTIES, unit_properties
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.daemons import NEEDRESTART, UNATTENDED_UPGRADES
@@ -61,8 +70,16 @@ FILES = (
     NEEDRESTART,
     UNATTENDED_UPGRADES,
 )
-# Patterns of the cluster's files that can have a credential, and what shows that one has.
-WITH_KEYS = (f"{KUBERNETES}/**/*", f"{KUBELET_DATA}/pki/*", "root/.kube/config.*", "home/*/.kube/config.*", "etc/haproxy/kubernetes-*")
+# Patterns of the credentials of kubeadm, the kubelet and this collection. Not the keys of encryption at rest: the snapshots that stay need them.
+OWN_SECRETS = (
+    *(f"{KUBERNETES}/{name}.conf" for name in ("admin", "super-admin", "kubelet", "bootstrap-kubelet", "controller-manager", "scheduler")),
+    *(place.path.replace(".crt", ".key") for place in PLACES if not place.kubelets),
+    *(one.key for one in AUTHORITIES.values()),
+    f"{ROTATION}/*.key",
+    f"{KUBELET_DATA}/pki/kubelet*.pem",
+    f"{KUBELET_DATA}/pki/kubelet.key",
+    *(path.lstrip("/") for path in (*HAPROXY_CERTIFICATES.values(), UPLOAD_SETTINGS)),
+)
 CREDENTIAL = re.compile(r"PRIVATE KEY-----|client-key-data|EncryptionConfiguration")
 # Also kube-proxy's for IPVS, NodeLocal DNSCache's, and those of Weave Net and kube-router.
 INTERFACES = re.compile("|".join([*(row.interfaces for row in POD_NETWORKS.values()), "kube-ipvs0|nodelocaldns|weave|kube-bridge"]))
@@ -138,14 +155,36 @@ def files(root: Path, given: Iterable[str] = ()) -> list[Path]:
     return [*files_of_pod_network(root), *_found(root, [*FILES, *(path.lstrip("/") for path in given), f"{SYSTEMD}/quorum-*", *of_proxies])]
 
 
-def backed_up_credentials(root: Path, given: Iterable[str] = ()) -> list[Path]:
-    """Return the backups that have a key or a login of the cluster. Those of other files stay, since they may be the owner's only copy."""
-    directory, pki = root / backups.DIRECTORY.relative_to("/") / backups.BACKUPS, root / certificates_dir(root)
+def backup_directory(root: Path) -> Path:
+    """Return where the backups of replaced files are."""
+    return root / backups.DIRECTORY.relative_to("/") / backups.BACKUPS
+
+
+def backed_up_credentials(root: Path) -> list[Path]:
+    """Return the backups of the cluster's own keys and logins. Those of other files stay, since they may be the owner's only copy."""
+    directory, pki = backup_directory(root), root / certificates_dir(root)
+
+    def backups_of(patterns: Iterable[str]) -> list[Path]:
+        # A killed run leaves the second.
+        return _found(directory, [f"{pattern}.{'[0-9a-f]' * 8}{end}" for pattern in patterns for end in ("", ".new")])
+
     # A backup has the path that links lead to.
-    places = {*WITH_KEYS, *(f"{path.relative_to(root)}/**/*" for path in (pki, pki.resolve()) if path.is_relative_to(root))}
-    keys = [path for path in _found(directory, sorted(places)) if path.is_file() and CREDENTIAL.search(text_of(path))]
-    whole = _found(directory, ["var/lib/quorum-kubeadm/**/*", *(f"{glob.escape(path.lstrip('/'))}.{'[0-9a-f]' * 8}" for path in given)])
-    return list(dict.fromkeys([*keys, *(path for path in whole if path.is_file() and not path.stat().st_mode & 0o004)]))
+    places = [PKI, *(glob.escape(str(path.relative_to(root))) for path in (pki, pki.resolve()) if path.is_relative_to(root))]
+    own = backups_of(pattern.replace(PKI, place) for pattern in OWN_SECRETS for place in places)
+    authorities = "\n".join(text_of(located(root, path)) for path in (CA_CERTIFICATE, RETIRED))
+    copies = [path for path in backups_of(kubeconfig_copies.PLACES) if kubeconfig_copies.is_only_for(text_of(path), authorities)]
+    # The rest of what the collection keeps there is its own too.
+    others = [path for path in backups_of(["var/lib/quorum-kubeadm/**/*"]) if _may_be_secret(path)]
+    return [path for path in dict.fromkeys([*own, *copies, *others]) if path.is_file()]
+
+
+def _may_be_secret(path: Path) -> bool:
+    return path.is_file() and (not path.stat().st_mode & 0o004 or bool(CREDENTIAL.search(text_of(path))))
+
+
+def backups_with_secrets(root: Path) -> list[Path]:
+    """Return the backups that have a key, or that not everybody may read."""
+    return [path for path in _found(backup_directory(root), ["**/*"]) if _may_be_secret(path)]
 
 
 def replaced_credentials(root: Path) -> list[Path]:

@@ -47,6 +47,15 @@ def _is_copy(text: str, admin: str, former_ca: str = "") -> bool:
         return False
 
 
+def is_only_for(kubeconfig: str, authorities: str) -> bool:
+    """Tell whether a kubeconfig has one login and no other, by a certificate that one of these CAs has signed."""
+    try:
+        logins = sorted(entry.name for entry in yaml_reader.scalars(kubeconfig) if entry.path[:1] == ("users",) and "user" in entry.path)
+        return logins == [CERTIFICATE_DATA, KEY_DATA] and is_client_of(_embedded(kubeconfig, CERTIFICATE_DATA), _embedded(kubeconfig, KEY_DATA), authorities)
+    except (ValueError, RecursionError):
+        return False
+
+
 def update_copies(root: Path, check_mode: bool = False, renewed: bool = False, former_ca: str = "") -> list[Path]:
     """Write the administrator's kubeconfig over older copies of it, and return these: they differ from it in the certificate and its key alone.
 

@@ -25,6 +25,7 @@ from ansible_collections.quorum.kubeadm.plugins.modules import node_reset, node_
 
 from ...company import OWN
 from ...machines import lay_out
+from .authority import admin_conf, authority, served
 
 Node = Callable[[str], Path]
 ROLES = Path(__file__).parents[4] / "roles"
@@ -164,23 +165,34 @@ def test_what_calico_has_mounted_is_unmounted_before_its_directory_goes(host: Ho
     assert not (host.root / "run/calico").exists()
 
 
-def test_no_copy_of_a_valid_credential_stays(host: Host, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_only_the_clusters_credentials_go_and_other_secrets_are_named(host: Host, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(backups, "DIRECTORY", Path("/var/lib/quorum.kubeadm"))
-    key, kubeconfig, ca = OWN.key, "users:\n- user:\n    client-key-data: a2V5\n", (host.root / "etc/kubernetes/pki/ca.crt").read_text()
+    signer, other = authority("kubernetes"), authority("kubernetes")
+    key, ca, kubeconfig = OWN.key, signer.pem, admin_conf(signer.pem, served("kubernetes-admin", signer, []))
+    lay_out(host.root, {"etc/kubernetes/pki/ca.crt": ca})
     go = {
         "backups/etc/kubernetes/super-admin.conf.5d41402a": kubeconfig,
         "backups/etc/kubernetes/pki/etcd/ca.key.5d41402a": key,
         "backups/home/ann/.kube/config.5d41402a": kubeconfig,
         "backups/var/lib/kubelet/pki/kubelet-client-current.pem.5d41402a": key[:100],
         "backups/etc/haproxy/kubernetes-check.pem.5d41402a": key,
-        "backups/etc/audit/policy.yaml.5d41402a": "a secret of cluster_files",
+        "backups/var/lib/quorum-kubeadm/snapshot-uploads/settings.json.5d41402a": "the bucket's login",
+        "backups/etc/kubernetes/pki/sa.key.5d41402a.new": key,
         "replaced/1/kubernetes/pki/ca.key": key,
         "replaced/1/kubernetes/pki/apiserver-kubelet-client.key": key,
         "replaced/1/kubernetes/super-admin.conf": kubeconfig,
     }
-    stay = {
-        "backups/etc/kubernetes/manifests/keepalived.yaml.5d41402a": "the owner's",
+    secrets = {
+        "backups/etc/audit/policy.yaml.5d41402a": "of cluster_files",
         "backups/etc/containerd/certs.d/registry/client.key.5d41402a": key,
+        "backups/etc/kubernetes/enc.yaml.5d41402a": "kind: EncryptionConfiguration",
+        "backups/etc/kubernetes/pki/oidc/tls.key.5d41402a": key,
+        "backups/home/bob/.kube/config.5d41402a": admin_conf(other.pem, served("kubernetes-admin", other, [])),
+        "backups/root/.kube/config.5d41402a": f"{kubeconfig}\n- name: elsewhere\n  user:\n    token: abc\n",
+    }
+    stay = {
+        **secrets,
+        "backups/etc/kubernetes/manifests/keepalived.yaml.5d41402a": "the owner's",
         "replaced/1/kubernetes/pki/ca.crt": ca,
         "replaced/1/kubernetes/api-server/encryption.json": "EncryptionConfiguration",
         "replaced/1/etcd/member/snap/db": "",
@@ -189,7 +201,9 @@ def test_no_copy_of_a_valid_credential_stays(host: Host, monkeypatch: pytest.Mon
     }
     directory = lay_out(host.root / "var/lib/quorum.kubeadm", go | stay)
     (directory / "backups/etc/audit/policy.yaml.5d41402a").chmod(0o600)
-    assert {f"remove {directory / path}" for path in go} < set(host.clean()["changes"])
+    warnings: list[str] = []
+    assert {f"remove {directory / path}" for path in go} < set(node_reset.clean(PARAMS, False, host, host.root, warn=warnings.append)["changes"])
+    assert {path for path in go | stay if path.removeprefix("backups/") in warnings[-1]} == set(secrets)
     assert {path for path in go | stay if (directory / path).exists()} == set(stay)
 
 
