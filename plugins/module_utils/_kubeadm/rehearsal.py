@@ -46,7 +46,7 @@ def etcd_directories(host: Described, version: str, work: Path, root: Path, runn
     if manifest and directories is None:
         raise Refused(
             "etcd's manifest would have its --data-dir or --wal-dir on no hostPath volume, or name them in a --config-file, so the snapshot has no "
-            "place on the host. Correct that in cluster_kubeadm_config or cluster_kubeadm_patches"
+            "place on the host. Correct that with cluster_kubeadm_patches, since an archive brings its own ClusterConfiguration"
         )
     return directories
 

@@ -181,7 +181,8 @@ def verify_served(kubectl: Kubectl, root: Path) -> int | None:
         return revision
     raise Refused(
         f"the API server does not serve the snapshot's data: {wrong}. Check etcd's --data-dir and its volume, and the API server's --etcd-servers and "
-        "--etcd-prefix. Correct them in the inventory, and run again with -e restore_again=yes"
+        "--etcd-prefix. Correct them with cluster_kubeadm_patches, since an archive brings its own ClusterConfiguration, and run again with "
+        "-e restore_again=yes"
     )
 
 

@@ -205,7 +205,7 @@ def test_the_api_has_to_serve_the_restored_data(tmp_path, revision, uid, wrong):
     assert restored_node.verify_served(kubectl, tmp_path) is None
     lay_out(tmp_path, {restored_node.RECORD.lstrip("/"): json.dumps({"revision": 7, "first_revision": 1007, "uid": "ours"})})
     if wrong:
-        with pytest.raises(Refused, match=wrong):
+        with pytest.raises(Refused, match=f"{wrong}.*Correct them with cluster_kubeadm_patches"):
             restored_node.verify_served(kubectl, tmp_path)
     else:
         assert restored_node.verify_served(kubectl, tmp_path) == revision
@@ -272,3 +272,9 @@ def test_a_removed_node_gives_up_what_a_killed_run_has_held(killed):
 
 def test_a_held_pod_may_move_the_virtual_ip_again(killed):
     assert read_movers(None, killed) == [{"manifest": "/etc/kubernetes/manifests/vip.yaml", "addresses": ["api.example.org", "192.0.2.10"]}]
+
+
+def test_the_advice_for_a_directory_on_no_volume_also_works_with_an_archive(tmp_path, monkeypatch):
+    monkeypatch.setattr(rehearsal, "render", lambda *_arguments: {ETCD_MANIFEST: ETCD.replace(FLAG, "    - --data-dir=/elsewhere\n")})
+    with pytest.raises(Refused, match="Correct that with cluster_kubeadm_patches"):
+        rehearsal.etcd_directories(Described({}, {}, {}, {}, [], True), "1.37.2", tmp_path, tmp_path)
