@@ -15,7 +15,9 @@ Record = Sequence[Any]
 
 LOST_WRITE = "an acknowledged write is missing"
 # The client's or the server's timeout, a busy server, an election or a restart of etcd, and a webhook whose pod is drained.
-_LATE = re.compile(r"no answer within|^\w+: (429|504) |etcdserver: |failed checks: etcd|[Tt]ime(d )?out|deadline exceeded|code = Unavailable|failed calling webhook")
+_LATE = re.compile(
+    r"no answer within|^\w+: (429|504) |etcdserver: |failed checks: etcd|[Tt]ime(d )?out|deadline exceeded|code = Unavailable|failed calling webhook"
+)
 # A server that says that it is not ready is like one that does not answer.
 _WRONG = re.compile(r"\w+: (401|403|404|5\d\d) (?!failed checks)")
 # No restart explains these.

@@ -28,6 +28,7 @@ SETTINGS = {
 }
 # The path of its file works only in the container, so the real API server has to show it.
 IN_PLACE = flags(
-    ("service-account-key-file", "/keys/../keys/front-proxy-client.key"), extraVolumes=[{"name": "keys", "hostPath": PKI, "mountPath": "/keys", "readOnly": True}]
+    ("service-account-key-file", "/keys/../keys/front-proxy-client.key"),
+    extraVolumes=[{"name": "keys", "hostPath": PKI, "mountPath": "/keys", "readOnly": True}],
 )
 TAKEN_BACK = ("is ready, but does not answer its clients as before", "The old settings are back on this node, and it serves with them", r"^✗  cp\d")

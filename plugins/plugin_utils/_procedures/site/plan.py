@@ -27,8 +27,7 @@ def _marked(situation: Situation) -> list[str]:
         host.host
         for host in situation.nodes
         if host.in_run and (host.inputs.node_labels or host.inputs.node_taints)
-        if situation.course.steps[host.host] != "none"
-        or (host.name in taints and all(taint in taints[host.name] for taint in host.inputs.node_taints))
+        if situation.course.steps[host.host] != "none" or (host.name in taints and all(taint in taints[host.name] for taint in host.inputs.node_taints))
     ]
 
 
