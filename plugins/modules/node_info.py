@@ -464,8 +464,8 @@ node:
       type: str
       version_added: 0.20.0
     unfinished_restore:
-      description: The C(record) of M(quorum.kubeadm.kubeadm_restore) until the restore has ended, and else None.
-      returned: with O(etcd_revision)
+      description: The C(record) of M(quorum.kubeadm.kubeadm_restore) until the restore has ended.
+      returned: when there is one
       type: dict
       version_added: 0.20.0
     address_movers:
@@ -570,7 +570,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state i
 )
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.pod_interfaces import is_pod_interface
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node.restored_node import BEGUN, data_revision, find, restore_facts
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.restored_node import BEGUN, data_revision, find, read_record, restore_facts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.scheduled_snapshots import read_scheduled
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import STARTING, is_starting, outdated, why_unhealthy
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.settings_files import METRICS_UNIT
@@ -883,6 +883,7 @@ def node(
         **(restore_facts(root) if etcd_revision else {}),
         **({"address_movers": movers} if (movers := read_movers(runner, root)) else {}),
         "restoring": restoring,
+        **({"unfinished_restore": record} if (record := read_record(root)) else {}),
         "upgrade": facts,
         "damage": damage.result(),
         **({"has_old_endpoint": True, "old_endpoint": read_old_endpoint(runner, root)} if (root / ENDPOINT_RECORD).exists() else {}),

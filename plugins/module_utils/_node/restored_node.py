@@ -162,7 +162,6 @@ def restore_facts(root: Path) -> dict[str, object]:
         "restorable": keys_to_restore(root),
         "key_histories": key_histories(root),
         "etcd_database": f"/{read_directories(root).database.relative_to(root)}",
-        "unfinished_restore": read_record(root),
     }
 
 

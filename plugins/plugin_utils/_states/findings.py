@@ -95,12 +95,17 @@ def interrupted_repair(situation: Situation) -> Iterator[Problem]:
 
 def interrupted_restore(situation: Situation) -> Iterator[Problem]:
     """Until the restored API server serves, only marks on the control planes say so."""
-    marked = [host for host, found in situation.request.found.items() if found.get("restoring") or found.get("unfinished_restore")]
-    if left_by(situation) == RESTORE:
+    hosts, is_empty = situation.request.found, situation.course.initialise
+    # The record outlasts a restore that `site` has completed, so it counts only while no control plane belongs to a cluster.
+    marked = [host for host, found in hosts.items() if found.get("restoring") or (is_empty and found.get("unfinished_restore"))]
+    again = f"run `ansible-playbook {PROCEDURES[RESTORE].playbook}` again"
+    if marked and is_empty:
+        # After a takeover, `site` would initialise a cluster without the data.
+        yield Problem(listed(marked), "restore did not finish", f"{again} with the same options, or quorum.kubeadm.reset to give up the cluster's data")
+    elif left_by(situation) == RESTORE:
         yield from _left(situation)
-    elif marked and not any(found["api_ready"] for found in situation.request.found.values()) and not situation.said(TAKEOVER):
-        write = f"run `ansible-playbook {PROCEDURES[RESTORE].playbook}` again first, with the same options, or add -e {TAKEOVER}=yes to leave it as it is"
-        yield Problem(listed(marked), "restore did not finish", write)
+    elif marked and not any(found["api_ready"] for found in hosts.values()) and not situation.said(TAKEOVER):
+        yield Problem(listed(marked), "restore did not finish", f"{again} first, with the same options, or add -e {TAKEOVER}=yes to leave it as it is")
 
 
 def interrupted_borrower(situation: Situation) -> Iterator[Problem]:

@@ -192,6 +192,14 @@ def test_a_restore_that_was_killed_when_all_was_done_is_none_any_more(node: Node
     assert not node_info.node(False, answering(), root)["restoring"]
 
 
+def test_every_playbook_gets_the_record_of_an_unfinished_restore(tmp_path: Path) -> None:
+    root = a_machine(tmp_path)
+    assert "unfinished_restore" not in node_info.node(False, answering(), root)
+    (root / "var/lib/quorum.kubeadm").mkdir(parents=True, exist_ok=True)
+    (root / "var/lib/quorum.kubeadm/unfinished-restore.json").write_text('{"revision": 1, "first_revision": 2, "uid": "a"}')
+    assert node_info.node(False, answering(), root)["unfinished_restore"] == {"revision": 1, "first_revision": 2, "uid": "a"}
+
+
 def test_what_is_being_restored_may_serve_before_its_kubeadm_has_ended(node: Node, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(node_info, "wait_ready", lambda root, server, timeout: None)
     root = a_machine(node("killed init"))

@@ -25,7 +25,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation im
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import RefusedPlan, make_plan, prepared
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.registry import PROCEDURES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore import plan as restore_plan
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._states.table import ROLLING, STATES
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._states.table import ROLLING, STATES, check_states
 from ansible_collections.quorum.kubeadm.tests import reference_pages
 
 from . import test_change_endpoint as endpoints
@@ -37,6 +37,7 @@ from .test_restoration import SNAPSHOT
 
 HOSTS = (*CONTROL_PLANES, "w1", "w2")
 TIMER = "quorum-renewal.timer on cp2"
+RECORD = {"unfinished_restore": {"revision": 1, "first_revision": 2, "uid": None}}
 # What a playbook cannot start without.
 NEEDED = {
     "remove_node": "-e remove=w2",
@@ -243,10 +244,20 @@ def test_a_run_on_another_controller_keeps_out_all_that_change_something(name):
         assert outcome(World(holder, "elsewhere"), f"{started(name)} -e procedure_takeover=yes")[0]
 
 
-@pytest.mark.parametrize("mark", [{"restoring": True}, {"unfinished_restore": {"revision": 1}}])
-def test_site_builds_no_new_cluster_where_a_restore_has_stopped_the_old_one(mark):
-    with pytest.raises(RefusedPlan, match="cp1: restore did not finish; run `ansible-playbook quorum.kubeadm.restore` again"):
-        make_plan(request(found={"cp1": node("cp1", **mark)}))
+@pytest.mark.parametrize("words", [{}, {"procedure_takeover": True}])
+@pytest.mark.parametrize("mark", [{"restoring": True}, {"restoring": True, "state": "initialising", "api_ready": True}, RECORD])
+def test_site_builds_no_new_cluster_where_a_restore_has_stopped_the_old_one(mark, words):
+    with pytest.raises(RefusedPlan) as refused:
+        make_plan(request(found={"cp1": node("cp1", **mark)}, words=words, said=words))
+    advice = "run `ansible-playbook quorum.kubeadm.restore` again with the same options, or quorum.kubeadm.reset to give up the cluster's data"
+    assert f"cp1: restore did not finish; {advice}" in str(refused.value)
+
+
+@pytest.mark.parametrize("name", ["site", "renew_certificates", "rotate_ca", "rollback"])
+def test_the_record_of_a_restore_that_site_has_completed_does_not_lead_back_to_the_snapshot(name):
+    found = {host: {**one, **RECORD, "api_ready": False} for host, one in facts_of(World())["found"].items()}
+    asked = replace(request_of(World(), name), found=found, cluster=None)
+    assert not list(check_states(look(asked, read_inputs(asked.variables))))
 
 
 def test_a_killed_restore_that_has_only_borrowed_the_lease_begins_again():
