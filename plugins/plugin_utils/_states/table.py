@@ -108,10 +108,10 @@ STATES = (
     State(
         "`site`, `drill` or `reset` was interrupted",
         "Its dead run still holds the Lease, which keeps the renewal timers waiting.",
-        "Run `site`.",
+        "Run `site`, which releases the Lease. After `reset`, repeat `reset`, or run `site` to keep the cluster.",
         findings.interrupted_borrower,
         {
-            "site drill reset": continues("begins again from what it finds"),
+            "site drill reset": allowed("starts from what it finds, and releases the Lease"),
             f"{ROLLING} remove_node guide restore": allowed("the Lease has no record to lose"),
             **REPAIRING,
             **READING,

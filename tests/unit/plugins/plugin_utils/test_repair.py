@@ -171,6 +171,19 @@ def test_a_killed_procedure_is_one_cause_with_its_command():
     assert cause.evidence[1:] == ["cp2 is cordoned and marked as in maintenance", "HAProxy on cp1 sends no connections to cp2"]
 
 
+@pytest.mark.parametrize(
+    ("name", "remedy"),
+    [
+        ("site", "run `ansible-playbook quorum.kubeadm.site`, which releases the Lease"),
+        ("drill", "run `ansible-playbook quorum.kubeadm.site`, which releases the Lease"),
+        ("reset", "repeat quorum.kubeadm.reset, or run `ansible-playbook quorum.kubeadm.site` to keep the cluster"),
+    ],
+)
+def test_the_remedy_for_a_killed_borrower_says_what_site_does(name, remedy):
+    (cause,) = activity.diagnose(facts(lease=parse_lease(procedure_lease.borrowed("run", name, None, NOW))))
+    assert cause.remedy == remedy
+
+
 def test_the_owners_cordon_is_no_cause():
     assert not list(activity.diagnose(facts()))
 
