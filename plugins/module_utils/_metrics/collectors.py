@@ -161,9 +161,9 @@ def snapshots(root: Path, runner: Runner = _run) -> Iterator[Sample]:
 def lease_samples(lease: Mapping[str, Any]) -> Iterator[Sample]:
     annotations = lease["metadata"].get("annotations", {})
     labels = {"procedure": annotations.get(PROCEDURE, "")}
-    if annotations.get(BORROWER) == labels["procedure"]:
-        return  # These samples silence alerts during a visit, and `site` and `drill` make none.
-    yield Sample("procedure_failed", FAILED in annotations, labels)
+    # This sample silences an alert during a visit, and `site` and `drill` make none.
+    if annotations.get(BORROWER) != labels["procedure"]:
+        yield Sample("procedure_failed", FAILED in annotations, labels)
     yield Sample("procedure_last_step_timestamp_seconds", _seconds(lease["spec"].get("renewTime")), labels)
 
 

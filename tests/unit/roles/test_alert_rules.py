@@ -50,6 +50,7 @@ HEALTHY = {
 UNSCRAPED = {r"\w+ cp1": None, "up cp1": 0}
 LOST = {".*=cp1": 0, **UNSCRAPED, "quorum_vip_held cp2": 1}
 OF_LOSS = "HostDown ProxyBackendDown EtcdMemberDown"
+BORROWED = "quorum_procedure_last_step_timestamp_seconds cp2 procedure=drill"
 FIVE = {f"quorum_etcd_member_healthy cp2 member={member}": 1 for member in ("cp4", "cp5")}
 
 
@@ -80,6 +81,8 @@ CASES = {
     "a procedure at work": ({**LOST, **procedure(0, 0)}, OF_LOSS, False),
     "a failed procedure": ({**LOST, **procedure(1, 0)}, f"EtcdQuorumAtRisk! ProcedureFailed {OF_LOSS}", False),
     "a killed procedure": ({**LOST, **procedure(0, -3600)}, f"EtcdQuorumAtRisk! ProcedureFailed {OF_LOSS}", False),
+    "a drill at work": ({**LOST, BORROWED: 0}, f"EtcdQuorumAtRisk! {OF_LOSS}", False),
+    "a killed drill": ({BORROWED: -3600}, "ProcedureFailed", True),
     "a slow disk": ({".* cp2 .*le=0.008": "0+90"}, "EtcdSlowDisk", True),
     "81% of the quota": ({"etcd_mvcc": 81}, "EtcdNearQuota", True),
     "96% of the quota": ({"etcd_mvcc": 96}, "EtcdNearQuota EtcdNearQuota!", True),

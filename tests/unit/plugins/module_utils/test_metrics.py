@@ -79,8 +79,10 @@ def test_the_lease_of_a_procedure(failed):
     assert found == {"procedure_failed upgrade": bool(failed), "procedure_last_step_timestamp_seconds upgrade": 1000}
 
 
-def test_the_lease_of_a_drill_silences_no_alert():
-    assert not list(collectors.lease_samples(borrowed("run", "drill", None, datetime.fromtimestamp(1000, timezone.utc))))
+@pytest.mark.parametrize("name", ["site", "drill", "reset"])
+def test_a_borrowed_lease_has_an_age_and_silences_no_alert(name):
+    found = values(collectors.lease_samples(borrowed("run", name, None, datetime.fromtimestamp(1000, timezone.utc))))
+    assert found == {f"procedure_last_step_timestamp_seconds {name}": 1000}
 
 
 @pytest.mark.parametrize(
