@@ -1,5 +1,15 @@
 ---
 # For a playbook that records no progress, which `__lease_borrower` names. Recovery does not depend on it: without an API server there is no Lease.
+
+# Once the Lease is returned, it no longer names the interrupted run, so no later run can wait for it.
+- name: Wait for the processes of an interrupted run to exit
+  quorum.kubeadm.run_processes:
+    run: "{{ plan.lease.takes_over }}"
+  when: not ansible_check_mode
+  delegate_to: "{{ item }}"
+  loop: "{{ plan.lease.waits_for }}"
+  run_once: true
+
 - name: Acquire the Lease
   quorum.kubeadm.procedure_lease:
     state: borrowed
