@@ -51,6 +51,18 @@
                 failed: "{{ failed | join('; ') }}"
               delegate_to: "{{ serving }}"
               register: lease
+
+            # A drain can put both replicas on one node. Releasing the Lease has removed the taints of pending drains.
+            - name: Spread CoreDNS over two nodes
+              quorum.kubeadm.dns_spread:
+                new_nodes: false
+                timeout: 60
+              when:
+                - failed | length == 0
+                - plan.drains or plan.leaving | length > 0
+                - plan.nodes | length > 1 and not plan.inputs.kubeadm_defaults
+              delegate_to: "{{ serving }}"
+              failed_when: false
           always:
             - name: Report durations and downtime
               quorum.kubeadm.procedure_report:

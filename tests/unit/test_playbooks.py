@@ -147,3 +147,27 @@ def test_the_default_of_the_role_calico_replaces_no_later_release(given: str, im
 
 def test_the_name_of_every_play_fits_its_column_of_the_terminal() -> None:
     assert [play["name"] for path in FILES for play in read(path) if "hosts" in play and len(play["name"]) > 50] == []
+
+
+def test_a_borrower_waits_for_the_processes_of_the_run_whose_name_it_removes_from_the_lease() -> None:
+    wait, borrow = read(ROOT / "playbooks/tasks/lease/borrow.yml")
+    assert (wait["quorum.kubeadm.run_processes"], wait["loop"]) == ({"run": "{{ plan.lease.takes_over }}"}, "{{ plan.lease.waits_for }}")
+    assert borrow["quorum.kubeadm.procedure_lease"]["state"] == "borrowed"
+
+
+@pytest.mark.parametrize(
+    ("differs", "failed", "spreads"),
+    [
+        ({}, [], True),
+        ({}, ["w1: it does not boot"], False),
+        ({"drains": False}, [], False),
+        ({"drains": False, "leaving": {"w2": {}}}, [], True),
+        ({"nodes": {"cp1": {}}}, [], False),
+        ({"inputs": {"kubeadm_defaults": True}}, [], False),
+    ],
+)
+def test_coredns_is_spread_after_drains(differs: dict[str, Any], failed: list[str], spreads: bool) -> None:
+    (task,) = [task for task in tasks(read(ROOT / "playbooks/end.yml")[0]["tasks"]) if "quorum.kubeadm.dns_spread" in task]
+    plan = {"drains": True, "leaving": {}, "nodes": {"cp1": {}, "w1": {}}, "inputs": {"kubeadm_defaults": False}, **differs}
+    assert all(holds(condition, plan=plan, failed=failed) for condition in task["when"]) is spreads
+    assert task["failed_when"] is False
