@@ -44,7 +44,7 @@ def cluster(lab, bare_cluster):
 
 def follow(cluster, run, playbook, *more):
     """Run the last command for a playbook that a run has printed."""
-    words = re.findall(rf"`ansible-playbook quorum\.kubeadm\.{playbook}\b([^`]*)`", run.output)[-1]
+    words = re.findall(rf"`ansible-playbook\s+quorum\.kubeadm\.{playbook}\b([^`]*)`", run.output)[-1]
     report(f"following: {playbook}{words}")
     return cluster.run(playbook, *shlex.split(words), *more)
 

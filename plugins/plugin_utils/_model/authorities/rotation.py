@@ -34,7 +34,15 @@ def progress_of(found: Node) -> Progress:
 
 def current(found: Found) -> Rotation | None:
     """The rotation of the control planes. One of them is enough to say that it is taken back, or made at once."""
-    records = [record for one in found.values() if one.get("state") == "control_plane" and (record := authorities_of(one)["rotation"])]
+    control_planes = [one for one in found.values() if one.get("state") == "control_plane"]
+    without = [authorities_of(one)["trusted"] for one in control_planes if not authorities_of(one)["rotation"]]
+
+    def has_ended_without(one: Node, record: Rotation) -> bool:
+        """A control plane that was removed meanwhile may come back. No host ends a rotation before all members have made the last stage."""
+        has_ended = not record["reverted"] and any(record["new"].items() <= trusted.items() for trusted in without)
+        return has_ended and is_before(progress_of(one)["reached"], DISTRUST)
+
+    records = [record for one in control_planes if (record := authorities_of(one)["rotation"]) and not has_ended_without(one, record)]
     return max(records, key=lambda record: (record["reverted"], record["at_once"]), default=None)
 
 

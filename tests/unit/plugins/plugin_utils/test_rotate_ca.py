@@ -169,6 +169,15 @@ def test_a_rotation_goes_on_after_a_lost_machine_was_removed(host, is_reinstalle
     assert made["rotate_ca"]["step"] == step and made["rotate_ca"]["source"] != host and host not in made["todo"]
 
 
+def test_a_removed_control_plane_that_comes_back_does_not_reopen_the_rotation():
+    state = cluster("ended", cp1="issue")
+    state = lost(state, "cp1", {**state["found"]["cp1"], "api_ready": False}, removed=True)
+    with pytest.raises(RefusedPlan, match="remove_node -e remove=cp1") as refusal:
+        with_addresses(state, "site", {})
+    assert "rotat" not in str(refusal.value)
+    assert with_addresses(state, "remove_node", {"remove": "cp1"})["todo"] == ["cp1"]
+
+
 def test_a_worker_that_returns_before_the_last_stage_makes_the_others():
     made = plan(cluster("issue", w3="none"), {"restart_pods": True}, run=("w3",))
     assert (made["rotate_ca"]["step"], made["todo"]) == ("trust", ["w3"])
