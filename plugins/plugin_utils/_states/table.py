@@ -9,6 +9,7 @@ from collections.abc import Iterator
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.visits.procedure_checks import _only_forgets
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import TAKEOVER
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade.trial import is_finish_meant
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._states import findings
@@ -39,6 +40,18 @@ def _serves(situation: Situation) -> bool:
     return situation.course.serving
 
 
+def _interrupted(situation: Situation) -> Iterator[Problem]:
+    """To repeat a procedure is no way out while another state refuses it."""
+    name = findings.left_by(situation)
+    for problem in findings.interrupted(situation):
+        refusing = (state.title for state in STATES if name in state.cells and state.cells[name].verdict == "refused" and any(state.find(situation)))
+        if title := next(refusing, ""):
+            why = f"{name} cannot continue while {title[0].lower()}{title[1:]}"
+            yield problem._replace(write=f"{why}: add -e {TAKEOVER}=yes, and repeat {name} afterwards")
+        else:
+            yield problem
+
+
 STATES = (
     State(
         "Another run is alive",
@@ -65,7 +78,7 @@ STATES = (
         "A rolling procedure was interrupted",
         "It was killed or has failed, and the Lease has its record.",
         "Repeat its command, or add `-e procedure_takeover=yes` to leave it as it is.",
-        findings.interrupted,
+        _interrupted,
         {
             ROLLING: continues("if it is the one that was interrupted; `rollback` also follows `upgrade`", _is_own),
             "remove_node": continues("if it was interrupted, or removes only lost machines", lambda seen: _is_own(seen) or _only_forgets(seen)),

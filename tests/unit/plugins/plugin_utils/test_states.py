@@ -65,13 +65,15 @@ class World(NamedTuple):
     machine: str = "dead"
     """Or blank: a new one has its name and address."""
     is_member: bool = True
+    api: str = "up"
+    """Or down, or stopped: a restore has emptied the control planes."""
 
 
 # By the titles of the table.
 WORLDS = {
     "Another run is alive": [World("reboot", "alive"), World("reboot", "elsewhere"), World("site", "alive"), World("site", "elsewhere")],
     "A timer's turn": [World("renew_certificates", "timer")],
-    "A repair is running": [World(locked=True)],
+    "A repair is running": [World(locked=True), World(locked=True, api="down")],
     "A rolling procedure was interrupted": [
         *(World(name) for name in (*ROLLING.split(), "remove_node")),
         World("reboot", "failed"),
@@ -82,14 +84,19 @@ WORLDS = {
         World("reboot", rotation="issue"),
         World("change_endpoint", old_endpoint=True),
         World("rotate_encryption_key", two_keys=True),
+        # Another state refuses the procedure that was interrupted.
+        World("renew_certificates", "failed", rotation="issue"),
+        World("reconfigure", old_endpoint=True),
+        World("upgrade", rotation="issue"),
+        World("reboot", rotation="missed"),
     ],
     "A repair was interrupted": [World("repair"), World("repair", rotation="issue")],
-    "A restore was interrupted": [World("restore")],
+    "A restore was interrupted": [World("restore"), World(api="stopped")],
     "`site`, `drill` or `reset` was interrupted": [World("site"), World("drill"), World("reset")],
     "An upgrade is half done": [World(mixed=True), World(mixed=True, rotation="issue")],
     "An upgrade is on trial": [World(trial=CONTROL_PLANES), World(trial=CONTROL_PLANES, rotation="issue"), World(trial=CONTROL_PLANES, old_endpoint=True)],
     "A trial is incomplete": [World(trial=("cp1",))],
-    "A rotation of CAs is open": [World(rotation=stage) for stage in ("trust", "issue", "serve")],
+    "A rotation of CAs is open": [World(rotation=stage) for stage in ("trust", "issue", "serve")] + [World(rotation="issue", api="down")],
     "A worker has missed a rotation": [World(rotation="missed")],
     "An old endpoint is kept": [World(old_endpoint=True), World(old_endpoint=True, rotation="issue"), World(old_endpoint=True, mixed=True)],
     "An encryption key is half rotated": [World(two_keys=True)],
@@ -121,10 +128,12 @@ def facts_of(world):
     cluster.update(lease=lease_of(world), documents=endpoint.cluster["documents"], nodes=[one for one in cluster["nodes"] if one["name"] in HOSTS])
     for kind, health in (("nodes", "ready"), ("etcd_members", "healthy")):
         cluster[kind] = [{**one, health: one["name"] != world.lost} for one in cluster[kind] if world.is_member or one["name"] != world.lost]
+    for host in CONTROL_PLANES if world.api != "up" else ():
+        found[host] = {**found[host], "api_ready": False} if world.api == "down" else node(host, **RECORD, upgrade=found[host]["upgrade"])
     if world.lost:
         found[world.lost] = node(world.lost, upgrade=found[world.lost]["upgrade"]) if world.machine == "blank" else None
     inputs = {"cluster_kubernetes_version": versions.NEW, "cluster_metrics_networks": ["nodes"], **encryption.keys(encryption.NEW, encryption.OLD)}
-    return {"found": found, "cluster": cluster, "inputs": inputs}
+    return {"found": found, "cluster": cluster if world.api == "up" else None, "inputs": inputs}
 
 
 def request_of(world, command):
@@ -138,7 +147,8 @@ def request_of(world, command):
     silent = {world.lost: "ssh: connect to host 198.18.64.13 port 22: No route to host"} if world.lost and world.machine == "dead" else {}
     asked = replace(asked, silent=silent, found={host: one for host, one in asked.found.items() if host in (*run, *CONTROL_PLANES) or not asked.run})
     if name == "restore" and not restore_plan.is_restored(asked.cluster):
-        return restore_plan.restoring(asked, {**SNAPSHOT, "ca_hash": asked.found["cp1"]["ca_hash"], "cluster": {**asked.cluster, "lease": None}})
+        alive = facts_of(world._replace(api="up"))
+        return restore_plan.restoring(asked, {**SNAPSHOT, "ca_hash": alive["found"]["cp1"]["ca_hash"], "cluster": {**alive["cluster"], "lease": None}})
     return prepared(asked, ControllerFiles(str, str, bytes))
 
 
@@ -168,15 +178,22 @@ def printed(world, command):
         yield f"{advice[0]} {NEEDED.get(advice[0], '') * bool(advice[1])}".strip()
     for option in re.findall(r"(?:add|use) (-e \w+=\w+|--limit '[^']+')", text):
         yield command if option in command else f"{command} {option}"
+    if command.startswith(("reset", "restore")) and "exclude it with --limit" in text and "--limit" not in command:
+        yield f"{command} --limit 'all:!{world.lost}'"
 
 
 def after(world, command):
     """The cluster after a run whose plan has passed."""
     name, is_taken_over = command.split()[0], "procedure_takeover" in command
+    if name == "restore" and world.api == "stopped":
+        return world._replace(api="up")
     if name in ("reset", "restore") and name != world.lease or "alone" not in PROCEDURES[name].aspects and name != "repair":
         return world
     if name == "repair":
-        can_work = "-e repair=" in command and (is_taken_over or not (world.locked or world.lease and world.holder in ("alive", "elsewhere", "timer")))
+        is_free = is_taken_over or not (world.locked or world.lease and world.holder in ("alive", "elsewhere", "timer"))
+        if world.api == "down" and is_free:
+            return world._replace(locked=False, api="up")  # by the remedy for its cause, which other tests cover
+        can_work = "-e repair=" in command and is_free
         return world._replace(locked=False, lease=world.lease * (world.lease != "repair")) if can_work else world
     if name in ("site", "drill") and world.lease not in ("", "site", "drill", "reset"):
         world = world._replace(holder="failed")
@@ -205,6 +222,12 @@ def ways(world, *commands):
         reached |= {world._replace(lease="", holder="dead")} if world.holder == "alive" and "wait until it has ended" in text else set()
         tried += [one for one in dict.fromkeys(printed(world, command)) if one not in tried]
     return reached - {world}, tried
+
+
+def can_start(world, command):
+    """For a restore, the inventory of a trial first needs the version of its snapshot."""
+    passes, text = outcome(world, command)
+    return passes or ["write the snapshot's version" in line for line in text.splitlines()[1:]] == [True]
 
 
 def story(world, tried):
@@ -279,6 +302,12 @@ def test_the_printed_commands_lead_to_a_healthy_cluster(state, lost, machine):
                 reached, tried = ways(world, started(name))
                 assert reached, story(world, tried)
                 onwards |= reached
+        # These end no state, so it is enough that the advice lets them start. To save time, only in the first cluster of a walk.
+        for name in () if path or lost == "w1" else ("drill", "reset", "restore"):
+            if not can_start(world, started(name)):
+                reached, tried = ways(world, started(name))
+                assert reached or any(can_start(world, one) for one in tried if one.split()[0] == name), story(world, tried)
+                onwards |= reached
         # A state that refuses nothing ends by the command of the table.
         lasting = [command for row in STATES for problem in row.find(situation_of(world, "site")) for command in commands_in(problem.write)]
         reached, tried = ways(world, "site", *lasting) if not onwards else (onwards, [])
@@ -293,6 +322,12 @@ def test_the_printed_commands_lead_to_a_healthy_cluster(state, lost, machine):
     seen = set()
     for world in WORLDS[state.title]:
         follow(world._replace(lost=lost, machine=machine), [])
+
+
+def test_the_takeover_is_the_advice_where_another_state_refuses_the_interrupted_procedure():
+    advice = "upgrade cannot continue while a rotation of CAs is open: add -e procedure_takeover=yes, and repeat upgrade afterwards"
+    assert advice in outcome(World("upgrade", rotation="issue"), "rotate_ca")[1]
+    assert "quorum.kubeadm.reboot` again first" in outcome(World("reboot", rotation="issue"), "rotate_ca")[1]
 
 
 @pytest.mark.parametrize("machine", ["dead", "blank"])
