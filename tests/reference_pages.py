@@ -142,8 +142,15 @@ def states_page() -> list[str]:
     lines = [
         "# States of a cluster",
         "",
-        "The plan of every playbook decides by these tables whether it may start. A refusal prints the way out. If a cluster is in several states, each",
-        "must admit the playbook. Where a reason begins with “if”, the playbook is refused otherwise. Its own checks apply in any case.",
+        "These tables decide whether a playbook may start. A refused playbook changes nothing, and prints the state and the way out. To look beforehand, run",
+        "[`verify`](../operations/playbooks.md#verify-the-cluster): it reports a trial, an open rotation of CAs, and a run that is alive or was",
+        "interrupted, with the command that continues it.",
+        "",
+        "*The Lease* is the object `quorum.kubeadm` in `kube-system`. A playbook that changes the cluster holds it to lock out other runs, and an",
+        "[interrupted run](../operations/playbooks.md#an-interrupted-run) leaves its record there: `kubectl -n kube-system describe lease quorum.kubeadm`.",
+        "",
+        "If a cluster is in several states, each must admit the playbook. Where a reason begins with “if”, the playbook is refused otherwise. Its own",
+        "checks apply in any case.",
         "",
         f"{names(reading)} are allowed in every state: each {cell.reason}.",
     ]

@@ -7,3 +7,4 @@ bugfixes:
     turn during them."
   - "``site`` spreads CoreDNS whenever all its pods are on one node, and labels the nodes that an interrupted run has joined."
   - The refusals for a control plane that is lost during a rotation of CAs, or during another unfinished procedure, name the commands that replace it.
+  - Procedures that drain nodes spread CoreDNS over two nodes at their end.

@@ -77,11 +77,13 @@ STATES = (
     State(
         "A rolling procedure was interrupted",
         "It was killed or has failed, and the Lease has its record.",
-        "Repeat its command, or add `-e procedure_takeover=yes` to leave it as it is.",
+        "Repeat the command that `verify` prints. If another state refuses it, or to leave it unfinished, add `-e procedure_takeover=yes` to the next run.",
         _interrupted,
         {
-            ROLLING: continues("if it is the one that was interrupted; `rollback` also follows `upgrade`", _is_own),
-            "remove_node": continues("if it was interrupted, or removes only lost machines", lambda seen: _is_own(seen) or _only_forgets(seen)),
+            ROLLING: continues("if this is the interrupted playbook. `rollback` may also take back an interrupted `upgrade`", _is_own),
+            "remove_node": continues(
+                "if this is the interrupted playbook, or if it removes only lost machines", lambda seen: _is_own(seen) or _only_forgets(seen)
+            ),
             "site": allowed("takes no node out of service, and keeps the record"),
             "drill guide": refused("a node may be out of service"),
             **REPLACING,
@@ -92,7 +94,7 @@ STATES = (
     State(
         "A repair was interrupted",
         "`repair` was killed, and the Lease still has its name.",
-        "Repeat its command, or add `-e procedure_takeover=yes`.",
+        "Repeat `repair`, or add `-e procedure_takeover=yes` to another playbook.",
         findings.interrupted_repair,
         {
             "repair": continues("finds the causes that are left"),
@@ -106,7 +108,8 @@ STATES = (
     State(
         "A restore was interrupted",
         "Control planes may be missing, and admission rules may have exemptions.",
-        "Repeat its command, or add `-e procedure_takeover=yes`.",
+        "Repeat `restore` with the same options, or run `reset` to give up the data. Once the first control plane is restored, you can instead add "
+        "`-e procedure_takeover=yes` to another playbook.",
         findings.interrupted_restore,
         {
             "restore": continues("keeps the restored data once an API server has served it"),
@@ -177,7 +180,8 @@ STATES = (
     State(
         "A rotation of CAs is open",
         "The hosts [trust the old and the new CAs](../operations/rotate-ca.md).",
-        "Run `rotate_ca`, and then `rotate_ca -e rotate_finish=yes`. To replace a lost control plane, run `remove_node` before that, and `site` afterwards.",
+        "Run `rotate_ca`, and then `rotate_ca -e rotate_finish=yes`. If a control plane is lost, first run `remove_node -e remove=HOST`, then finish the "
+        "rotation, and then run `site` to join its replacement.",
         findings.open_rotation,
         {
             "rotate_ca": continues("makes the next stage"),
