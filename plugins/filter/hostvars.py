@@ -85,10 +85,10 @@ def still_cordoned(visits: Mapping[str, Mapping[str, Any]], hostvars: Mapping[st
     return [host for host, visit in visits.items() if visit["name"] in cordoned and not (host in hostvars and hostvars[host].get("visit_began"))]
 
 
-def why_failed(result: Mapping[str, Any]) -> str:
+def why_failed(result: Mapping[str, Any], no_log: object = False) -> str:
     """What the result of a task that failed says; of a loop, which itself says only that something failed, what its items say."""
-    # A rescue gets the result uncensored.
-    if is_hidden(result):
+    # A rescue gets the result uncensored, and from ansible-core 2.21 on without the mark: only the task tells.
+    if no_log or is_hidden(result):
         return "it failed, and no_log hides why"
     items = [item for item in result.get("results") or [] if item.get("failed") or item.get("unreachable")]
     # dnf names the packages that it does not find apart.

@@ -11,11 +11,17 @@ DOCUMENTATION:
   description:
     - Internal to this collection's playbooks and roles.
     - The message in the result of a task that failed. Of a loop, it is those of the items that failed.
+  positional: no_log
   options:
     _input:
       description: The result, such as C(ansible_failed_result).
       type: dict
       required: true
+    no_log:
+      description: Whether the task has C(no_log), which hides the message.
+      type: bool
+      default: false
+      version_added: 0.20.0
 
 EXAMPLES: |
   - name: Remember what went wrong

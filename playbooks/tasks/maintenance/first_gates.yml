@@ -15,7 +15,7 @@
       ansible.builtin.set_fact:
         visit_failed: >-
           {{ ansible_failed_task.name | default('Load a role or task file') or ansible_failed_task.action }}:
-          {{ ansible_failed_result | default({}) | quorum.kubeadm.why_failed }}
+          {{ ansible_failed_result | default({}) | quorum.kubeadm.why_failed(ansible_failed_task.no_log | default(false)) }}
 
 - name: Apply the rules at the start
   ansible.builtin.include_tasks: wave_check.yml

@@ -98,7 +98,8 @@
       ansible.builtin.set_fact:
         visit_failed: >-
           {{ ansible_failed_task.name | default('Load a role or task file') or ansible_failed_task.action }}:
-          {{ ansible_failed_result | default({}) | quorum.kubeadm.why_failed }}{{ ' (hook ' ~ visit_hook ~ ')' if visit_hook | default('') else '' }}
+          {{ ansible_failed_result | default({}) | quorum.kubeadm.why_failed(ansible_failed_task.no_log | default(false))
+          }}{{ ' (hook ' ~ visit_hook ~ ')' if visit_hook | default('') else '' }}
 
     # Otherwise the next run would begin by changing another node.
     - name: Mark the node that clients have seen harm from, so that it is visited first
@@ -132,12 +133,16 @@
           rescue:
             - name: Record that the hook is still pending
               ansible.builtin.set_fact:
-                visit_failed: "{{ visit_failed }}; and the hook after the return failed: {{ ansible_failed_result | default({}) | quorum.kubeadm.why_failed }}"
+                visit_failed: >-
+                  {{ visit_failed }}; and the hook after the return failed:
+                  {{ ansible_failed_result | default({}) | quorum.kubeadm.why_failed(ansible_failed_task.no_log | default(false)) }}
       rescue:
         # The host has to stay in the run until the last play has said what is left.
         - name: Record that the node is still out of service
           ansible.builtin.set_fact:
-            visit_failed: "{{ visit_failed }}; and the node is not back in service: {{ ansible_failed_result | default({}) | quorum.kubeadm.why_failed }}"
+            visit_failed: >-
+              {{ visit_failed }}; and the node is not back in service:
+              {{ ansible_failed_result | default({}) | quorum.kubeadm.why_failed(ansible_failed_task.no_log | default(false)) }}
 
     # After an include that failed to load, the host counts as failed despite the rescue, and Ansible ends the run with status 0 if that is the whole batch.
     # In a larger batch this would revive hosts that have lost their connection; next_wave.yml ends the play there.
