@@ -8,11 +8,12 @@
 
 from __future__ import annotations
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._drill import drill_client as current
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drill import drill_neighbours as current
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_client import *
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_neighbours import neighbours
 
 
-class Neighbourhood(current.Neighbourhood):  # type: ignore[no-redef]
+class Neighbourhood(current.Neighbourhood):
     """With the earlier name of active_router."""
 
     holder = current.Neighbourhood.active_router

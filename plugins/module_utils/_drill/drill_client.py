@@ -41,7 +41,7 @@ from typing import Any, AsyncIterator, Awaitable, Callable, Iterable, Mapping, O
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_answers import FAILURES, Answer, Refused, read_head, refusal, why
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_controls import Controls, KeptConnections, Streams, cancel
-from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_neighbours import Neighbourhood, neighbours  # pylint: disable=unused-import
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_neighbours import Neighbourhood
 from ansible_collections.quorum.kubeadm.plugins.module_utils._proof.harm import LOST_WRITE
 
 # More than all objects of twelve hours have, and a bound.

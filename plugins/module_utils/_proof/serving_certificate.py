@@ -19,7 +19,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state i
 def replacing(root: Path) -> Iterator[None]:
     """Put the old pair back and raise Harmful, if clients are not answered as before once the API server shows the new one."""
     manifest = text_of(root / API_SERVER_MANIFEST)
-    paths = [root / path.lstrip("/") for name in ("tls-private-key-file", "tls-cert-file") if (path := flag(manifest, name))]
+    paths = [root / value.lstrip("/") for name in ("tls-private-key-file", "tls-cert-file") if (value := flag(manifest, name))]
     old = {path: (path.read_bytes(), path.stat()) for path in paths if path.is_file()}
     baseline = comparison.take(root)
     yield

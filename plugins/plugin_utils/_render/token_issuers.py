@@ -16,10 +16,10 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation im
 
 def in_this_step(api_server: dict[str, Any], situation: Situation) -> dict[str, Any]:
     """The `apiServer` of a ClusterConfiguration, with a new issuer in the last place while some API server does not accept it."""
-    running = [issuers for host in situation.control_planes if host.found and (issuers := host.found.get("token_issuers"))]
+    running = [accepted for host in situation.control_planes if host.found and (accepted := host.found.get("token_issuers"))]
     flags = api_server.get("extraArgs") or []
     issuers = [flag for flag in flags if flag.get("name") == ISSUER_FLAG]
-    new = [flag for flag in issuers if any(flag.get("value") not in accepted for accepted in running)]
+    new = [flag for flag in issuers if any(flag.get("value") not in one for one in running)]
     if not situation.request.procedure.applies_settings or len(running) < 2 or new == issuers or issuers[0] not in new:
         return api_server
     return {**api_server, "extraArgs": [*(flag for flag in flags if flag not in new), *new]}
