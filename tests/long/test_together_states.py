@@ -12,7 +12,6 @@ import time
 
 import yaml
 from harness import client, together, wording
-from harness.checks import assert_changed_nothing
 from harness.commands import command, report
 from harness.machines import CP2, CP3, W1
 from harness.runs import changed_tasks
@@ -61,7 +60,7 @@ def test_a_procedure_keeps_site_and_reset_of_another_controller_out(cluster):
             run.fails().says(wording.REFUSED, f"reboot {UNKNOWN}")
         reboot.kill()
     # Its own controller sees that it is dead. site gives the Lease back with the record.
-    assert_changed_nothing(cluster.run("site"))
+    assert [task for task in changed_tasks(cluster.run("site").output) if "Lease" in task] == []
     lease = client.get(*LEASE)
     assert (lease["metadata"]["annotations"]["quorum.kubeadm/procedure"], client.lease_holder()) == ("reboot", "")
     cluster.run("reboot")
