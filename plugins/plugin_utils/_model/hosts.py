@@ -310,6 +310,15 @@ def is_place_of(member: Member, host: Host) -> bool:
     return member["name"] == host.name or str(host.address) in peer_addresses(member)
 
 
+def was_removed(host: Host, request: Request) -> bool:
+    """Tell whether a control plane or etcd host does not answer, and the cluster has neither a Node nor an etcd member of its name or address."""
+    living, members = request.cluster, members_of(request)
+    if host.found or not (living and living["reachable"] and host.address and (host.control_plane or (host.etcd_only and members))):
+        return False
+    has_node = any(node["name"] == host.name or str(host.address) in node["addresses"] for node in living["nodes"])
+    return not has_node and not any(is_place_of(member, host) for member in members)
+
+
 def may_serve(host: Host) -> bool:
     """Tell whether a host is a control plane that belongs to a cluster, as far as is known."""
     return host.control_plane and host.state in (None, "control_plane")

@@ -28,8 +28,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.authorities.
     ROTATE,
     titles,
 )
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.leaving import known_members
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import was_removed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.network.old_endpoint import kept_on
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.rotate_ca.step import (
@@ -76,16 +75,6 @@ def check_request(situation: Situation) -> Iterator[Problem]:
         yield Problem(f"-e {FINISH}", f"comes too early: {stage}", advice)
 
 
-def _removed(situation: Situation) -> list[Host]:
-    """The hosts that do not answer, and that have neither a Node nor an etcd member: `remove_node` has taken them out, and the inventory still has them."""
-    living, members = situation.request.cluster, known_members(situation)
-    if living is None or not living["reachable"]:
-        return []
-    names = {one["name"] for one in living["nodes"]} | {one["name"] for one in members}
-    silent = [host for host in situation.hosts.values() if host.found is None and (host.in_run or host.control_plane or host.etcd_only)]
-    return [host for host in silent if (host.node or (host.etcd_only and members)) and host.name not in names]
-
-
 def check_hosts(situation: Situation) -> Iterator[Problem]:
     """A host that misses a stage is cut off. Only a worker that is down may, since it can catch up."""
     step, living = next_step(situation), situation.request.cluster
@@ -96,11 +85,10 @@ def check_hosts(situation: Situation) -> Iterator[Problem]:
         yield Problem(listed(late), f"{verb(late, 'has', 'have')} missed an earlier rotation", f"{later} run `{state.catch_up_command(late)}`")
     if step.rotation and step.kind != REVIVE and (cut_off := state.cut_off(step.rotation, situation.request.found)):
         yield Problem(listed(cut_off), "cannot catch up during stage 3", state.describe(step.rotation, situation.request.found)[1])
-    removed = _removed(situation)
-    if silent := [host.host for host in removed if host.in_run]:
+    if silent := [host.host for host in situation.hosts.values() if was_removed(host, situation.request)]:
         write = f"delete {verb(silent, 'it', 'them')} from the inventory until the rotation has ended, or use {limit_without(situation, silent)}"
         yield Problem(listed(silent), f"{verb(silent, 'is', 'are')} not in the cluster", write)
-    central = [host for host in situation.hosts.values() if (host.control_plane or not host.node) and host not in removed]
+    central = [host for host in situation.hosts.values() if host.control_plane or not host.node]
     has_issued = all(not is_before(step.reached.get(host.host, ISSUE), ISSUE) for host in central)
     if has_issued and step.kind not in (DISTRUST, REVIVE) and not any(host.in_run for host in central):
         return

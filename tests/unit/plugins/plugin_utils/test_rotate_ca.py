@@ -162,11 +162,13 @@ def test_a_rotation_goes_on_after_a_lost_machine_was_removed(host, is_reinstalle
     assert "not in the inventory" not in str(refusal.value)
     closing = with_addresses(lost(cluster(**stages), host, machine), "remove_node", {"remove": host})["closing"]
     assert f"quorum.kubeadm.rotate_ca{' -e rotate_finish=yes' * bool(words)}`; no machine can join before that" in "".join(closing)
-    if not is_reinstalled:
+    if not is_reinstalled and host in CONTROL_PLANES:
         with pytest.raises(RefusedPlan, match=f"{host}: is not in the cluster; delete it from the inventory .* --limit 'all:!{host}'"):
             with_addresses(lost(cluster(**stages), host, removed=True), "rotate_ca", words)
     made = with_addresses(lost(cluster(**stages), host, machine, removed=True), "rotate_ca", words, SIX if is_reinstalled else others)
     assert made["rotate_ca"]["step"] == step and made["rotate_ca"]["source"] != host and host not in made["todo"]
+    # Tasks choose from these the one that releases the Lease.
+    assert host not in made["order"]["control_planes"]
 
 
 def test_a_removed_control_plane_that_comes_back_does_not_reopen_the_rotation():
