@@ -44,7 +44,8 @@ def _interrupted(situation: Situation) -> Iterator[Problem]:
     """To repeat a procedure is no way out while another state refuses it."""
     name = findings.left_by(situation)
     for problem in findings.interrupted(situation):
-        refusing = (state.title for state in STATES if name in state.cells and state.cells[name].verdict == "refused" and any(state.find(situation)))
+        others = (state for state in STATES if state.find is not _interrupted and name in state.cells)
+        refusing = (state.title for state in others if state.cells[name].verdict == "refused" and any(state.find(situation)))
         if title := next(refusing, ""):
             why = f"{name} cannot continue while {title[0].lower()}{title[1:]}"
             yield problem._replace(write=f"{why}: add -e {TAKEOVER}=yes, and repeat {name} afterwards")
