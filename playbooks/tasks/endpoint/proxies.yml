@@ -26,7 +26,7 @@
     haproxy_address: "{{ __proxy.listen_address }}"
     haproxy_port: "{{ plan.endpoint.port }}"
     # Those of an old endpoint stay until change_endpoint removes them.
-    haproxy_further_binds: "{{ further_binds | default(__proxy.further_binds or hostvars[inventory_hostname].haproxy_further_binds | default([])) }}"
+    __haproxy_kept_binds: "{{ further_binds | default(__proxy.further_binds) }}"
     haproxy_backends: "{{ plan.backends }}"
     haproxy_ca_certificate: "{{ plan.ca_certificate or hostvars[plan.primary].kubeadm_init_authority.ca_certificate }}"
     haproxy_maxconn: "{{ plan.inputs.proxy_maxconn }}"

@@ -59,7 +59,8 @@ def worker_view(plan: Mapping[str, Any], host: str, found: Mapping[str, Any]) ->
         identity[f"{MARK}{name}{MARK}"] = source[name]
         return f"{MARK}{name}{MARK}"
 
-    own_proxy = {HOST: {**_picked(proxy, ["listen_address", "bundle_path"]), "statistics_address": placeholder(proxy, "statistics_address")}} if proxy else {}
+    shared = _picked(proxy or {}, ["listen_address", "bundle_path", "further_binds"])
+    own_proxy = {HOST: {**shared, "statistics_address": placeholder(proxy, "statistics_address")}} if proxy else {}
     values = {
         **{path: {HOST: by_host[host]} if host in by_host else {} for path, by_host in _picked(plan, BY_HOST, "plan.").items()},
         **{path: [HOST] if host in hosts else [] for path, hosts in _picked(plan, HOST_LISTS, "plan.").items()},
