@@ -45,6 +45,7 @@ ELSEWHERE = {
     "needs-restarting": ("run only where it is installed", ".md"),
     "openssl": ("run on the controller", "value_checks.py", "_formats/authority.py", "own-ca.md"),
     "rsync": ("run on the controller", "install/bundle.md"),
+    "skopeo": ("run on the controller, where bundle needs it", "install/bundle.md", "bundle/registries.py"),
     "ufw": ("named only where it is the firewall", ""),
 }
 # Words that begin quoted output or configuration.

@@ -69,7 +69,9 @@ def test_check_mode_pulls_nothing(pulls: list[Sequence[str]], run_module: Callab
 def test_a_registry_that_does_not_have_it_is_told(pulls: list[Sequence[str]], run_module: Callable[..., dict[str, Any]]) -> None:
     pulls += [[], []]
     result = run_module("kubeadm_images", **{**ARGUMENTS, "exclude": []})
-    assert result["msg"] == "Failed to pull image registry.example.org/k8s/coredns:v1.14.6: ctr: failed to resolve image: not found"
+    error, advice = result["msg"].splitlines()
+    assert error == "Failed to pull image registry.example.org/k8s/coredns:v1.14.6: ctr: failed to resolve image: not found"
+    assert "write `dns: {imageRepository: registry.example.org/k8s/coredns}`" in advice
 
 
 def test_named_images_are_pulled_instead(pulls: list[Sequence[str]], run_module: Callable[..., dict[str, Any]]) -> None:

@@ -116,6 +116,7 @@ def test_control_plane(node: Node, monkeypatch: pytest.MonkeyPatch) -> None:
     assert abs(found.pop("clock") - time.time()) < 60 and found.pop("condition")["processors"] > 0
     assert [one["port"] for one in found.pop("listening")] == [22, 22, 2379, 2379, 2380, 2381, 6443, 10248, 10249, 10250, 10256, 10257, 10259, 34089, 43645]
     assert "errors" not in found.pop("damage")
+    assert found.pop("token_issuers") == ["https://kubernetes.default.svc.cluster.local"]
     assert (found.pop("authorities")["trusted"], found.pop("rotation")["reached"]) == ({"cluster": (FIXTURES / "ca.crt").read_text()}, "before")
     assert found == {
         "renewal": {"installed": False, "problem": "the timer is not set up: run quorum.kubeadm.site", "configuration": {}},

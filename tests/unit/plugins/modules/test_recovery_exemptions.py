@@ -87,7 +87,7 @@ def test_policies_are_exempt_before_the_webhooks_that_they_may_protect_and_until
 
 def test_only_the_lease_is_exempt_when_it_is_released():
     rules = (listing(), listing(), listing(exemptions.with_condition(FREEZE, "x")), None)
-    script = Script(None, *rules[2:], *rules[:2], {"spec": {"holderIdentity": "dead"}}, None, *rules)
+    script = Script(None, *rules[2:], *rules[:2], {"metadata": {}, "spec": {"holderIdentity": "dead"}}, None, *rules)
     result = recovery_exemptions.finish(script.kubectl, {"run": "this", "takes_over": "dead"}, False)
     assert script.sent == [exemptions.with_condition(FREEZE, exemptions.ALL_BUT_THE_LEASE), FREEZE]
     assert "delete lease" in script.calls[6]
