@@ -19,6 +19,8 @@ from harness.machines import CONTROL_PLANES, CP1, NETWORK, W1
 pytestmark = together.NEEDS
 MANIFEST = "/etc/kubernetes/manifests/kube-apiserver.yaml"
 RECORD = "/var/lib/quorum-kubeadm/answers-before-visit.json"
+OUT_OF_SERVICE = "/run/quorum-renewal/out-of-service"
+AT_THE_ENDPOINT = (f"--server=https://{NETWORK.addresses}10:16443", f"--certificate-authority={harmful.PKI}/ca.crt")
 NEW_ISSUER, OLD_ISSUER = "https://issuer.example.org", "https://kubernetes.default.svc.cluster.local"
 # In the network of a pod, with the token that it has now.
 IN_POD = """
@@ -84,3 +86,23 @@ def test_a_new_issuer_is_introduced_in_two_steps(cluster, tmp_path):
     for node in CONTROL_PLANES:
         assert json.loads(client.kubectl_at(node, "get", "--raw=/.well-known/openid-configuration"))["issuer"] == NEW_ISSUER
     checks.assert_healthy(cluster, together.NODES)
+
+
+def test_a_timers_turn_keeps_a_harmful_api_server_out_of_service(cluster):
+    """The restart loads a key that somebody has left in the wrong place."""
+    cluster.inventory.update(cluster_renewal_schedule="yearly")
+    cluster.run("site")
+    public = f"{harmful.PKI}/sa.pub"
+    right = CP1.read(public)
+    CP1.write(public, CP1.run("openssl", "pkey", "-pubout", "-in", f"{harmful.PKI}/front-proxy-client.key"))
+    CP1.write("/var/lib/quorum-kubeadm/renewal/status.json", json.dumps({"stage": "waiting"}))
+    assert CP1.shell("systemctl start quorum-renewal || echo failed", seconds=400) == "failed\n"
+    assert "from before the change asks who it is: 401" in CP1.run("journalctl", "--identifier=quorum-renewal")
+    assert CP1.exists(OUT_OF_SERVICE)
+    token = client.kubectl("create", "token", "default").strip()
+    for _request in range(12):
+        client.serving().run("kubectl", "--kubeconfig=/dev/null", *AT_THE_ENDPOINT, f"--token={token}", "auth", "whoami")
+
+    CP1.write(public, right)
+    CP1.run("systemctl", "start", "quorum-renewal", seconds=400)
+    assert (CP1.exists(OUT_OF_SERVICE), CP1.exists(RECORD), client.lease_holder()) == (False, False, "")

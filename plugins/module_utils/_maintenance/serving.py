@@ -32,6 +32,8 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.unit_files im
 ROOT = Path("/")
 # Whence the kubelet has it, too (machine/info.go of cAdvisor).
 BOOT = ROOT / "proc/sys/kernel/random/boot_id"
+# While it exists, the health reporter of the role haproxy tells all proxies that the API server is not ready. The renewal timer sets it.
+OUT_OF_SERVICE = "run/quorum-renewal/out-of-service"
 PAUSE = 0.5
 # A kubelet of another version may give static pods new UIDs. It stops the old ones at its first housekeeping, two to four seconds after its start.
 SETTLING = 6.0
@@ -68,6 +70,7 @@ def _compare_answers() -> None:
     except comparison.Harmful as error:
         raise Refused(f"{error}\nCorrect its settings or files. If the difference is intended, delete /{comparison.RECORD} on that node") from None
     comparison.forget(ROOT)
+    (ROOT / OUT_OF_SERVICE).unlink(missing_ok=True)
 
 
 def wait_until_back(node: str, control_plane: bool, timeout: float, version: str = "") -> float:

@@ -25,6 +25,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state i
 RECORD = "var/lib/quorum-kubeadm/answers-before-visit.json"
 WHO = "asks who it is"
 WHO_AM_I = Request("/apis/authentication.k8s.io/v1/selfsubjectreviews", "POST", {"apiVersion": "authentication.k8s.io/v1", "kind": "SelfSubjectReview"})
+DIFFERS = "does not answer its clients as before"
 NEW_TOKEN = "a token that it issues now"
 # Seconds for which a wrong answer is asked for again, and for which one is that load can explain.
 WRONG, PASSING = 3.0, 60.0
@@ -87,11 +88,8 @@ def _answers(server: ApiServer, client: str, credential: Credential, node: str) 
     return dict(zip(asked, ask(server, credential, *asked.values())))
 
 
-def _take(server: ApiServer, root: Path) -> Baseline | None:
+def _take(server: ApiServer, node: str, clients: dict[str, Credential], root: Path) -> Baseline | None:
     """Return nothing unless the server answers every client."""
-    clients, node = credentials.of_kubeconfigs(root), read_node_name(root)
-    if ADMINISTRATOR not in clients or not node:
-        return None
     (nodes,) = ask(server, clients[ADMINISTRATOR], Request(f"/api/v1/nodes?labelSelector={quote(CONTROL_PLANE_LABEL)}"))
     if not nodes.succeeded:
         return None
@@ -111,12 +109,12 @@ def _take(server: ApiServer, root: Path) -> Baseline | None:
 
 def take(root: Path, addresses: Sequence[str] = (), seconds: float = PASSING / 4) -> Baseline | None:
     """Ask the first API server that answers, of these and this node's own."""
-    own = read_api_server(root)
+    own, node, clients = read_api_server(root), read_node_name(root), credentials.of_kubeconfigs(root)
+    if not (own and node and ADMINISTRATOR in clients and credentials.is_in_use(clients[ADMINISTRATOR])):
+        return None
     for _attempt in attempts(Deadline(seconds), PAUSE):
-        if own is None:
-            break
         for address in (*addresses, own.address):
-            if baseline := _take(ApiServer(address, own.port), root):
+            if baseline := _take(ApiServer(address, own.port), node, dict(clients), root):
                 return baseline
     return None
 
@@ -208,4 +206,4 @@ def check(root: Path, baseline: Baseline | None = None) -> None:
     """Raise Harmful unless this node's API server answers as in the baseline, by default the recorded one."""
     before, server = baseline or recorded(root), read_api_server(root)
     if before and server and (found := lasting(lambda: differences(server, before, server.port))):
-        raise Harmful(f"The API server of {before['node']} is ready, but does not answer its clients as before:{described(found)}")
+        raise Harmful(f"The API server of {before['node']} is ready, but {DIFFERS}:{described(found)}")

@@ -24,6 +24,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl impor
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_output import redact
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import BusyError, KubeadmError, exclusively
 from ansible_collections.quorum.kubeadm.plugins.module_utils._maintenance import gate, leadership, serving
+from ansible_collections.quorum.kubeadm.plugins.module_utils._maintenance.serving import OUT_OF_SERVICE
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet, kubelet_server, static_pods
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.certificate_renewal import certificates
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.component_restarts import bring_up
@@ -49,8 +50,6 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state i
     read_node_name,
 )
 
-# While it exists, the health reporter of the role haproxy tells all proxies that the API server is not ready. systemd removes it with the service's directory.
-OUT_OF_SERVICE = "run/quorum-renewal/out-of-service"
 # Seconds until every proxy has noticed that, has let requests finish (UNREADY of proxy-state), and has closed the remaining connections.
 DRAINING = 7
 # Seconds for a component to start, and for what should be there already.
@@ -215,8 +214,9 @@ class Renewer:
 
 
 def release(root: Path, result: str) -> None:
-    """Return the host to service. `result` is systemd's word for how the run has ended."""
-    (root / OUT_OF_SERVICE).unlink(missing_ok=True)
+    """Return the host to service, unless its API server answers wrongly. `result` is systemd's word for how the run has ended."""
+    if not (comparison.recorded(root) and comparison.DIFFERS in status.read(root)["problem"]):
+        (root / OUT_OF_SERVICE).unlink(missing_ok=True)
     if result != "success" and (result != "exit-code" or not status.read(root)["problem"]):
         status.note_failure(root, f"it was interrupted ({result})")
     left = status.read(root)

@@ -116,7 +116,9 @@ def test_a_repeated_visit_does_not_take_the_changed_server_as_right(monkeypatch,
     (tmp_path / API_SERVER_MANIFEST).parent.mkdir(parents=True)
     (tmp_path / API_SERVER_MANIFEST).write_text(MANIFEST)
     servers = []
-    monkeypatch.setattr(comparison, "_take", lambda server, root: servers.append(server.address) or baseline(peers))
+    monkeypatch.setattr(comparison, "read_node_name", lambda root: "cp1")
+    monkeypatch.setattr(credentials, "of_kubeconfigs", lambda root: {ADMINISTRATOR: credential()})
+    monkeypatch.setattr(comparison, "_take", lambda server, *_rest: servers.append(server.address) or baseline(peers))
     assert comparison.record(tmp_path) and comparison.record(tmp_path)
     assert servers[1:] == asked
     assert (tmp_path / comparison.RECORD).stat().st_mode & 0o777 == 0o600

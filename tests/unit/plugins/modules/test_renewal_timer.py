@@ -49,6 +49,7 @@ class Host(Machine):
             renewer: {"run": self.systemd, "DRAINING": 0, "STARTING": 0, "local_kubectl": kubectl, "bring_up": self.step("restart")},
             turns: {"local_kubectl": kubectl},
             timing: {"margin": Mock(return_value=timedelta(days=60))},
+            renewer.comparison: {"take": Mock(return_value=None)},
             renewer.gate: {"wait_until_open": self.step("gate")},
             renewer.leadership: {"move": self.step("leader")},
             renewer.serving: {"wait_until_back": self.step("back")},
@@ -230,3 +231,13 @@ def test_a_failure_that_outlasts_the_playbook_says_what_clears_it(host):
 
 def test_the_timer_runs_when_the_clock_is_set():
     assert "OnClockChange=yes" in (Path(__file__).parents[4] / "roles/renewal_timer/templates/renewal.timer.j2").read_text().splitlines()
+
+
+def test_an_api_server_that_answers_wrongly_stays_out_of_service(host):
+    host.write(renewer.comparison.RECORD, json.dumps({"peers": ["192.0.2.12"]}))
+    host.failures["back"] = renewer.Refused(f"The API server of cp1 is ready, but {renewer.comparison.DIFFERS}")
+    with pytest.raises(SystemExit):
+        renewer.main("renew", host.root)
+    renewer.release(host.root, "exit-code")
+    assert (host.root / renewer.OUT_OF_SERVICE).exists()
+    assert renewer.comparison.DIFFERS in parse_lease(host.lease)["failed"]
