@@ -149,7 +149,7 @@ def states_page() -> list[str]:
         "*The Lease* is the object `quorum.kubeadm` in `kube-system`. A playbook that changes the cluster holds it to lock out other runs, and an",
         "[interrupted run](../operations/playbooks.md#an-interrupted-run) leaves its record there: `kubectl -n kube-system describe lease quorum.kubeadm`.",
         "",
-        "If a cluster is in several states, each must admit the playbook. Where a reason begins with “if”, the playbook is refused otherwise. Its own",
+        "If a cluster is in several states, each must admit the playbook. Where a reason begins with *if*, the playbook is refused otherwise. Its own",
         "checks apply in any case.",
         "",
         f"{names(reading)} are allowed in every state: each {cell.reason}.",

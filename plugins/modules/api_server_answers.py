@@ -23,7 +23,7 @@ options:
   state:
     description:
       - V(recorded) comes before a change. If the record of an earlier change is still there, another control plane is asked.
-      - V(compared) comes after it, and fails if an answer differs, even if the other control planes give the same: they may have changed at the same time.
+      - V(compared) comes after it, and fails if an answer differs, even if the other control planes give the same. They may have changed at the same time.
       - V(absent) deletes the record.
     type: str
     choices: [recorded, compared, absent]

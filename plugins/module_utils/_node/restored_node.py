@@ -33,7 +33,13 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state i
     UNFINISHED_MARK,
     read_authority,
 )
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import Directories, is_dedicated, read_ca_hash, read_directories, usual_directories
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import (
+    Directories,
+    is_dedicated,
+    read_ca_hash,
+    read_directories,
+    usual_directories,
+)
 
 # All that the control plane begins with is made ready here, before anything is stopped ...
 STAGED = "/var/lib/quorum.kubeadm/restore"

@@ -113,7 +113,7 @@ def diagnose(facts: Facts, seen: Sequence[Seen]) -> Iterator[Cause]:
     trusted = [one for one in intact if one.id not in one.alarms.get("CORRUPT", ())] or intact
     members = sources.newest_first(map(sources.of_member, sorted(trusted, key=lambda one: one.host != asked)))
     chosen = asked if facts.words.get(DISCARD) in YES and asked in (one.host for one in members) else members[0].host
-    survivor = next(one for one in intact if one.host == chosen)
+    survivor = {one.host: one for one in intact}[chosen]
     fates = {voter["peer_url"]: _fate(facts, voter, survivor, seen) for voter in survivor.voters}
     states = [state for _host, state, _why in fates.values()]
     evidence = sorted(f"{host}: {why}" for host, _state, why in fates.values())

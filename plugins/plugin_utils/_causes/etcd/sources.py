@@ -86,8 +86,8 @@ def uncompared(own: Source, sources: Sequence[Source]) -> Source | None:
 def newest_first(sources: Iterable[Source]) -> list[Source]:
     """Those with the same data, and those that cannot be compared, keep their order."""
 
-    def compare(one: Source, other: Source) -> int:
-        return is_newer(other, one) - is_newer(one, other)
+    def compare(left_one: Source, right_one: Source) -> int:
+        return is_newer(right_one, left_one) - is_newer(left_one, right_one)
 
     return sorted(sources, key=cmp_to_key(compare))
 

@@ -144,7 +144,7 @@ def with_encryption(archived: Mapping[str, Any], described: Mapping[str, Any]) -
 
 
 def restored_from(snapshot: Snapshot, control_planes: Mapping[str, Mapping[str, Any]]) -> dict[str, str | None]:
-    """The control planes whose data a restore or a repair has continued after a snapshot, each with what is wrong with its API server; the one with the last change first.
+    """The control planes whose data a restore or a repair has continued after a snapshot, the newest first, each with what is wrong with its API server.
 
     A restored etcd begins so many revisions later that nothing else leads there. One that has only begun to be a control plane has nothing of anybody's yet.
     """

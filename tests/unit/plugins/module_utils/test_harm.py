@@ -18,7 +18,7 @@ BAD_CERTIFICATE = "connect: [SSL: CERTIFICATE_VERIFY_FAILED] certificate verify 
 def records(*failures, at=50.0):
     """Ten good reads, and then these errors: of a read as a pair of attempts, of a write alone."""
     failed = [["r", at, at + 0.1, *one] if isinstance(one, tuple) else ["w", at, at + 0.1, one, 7] for one in failures]
-    return [["b", 0.0], *(["r", 1.0, 1.1, None] for _ in range(10)), *failed]
+    return [["b", 0.0], *(["r", 1.0, 1.1, None] for _read in range(10)), *failed]
 
 
 def test_an_error_of_the_api_is_recorded_by_its_message():

@@ -85,9 +85,9 @@ def test_the_plan_names_the_static_pods_that_stay():
     assert [line.split() for line in restored(found)["summary"] if "static pods" in line] == ["cp2 keeps the static pods in vip.yaml".split()]
 
 
-def served_by(*hosts, mover=POD):
+def served_by(*hosts, mover=None):
     given = with_endpoint(VIP)
-    return {**given, "found": having(given["found"], hosts, address_movers=[mover])}
+    return {**given, "found": having(given["found"], hosts, address_movers=[mover or POD])}
 
 
 @pytest.mark.parametrize("mover", [POD, {**POD, "addresses": []}, {**POD, "manifest": ""}], ids=["kube-vip", "no address is known", "a service"])
