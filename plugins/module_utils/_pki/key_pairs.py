@@ -8,10 +8,10 @@ from __future__ import annotations
 import base64
 import contextlib
 import functools
-import os
 import re
 import ssl
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import present
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import _element, _to_be_signed, der_certificate, first_certificate, validity
 
 _BLOCK = re.compile(r"-----BEGIN ([A-Z ]+)-----([A-Za-z0-9+/=\s]+)-----END \1-----")
@@ -82,14 +82,7 @@ def is_root(certificate: str) -> bool:
 def _context(certificate: str, key: str, server: bool) -> ssl.SSLContext:
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER if server else ssl.PROTOCOL_TLS_CLIENT)
     context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
-    # ssl reads them from a file alone.
-    descriptor = os.memfd_create("pair")
-    try:
-        os.write(descriptor, (certificate if certificate == key else f"{certificate}\n{key}").encode())
-        context.load_cert_chain(f"/proc/self/fd/{descriptor}", password="")
-    finally:
-        os.close(descriptor)
-    return context
+    return present(context, certificate if certificate == key else f"{certificate}\n{key}")
 
 
 def is_mismatched(certificate: str, key: str) -> bool:
