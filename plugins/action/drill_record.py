@@ -11,6 +11,7 @@ from typing import Any
 
 from ansible import constants
 from ansible.utils.display import Display
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic
 from ansible_collections.quorum.kubeadm.plugins.module_utils._compat.drill_names import FAULT_ALIASES, current_fault, with_aliases, without_aliases
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_analysis import analyse
@@ -54,7 +55,7 @@ class ActionModule(ControllerAction):
             **({"stalls": arguments["stalls"]} if arguments["stalls"] else {}),
             **({} if arguments["alerts"] is None else {"alerts": arguments["alerts"]}),
         }
-        Path(arguments["path"]).write_text(json.dumps(with_aliases(kept), separators=(",", ":")) + "\n", encoding="utf-8")
+        atomic.write(Path(arguments["path"]), json.dumps(with_aliases(kept), separators=(",", ":")) + "\n", mode=None)
         for host, one in figures.items():
             bad = arguments["problem"] or one["problems"] or one["lost_writes"]
             Display().display(

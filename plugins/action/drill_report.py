@@ -12,6 +12,7 @@ from typing import Any
 
 from ansible import constants
 from ansible.utils.display import Display
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic
 from ansible_collections.quorum.kubeadm.plugins.module_utils._compat.drill_names import current_fault, current_round, with_aliases, without_aliases
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill import drill_alerts, drill_moves
@@ -72,9 +73,9 @@ class ActionModule(ControllerAction):
         alerts = {one["fault"]: {"alerts": one["alerts"]} for one in rounds if "alerts" in one}
         faults = [with_aliases({**one, "fault": asked[one["fault"]], **alerts.get(one["fault"], {})}) for one in rows]
         summary = {"cluster": arguments["cluster"], "timings": with_aliases(timings.__dict__), "faults": faults, "doubt": doubted}
-        (directory / "drill.json").write_text(json.dumps(summary, indent=2) + "\n", encoding="utf-8")
+        atomic.write(directory / "drill.json", json.dumps(summary, indent=2) + "\n", mode=None)
         computed_from = {name: case.computed_from for name, case in computed.items()}
-        (directory / "drill.html").write_text(page(arguments["cluster"], rows, rounds, computed_from, doubted), encoding="utf-8")
+        atomic.write(directory / "drill.html", page(arguments["cluster"], rows, rounds, computed_from, doubted), mode=None)
         for index, line in enumerate(table(rows)):
             Display().display(line, color=None if index == 0 else constants.COLOR_OK if rows[index - 1]["held"] else constants.COLOR_ERROR)
         # docs/reference/failover.md has the whole of it.

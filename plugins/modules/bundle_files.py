@@ -148,9 +148,10 @@ import os
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.backups import back_up
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_files import OPTIONS, Wanted, beside, has_mode, install, to_install, to_transfer
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.config_files import SilentModule, content_of, mode_of
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import TextFile, difference, replace, unwritten, write
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import TextFile, difference, unwritten, write
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.unit_files import enable, look_at_units, run_anew
 
 
@@ -184,7 +185,7 @@ def main() -> None:
                 if file in absent:
                     install(os.path.join(staging, file.sha256), file, mode)
                 else:
-                    replace(beside(file).dest, file.dest)
+                    atomic.replace(beside(file).dest, file.dest)
                 module.set_default_selinux_context(file.dest, False)
             missing = []
         for file in own:

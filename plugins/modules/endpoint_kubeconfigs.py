@@ -59,13 +59,13 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.unit_files import look_at_units
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change import clients
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.references import with_server
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import answer
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet, static_pods
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import kept_files
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.backups import keep_copy
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.kubeconfig_copies import find_copies
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ADMIN_KUBECONFIG, KUBELET_KUBECONFIG, read_api_server
@@ -97,8 +97,7 @@ def work(params: Mapping[str, Any], check_mode: bool, runner: Runner, root: Path
     if not check_mode:
         for path, url in files.items():
             keep_copy(path)
-            status = path.stat()
-            kept_files.write(path, with_server(path.read_text(encoding="utf-8"), url).encode(), status.st_mode & 0o777, (status.st_uid, status.st_gid))
+            atomic.rewrite(path, with_server(path.read_text(encoding="utf-8"), url))
         restarted = static_pods.outdated(root, list(clients.LOCAL.values()))
         for component in restarted:
             static_pods.start_anew(component, PATIENCE, root)

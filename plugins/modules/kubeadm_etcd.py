@@ -72,6 +72,7 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import Any, Mapping
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
@@ -90,7 +91,6 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_ru
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet, restored_node, static_pods
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import ETCD, NotUp
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.config_files import SilentModule
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import kept_files
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.backups import recording
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import STANDALONE_KUBELET, directories_in
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ETCD_DATA, ETCD_MANIFEST, KUBELET_KUBECONFIG, url_host
@@ -110,7 +110,7 @@ def write(files: Mapping[str, str], root: Path, mode: int = 0o600) -> None:
     with recording(GENERATED):
         for path, text in files.items():
             (root / path).parent.mkdir(parents=True, exist_ok=True)
-            kept_files.write(root / path, text.encode(), mode)
+            atomic.write(root / path, text, mode, atomic.ROOT)
 
 
 def start(params: Mapping[str, Any], peer_url: str, deadline: Deadline, runner: Runner, root: Path) -> None:

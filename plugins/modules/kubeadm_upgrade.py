@@ -110,6 +110,7 @@ import shutil
 from pathlib import Path
 from typing import Any, Callable, Mapping, NoReturn, Sequence, TypedDict
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, wait_until
 from ansible_collections.quorum.kubeadm.plugins.module_utils._edits import addon_edits
@@ -117,7 +118,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import author
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import ADDONS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet_server
 from ansible_collections.quorum.kubeadm.plugins.module_utils._proof import comparison
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import emulation, kept_files, old_manifests
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state import emulation, old_manifests
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.installation import PAUSE_FLAG
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_config as config
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import wait_ready
@@ -255,7 +256,7 @@ def drop_pause_flag(root: Path, version: str) -> None:
         there = file.read_text(encoding="utf-8")
         wanted = re.sub(rf' ?--{PAUSE_FLAG}=[^\s"]*', "", there)
         if wanted != there:
-            kept_files.write(file, wanted.encode(), file.stat().st_mode & 0o777)
+            atomic.write(file, wanted, file.stat().st_mode & 0o777, atomic.ROOT)
 
 
 def upgrade(params: Mapping[str, Any], check_mode: bool, runner: Runner, kubectl: Kubectl, root: Path = ROOT) -> Outcome:

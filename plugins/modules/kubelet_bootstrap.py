@@ -46,7 +46,6 @@ not_after:
 
 import base64
 import json
-import os
 import time
 from datetime import datetime, timezone
 from pathlib import Path
@@ -54,6 +53,7 @@ from typing import Any, Callable, Mapping
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet
@@ -98,9 +98,7 @@ def bootstrap(
     if check_mode or not has_expired(found, datetime.now(timezone.utc)):
         return has_expired(found, datetime.now(timezone.utc)), found
     try:
-        descriptor = os.open(target, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600)
-        with os.fdopen(descriptor, "w", encoding="utf-8") as file:
-            json.dump(kubeconfig(params["endpoint"], params["token"] or "", root), file)
+        atomic.write(target, json.dumps(kubeconfig(params["endpoint"], params["token"] or "", root)))
         kubelet.restart(runner)
         for _attempt in attempts(Deadline(PATIENCE), PAUSE, sleep):
             if not has_expired(found := client_certificate(root), datetime.now(timezone.utc)):

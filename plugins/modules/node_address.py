@@ -69,6 +69,7 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import step_records
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
@@ -110,7 +111,7 @@ def run_stage(params: Mapping[str, Any], runner: Runner, root: Path) -> str:
     else:
         wait_for(*components)
         address_move.wait_for_serving_certificate(moves, root)
-        (root / RECORD).unlink(missing_ok=True)
+        step_records.clear(root / RECORD)
     return ""
 
 

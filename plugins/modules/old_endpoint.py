@@ -57,26 +57,25 @@ path:
   sample: /var/lib/quorum.kubeadm/endpoint-change.json
 """
 
-import json
 from pathlib import Path
 from typing import Any, Mapping
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import step_records
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner, run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, wait_until
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.clients import connected
-from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.proxy_daemons import release, text
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.proxy_daemons import release
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_remains import ENDPOINT_RECORD
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import kept_files
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.backups import keep_copy
 
 
 def work(params: Mapping[str, Any], check_mode: bool, runner: Runner, root: Path = Path("/")) -> bool:
     """Bring the host into the state; return whether that changed it."""
     path = root / ENDPOINT_RECORD
-    there = json.loads(text(path) or "null")
+    there = step_records.load(path, strict=True)
     if params["state"] == "unused":
         if not check_mode and not wait_until(lambda: not connected(params["peers"], root), Deadline(params["timeout"]), 1.0):
             users = ", ".join(connected(params["peers"], root))
@@ -88,10 +87,10 @@ def work(params: Mapping[str, Any], check_mode: bool, runner: Runner, root: Path
     if wanted is None:
         for address in there["virtual"]:
             release(address, runner)
-        path.unlink()
+        step_records.clear(path)
     else:
         keep_copy(root / "etc/hosts")
-        kept_files.write(path, json.dumps(wanted).encode(), 0o600)
+        step_records.store(path, wanted)
     return True
 
 

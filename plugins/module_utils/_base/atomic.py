@@ -12,6 +12,7 @@ from __future__ import annotations
 import contextlib
 import errno
 import os
+import stat
 from pathlib import Path
 from typing import BinaryIO, Callable, Iterator
 
@@ -19,6 +20,11 @@ ROOT = (0, 0)
 PRIVATE = 0o600
 # Patterns of temporary names. They are fixed, so that the next run removes what a killed one has left. The kubelet ignores a name that begins with a dot.
 HIDDEN, PARTIAL, NEW = ".{}.quorum", ".{}.partial", "{}.new"
+
+
+def unique() -> str:
+    """Return a pattern for a file that several runs may write at once."""
+    return ".{}." + os.urandom(4).hex()
 
 
 @contextlib.contextmanager
@@ -98,7 +104,32 @@ def overwrite(path: Path, content: bytes) -> None:
         file.truncate()
 
 
+@contextlib.contextmanager
+def users_directory(path: Path) -> Iterator[int]:
+    """Yield the `dir_fd` of a directory that a user can replace by a link. Such a link may lead only to a directory of that user."""
+    descriptor = os.open(path, os.O_RDONLY | os.O_DIRECTORY)
+    try:
+        opened, named = os.fstat(descriptor), path.lstat()
+        if not os.path.samestat(opened, named) and not (stat.S_ISLNK(named.st_mode) and named.st_uid in (0, os.geteuid(), opened.st_uid)):
+            raise PermissionError(f"{path} is a user's symbolic link to a directory of another user: remove the link, or name the real path")
+        yield descriptor
+    finally:
+        os.close(descriptor)
+
+
 def link(path: Path, target: Path | str) -> None:
     """Make a path a symbolic link."""
     with _beside(path, HIDDEN) as beside:
         beside.symlink_to(target)
+
+
+def replace(beside: Path | str, target: Path | str) -> None:
+    """Rename a file that an earlier task has written beside its target."""
+    with open(beside, "rb") as file:
+        os.fsync(file.fileno())
+    os.replace(beside, target)
+
+
+def is_temporary(path: Path) -> bool:
+    """Tell whether a killed run has left this file under the usual temporary name."""
+    return path.match(HIDDEN.format("*"))

@@ -34,7 +34,7 @@ def decompressed(part: bytes) -> Iterator[bytes]:
 def write_part(path: Path, number: int, compressed: bytes, size: int = PART) -> None:
     """Write a part where it belongs; the first makes the file, mode 0600, in a directory that root alone reads."""
     path.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
-    descriptor = os.open(path, os.O_WRONLY | os.O_CREAT | (0 if number else os.O_TRUNC), 0o600)
+    descriptor = os.open(path, os.O_WRONLY | os.O_CREAT | os.O_NOFOLLOW | (0 if number else os.O_TRUNC), 0o600)
     with os.fdopen(descriptor, "wb") as file:
         file.seek(number * size)
         file.writelines(decompressed(compressed))

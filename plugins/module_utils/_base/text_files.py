@@ -11,6 +11,11 @@ import stat
 from pathlib import Path
 from typing import Iterable, NamedTuple
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic
+
+# A released name.
+replace = atomic.replace
+
 
 class TextFile(NamedTuple):
     """A file as it is to be, owned by root."""
@@ -87,25 +92,7 @@ def difference(file: TextFile, found: FileState, hidden: str | None = None) -> d
     }
 
 
-def replace(beside: Path | str, target: Path | str) -> None:
-    """Give a file that was written beside another one the name of that, in one step.
-
-    Its content is on the disk before: XFS would keep the name alone where the power is lost within half a minute, and a kubelet.conf with nothing in it.
-    """
-    descriptor = os.open(beside, os.O_RDONLY)
-    try:
-        os.fsync(descriptor)
-    finally:
-        os.close(descriptor)
-    os.replace(beside, target)
-
-
 def write(file: TextFile) -> None:
     """Put the file in its place in one step, so that nobody ever reads half of it."""
     os.makedirs(os.path.dirname(file.path), mode=0o755, exist_ok=True)
-    beside = f"{file.path}.new"
-    with open(beside, "w", encoding="utf-8", newline="") as target:
-        os.fchown(target.fileno(), 0, 0)
-        os.fchmod(target.fileno(), file.mode)
-        target.write(file.content)
-    replace(beside, file.path)
+    atomic.write(Path(file.path), file.content, file.mode, atomic.ROOT)

@@ -12,6 +12,7 @@ from pathlib import Path
 from typing import Any, Iterable, Mapping, NamedTuple
 from urllib.parse import urlsplit
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import step_records
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, wait_until
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import read_own_node, why_not_ready
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import parse_node
@@ -136,7 +137,7 @@ def clear_stale_mark(root: Path, membership: Membership, check_mode: bool) -> bo
     mark = root / UNFINISHED_MARK
     stale = membership["state"] in MEMBER_STATES and mark.exists()
     if stale and not check_mode:
-        mark.unlink()
+        step_records.clear(mark)
     return stale
 
 

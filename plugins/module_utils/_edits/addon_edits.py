@@ -13,7 +13,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base import yaml_reader
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import step_records, yaml_reader
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._edits import fields
 from ansible_collections.quorum.kubeadm.plugins.module_utils._edits import kubeadm_objects as known
@@ -23,7 +23,6 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.manifests imp
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_config
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import ADDONS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import KubeadmError
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import kept_files
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import KUBERNETES, read_api_server
 
 # Exists from before kubeadm runs until the edits are back in the cluster.
@@ -174,10 +173,11 @@ def _replace_waiting_pods(kubectl: Kubectl, account: str) -> None:
 def put_back(kubectl: Kubectl, root: Path) -> bool:
     """Make the recorded edits again, also those of a run that was killed. Return whether there was a record."""
     record = root / RECORD
-    if not record.exists():
+    recorded = step_records.load(record, strict=True)
+    if recorded is None:
         return False
     live = read(kubectl)
-    for name, stored in json.loads(record.read_text(encoding="utf-8")).items():
+    for name, stored in recorded.items():
         edits = [Edit(tuple(path), value) for path, value in stored]
         operations = fields.put(live[name], _still_lost(edits, live[name])) if name in live else []
         if operations:
@@ -205,8 +205,7 @@ def _prepare(found: Mapping[str, Edited], patches: Path | None, root: Path) -> s
         # kubeadm applies patches in the order of their names.
         file = directory / f"{known.PATCH_TARGETS[name]}~edits+json.json"
         file.write_text(json.dumps(fields.put(found[name].wanted, found[name].kept)), encoding="utf-8")
-    owner = directory.stat()
-    kept_files.write(root / RECORD, json.dumps({name: one.kept for name, one in found.items()}).encode(), 0o600, (owner.st_uid, owner.st_gid))
+    step_records.store(root / RECORD, {name: one.kept for name, one in found.items()})
     return str(directory)
 
 

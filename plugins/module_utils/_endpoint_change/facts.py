@@ -6,12 +6,12 @@
 from __future__ import annotations
 
 import ipaddress
-import json
 import re
 from pathlib import Path
 from typing import Callable, TypedDict
 from urllib.parse import SplitResult, urlsplit
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import step_records
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
@@ -86,7 +86,7 @@ class OldEndpoint(TypedDict):
 
 
 def _record(root: Path) -> Record | None:
-    record: Record | None = json.loads(text(root / ENDPOINT_RECORD) or "null")
+    record: Record | None = step_records.load(root / ENDPOINT_RECORD, strict=True)
     return record
 
 

@@ -16,6 +16,7 @@ from pathlib import Path
 from typing import NamedTuple
 from urllib.parse import urlsplit
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_files import sha256_of
@@ -76,16 +77,17 @@ def download(source: Source, proxy: Mapping[str, str]) -> bytes:
         raise Refused(f"{url} does not contain {platform}/helm; correct the mirror") from None
 
 
+def _require_helm_4(path: Path) -> None:
+    version = _version(path)
+    if not version.startswith("v4."):
+        raise Refused(f"Helm has the version {version or 'unknown'}; provide Helm 4, such as {VERSION}")
+
+
 def provide(source: Source, proxy: Mapping[str, str], path: Path) -> None:
     """Write the program to a path, whole or not at all."""
     if source.sha256 and sha256_of(source.staged) != source.sha256:
         raise Refused("bin/helm of the bundle does not match SHA256SUMS; make or copy the bundle again")
-    content, partial = Path(source.staged).read_bytes() if source.sha256 else download(source, proxy), path.with_suffix(".partial")
+    content = Path(source.staged).read_bytes() if source.sha256 else download(source, proxy)
     path.parent.mkdir(mode=0o755, parents=True, exist_ok=True)
-    partial.write_bytes(content)
-    partial.chmod(0o755)
-    version = _version(partial)
-    if not version.startswith("v4."):
-        partial.unlink()
-        raise Refused(f"Helm has the version {version or 'unknown'}; provide Helm 4, such as {VERSION}")
-    partial.replace(path)
+    with atomic.writing(path, 0o755, check=_require_helm_4) as file:
+        file.write(content)

@@ -9,6 +9,7 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import NamedTuple
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.hosts_file import renewed
 
 PODS = "var/lib/kubelet/pods"
@@ -44,10 +45,5 @@ def _pod(uid: str, root: Path) -> str:
 
 
 def renew(copy: Copy) -> None:
-    """Write the copy where it lies, since a mount in the pod shows this very file.
-
-    At no moment it is empty: what is longer is cut after the writing.
-    """
-    with open(copy.path, "r+", encoding="utf-8", errors="surrogateescape") as file:
-        file.write(copy.content)
-        file.truncate()
+    """Write the copy where it lies, since a mount in the pod shows this very file."""
+    atomic.overwrite(copy.path, copy.content.encode(errors="surrogateescape"))

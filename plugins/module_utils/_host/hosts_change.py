@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-import errno
 import os
 import socket
 from collections.abc import Iterable, Sequence
@@ -15,7 +14,7 @@ from typing import NamedTuple
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import hosts_file
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.host_pods import renew, stale_copies
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.hosts_file import Entry, HostsFileError
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import replace
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic
 
 
 class Edit(NamedTuple):
@@ -88,18 +87,8 @@ def set_entries(owner: str, entries: Sequence[Entry], absent: Iterable[str], pat
 
 def _write(path: str, text: str) -> None:
     """Put the file in its place, whole where that is possible."""
-    status = os.stat(path) if os.path.exists(path) else None
-    beside = f"{path}.new"
-    with open(beside, "w", encoding="utf-8", errors="surrogateescape") as file:
-        os.fchmod(file.fileno(), status.st_mode & 0o7777 if status else 0o644)
-        os.fchown(file.fileno(), status.st_uid if status else 0, status.st_gid if status else 0)
-        file.write(text)
-    try:
-        replace(beside, path)
-    except OSError as error:
-        if error.errno != errno.EBUSY:
-            raise
-        # A container runtime mounts the file of its own there, which can only be written to.
-        os.unlink(beside)
-        with open(path, "w", encoding="utf-8", errors="surrogateescape") as file:
-            file.write(text)
+    content = text.encode(errors="surrogateescape")
+    if os.path.exists(path):
+        atomic.rewrite_mounted(Path(path), content)
+    else:
+        atomic.write(Path(path), content, 0o644, atomic.ROOT)

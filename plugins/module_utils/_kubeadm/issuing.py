@@ -11,7 +11,7 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import Any, Iterable, Mapping
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base import yaml_reader
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic, yaml_reader
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_of
@@ -19,7 +19,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kub
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import kubeadm, own_version
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.key_pairs import decoded, public_blocks
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.verification import EXPIRED, out_of_date, rejection, signers, usages_of
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import backups, kept_files
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state import backups
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.authorities import key_file, serving_authority
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import CERTIFICATE_DATA, KEY_DATA, KUBERNETES, certificates_dir
 
@@ -115,4 +115,4 @@ def install(files: Mapping[Path, str], back_up: bool = True) -> None:
             status = target.stat()
             # In the place of a missing kubeconfig, the kubelet creates an empty file that everybody can read.
             mode, owner = status.st_mode & (mode | (0o040 if status.st_gid else 0)), (status.st_uid, status.st_gid)
-        kept_files.write(target, text.encode(), mode, owner)
+        atomic.write(target, text, mode, owner)

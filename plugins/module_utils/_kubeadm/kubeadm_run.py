@@ -13,6 +13,7 @@ import shutil
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Callable, Iterator, Mapping, Sequence, Tuple, Type
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic, step_records
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result, Runner, run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_config import Document, render, reset_configuration
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_output import redact
@@ -41,7 +42,6 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._host.machine impor
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import COMPONENT_METRICS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.registries import with_advice
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.run_processes import having_open, take_lock
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import replace
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, wait_until
 
 # Services on the hosts use this file without Ansible.
@@ -148,13 +148,13 @@ def unfinished(work: Work, root: Path = Path("/")) -> Iterator[None]:
     """Mark the node as being worked on; the mark stays when the work fails or is killed."""
     mark = root / UNFINISHED_MARK
     mark.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
-    mark.write_text(f"{work}\n", encoding="utf-8")
+    step_records.mark(mark, f"{work}\n")
     yield
     # kubeadm lets everybody read them.
     for path in (root / name for name in KUBELET_FILES.values()):
         if path.exists():
             path.chmod(0o600)
-    mark.unlink()
+    step_records.clear(mark)
 
 
 def command(arguments: Sequence[str], must_reset: bool) -> str:
@@ -258,13 +258,10 @@ def install_kubeconfig(target: Path, root: Path = Path("/"), check_mode: bool = 
     if not source.exists():  # check mode on a node that is still to be initialised or joined
         return True
     content = source.read_bytes()
-    if target.exists() and target.read_bytes() == content and target.stat().st_mode & 0o777 == 0o600:
+    if target.is_file() and target.read_bytes() == content and target.stat().st_mode & 0o777 == 0o600:
         return False
     if not check_mode:
         target.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
-        temporary = target.with_name(f".{target.name}.quorum")
-        descriptor = os.open(temporary, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600)
-        with os.fdopen(descriptor, "wb") as file:
-            file.write(content)
-        replace(temporary, target)
+        with atomic.users_directory(target.parent) as directory:
+            atomic.write(Path(target.name), content, dir_fd=directory)
     return True

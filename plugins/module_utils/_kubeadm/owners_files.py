@@ -12,10 +12,11 @@ import shutil
 from pathlib import Path
 from typing import Iterable, Iterator
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base import yaml_reader
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic, yaml_reader
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import replace, text_if_readable
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_if_readable
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import pod_processes
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state import backups
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.machine_condition import pod_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import KUBERNETES, MANIFESTS, PKI, STATIC_PODS, SUPER_ADMIN_KUBECONFIG
 
@@ -91,16 +92,10 @@ def copy(files: Iterable[Path], source: Path, target: Path) -> None:
                 (target / directory).mkdir(mode=0o700, parents=True)
                 if directory.name:
                     _like(source / directory, target / directory)
-        # The kubelet passes over a name that begins with a dot.
-        beside = (target / relative).with_name(f".{file.name}.quorum")
-        beside.unlink(missing_ok=True)
         if file.is_symlink():
-            beside.symlink_to(os.readlink(file))
-            os.replace(beside, target / relative)
+            atomic.link(target / relative, os.readlink(file))
         else:
-            shutil.copyfile(file, beside)
-            _like(file, beside)
-            replace(beside, target / relative)
+            backups.copy(file, target / relative)
 
 
 def _like(original: Path, copied: Path) -> None:
@@ -112,7 +107,7 @@ def _like(original: Path, copied: Path) -> None:
 def held_files(root: Path) -> list[Path]:
     """Return the files in HELD, relative to it."""
     held = root / HELD
-    return [path.relative_to(held) for path in sorted(held.rglob("*")) if (path.is_symlink() or path.is_file()) and not path.name.endswith(".quorum")]
+    return [path.relative_to(held) for path in sorted(held.rglob("*")) if (path.is_symlink() or path.is_file()) and not atomic.is_temporary(path)]
 
 
 @contextlib.contextmanager

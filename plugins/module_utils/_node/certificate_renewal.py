@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-import os
 import re
 import shutil
 from base64 import b64decode
@@ -14,7 +13,7 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import Any, Callable, Mapping, Sequence, TypedDict
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base import yaml_reader
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic, yaml_reader
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import issuing
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_config as config
@@ -47,7 +46,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state i
     located,
     read_node_name,
 )
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import replace, text_of
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.authority import as_stacked
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import is_dedicated, read_external
 
@@ -150,13 +149,8 @@ def store_kubelet_client(pem: str, root: Path) -> None:
     current = root / KUBELET_CERTIFICATE
     # As the kubelet names it (client-go/util/certificate, FileStore).
     stored = current.with_name(f"kubelet-client-{time_stamp()}.pem")
-    descriptor = os.open(stored, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600)
-    with os.fdopen(descriptor, "w", encoding="utf-8") as file:
-        file.write(pem)
-    beside = current.with_name(".kubelet-client-current.quorum")
-    beside.unlink(missing_ok=True)
-    beside.symlink_to(stored)
-    replace(beside, current)
+    atomic.write(stored, pem)
+    atomic.link(current, stored)
 
 
 def time_stamp() -> str:

@@ -16,10 +16,9 @@ import time
 from pathlib import Path
 from typing import Callable, Iterator, Optional
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base import yaml_reader
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic, yaml_reader
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import kept_files
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import has_mounted_host_paths, static_pods_of, why_not_ready
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import CONTROL_PLANE_LABEL, parse_node
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
@@ -96,7 +95,7 @@ def _point(own: str, other: str | None, runner: Runner, root: Path) -> bool:
     there = path.read_text(encoding="utf-8", errors="replace") if path.exists() else ""
     wanted = pointed(there, own, other)
     if wanted != there:
-        kept_files.write(path, wanted.encode(), path.stat().st_mode & 0o777)
+        atomic.write(path, wanted, path.stat().st_mode & 0o777, atomic.ROOT)
         # It reads the file when it starts; what it runs goes on. Whether it runs itself, everybody asks who waits for the node afterwards.
         with contextlib.suppress(NotUp):
             kubelet.restart(runner)

@@ -8,6 +8,7 @@ from __future__ import annotations
 from pathlib import Path
 from typing import Iterable, NamedTuple, Sequence
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import last_check
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet, kubelet_serving, static_pods
@@ -127,7 +128,7 @@ class Trial:
 
     def _write(self, files: Sequence[Difference]) -> None:
         for file in files:
-            kept_files.write(self.root / file["path"].lstrip("/"), file["wanted"].encode(), 0o600)
+            atomic.write(self.root / file["path"].lstrip("/"), file["wanted"], 0o600, atomic.ROOT)
 
     def _put_back(self) -> str:
         """Give the node its old settings back, and return why it does not come up with them; nothing where it does."""

@@ -18,6 +18,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_ru
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.owners_files import preserved
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import restored_node
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_cleaning import Cleaning
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state import backups
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ETCD_DATA, KUBERNETES, PKI, classify, read_traces
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import Directories, is_dedicated, read_directories, usual_directories
 
@@ -33,7 +34,7 @@ def _keep_files(root: Path, time: str) -> Path:
     kept = root / KEPT.lstrip("/") / time
     kept.mkdir(mode=0o700, parents=True, exist_ok=True)
     if (root / KUBERNETES).is_dir():
-        shutil.copytree(root / KUBERNETES, kept / "kubernetes", symlinks=True, dirs_exist_ok=True)
+        backups.copy_tree(root / KUBERNETES, kept / "kubernetes")
     return kept
 
 

@@ -14,8 +14,8 @@ from datetime import datetime, timezone
 from pathlib import Path
 from typing import Mapping, TypedDict
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import step_records
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd_snapshot
 from ansible_collections.quorum.kubeadm.plugins.module_utils._recovery import finalizers, snapshot_contents
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state import shared_keys
@@ -156,7 +156,7 @@ def data_revision(root: Path) -> int | None:
 def read_record(root: Path) -> Record | None:
     """Return the record of a restore that has not ended."""
     try:
-        found = json.loads(text_of(root / RECORD.lstrip("/")))
+        found = step_records.load(root / RECORD.lstrip("/"))
         return Record(revision=int(found["revision"]), first_revision=int(found["first_revision"]), uid=found["uid"])
     except (ValueError, KeyError, TypeError):
         return None
@@ -268,14 +268,14 @@ def stage_own(root: Path, path: str) -> None:
         # The run after a killed one takes the snapshot's age from this copy.
         taken = (root / path.lstrip("/")).stat().st_mtime
         os.utime(staged / SNAPSHOT, (taken, taken))
-    (staged / ORIGIN).write_text(path, encoding="utf-8")
+    step_records.mark(staged / ORIGIN, path)
 
 
 def stage_files(root: Path, files: Mapping[str, str]) -> None:
     """Keep the cluster's keys until the control plane is made. The file of encryption at rest is not kubeadm's: who describes the cluster writes it."""
     staged = root / STAGED.lstrip("/")
     staged.mkdir(mode=0o700, parents=True, exist_ok=True)
-    (staged / ORIGIN).unlink(missing_ok=True)
+    step_records.clear(staged / ORIGIN)
     # A killed run may have staged another archive.
     for path in shared_keys.RESTORED:
         if f"/{path}" not in files:

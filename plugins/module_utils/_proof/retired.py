@@ -7,15 +7,13 @@ from __future__ import annotations
 
 import base64
 import hashlib
-import json
 from pathlib import Path
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_of
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import step_records
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.key_pairs import blocks, is_client_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._proof import comparison
 from ansible_collections.quorum.kubeadm.plugins.module_utils._proof.client import Credential, ask
 from ansible_collections.quorum.kubeadm.plugins.module_utils._proof.credentials import claims
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import kept_files
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.authorities import CLUSTER, ROTATION, SERVICE_ACCOUNT, Rotation
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import located, read_api_server
 
@@ -38,12 +36,12 @@ def keep(rotation: Rotation, root: Path) -> None:
     """Keep the recorded credentials of the old authorities, before the stage that replaces them."""
     baseline = comparison.recorded(root)
     if baseline and (ending := _ending(baseline["credentials"], rotation)):
-        kept_files.write(located(root, CREDENTIALS), json.dumps(ending).encode(), 0o600)
+        step_records.store(located(root, CREDENTIALS), ending)
 
 
 def check(rotation: Rotation, root: Path) -> None:
     """Raise Harmful if this node's API server still accepts one of them."""
-    server, kept = read_api_server(root), json.loads(text_of(located(root, CREDENTIALS)) or "{}")
+    server, kept = read_api_server(root), step_records.load(located(root, CREDENTIALS), strict=True) or {}
     if accepted := [name for name, one in _ending(kept, rotation).items() if server and ask(server, one, comparison.WHO_AM_I)[0].succeeded]:
         raise comparison.Harmful(
             f"The API server still accepts what the old authorities have signed: {', '.join(accepted)}. "

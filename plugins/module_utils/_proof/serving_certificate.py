@@ -11,7 +11,7 @@ from pathlib import Path
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._proof import comparison
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import kept_files
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state import backups
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import API_SERVER_MANIFEST, flag
 
 
@@ -20,13 +20,12 @@ def replacing(root: Path) -> Iterator[None]:
     """Put the old pair back and raise Harmful, if clients are not answered as before once the API server shows the new one."""
     manifest = text_of(root / API_SERVER_MANIFEST)
     paths = [root / value.lstrip("/") for name in ("tls-private-key-file", "tls-cert-file") if (value := flag(manifest, name))]
-    old = {path: (path.read_bytes(), path.stat()) for path in paths if path.is_file()}
+    put_back = backups.in_memory(paths)
     baseline = comparison.take(root)
     yield
     try:
         if baseline:
             comparison.check(root, baseline)
     except comparison.Harmful as error:
-        for path, (content, status) in old.items():
-            kept_files.write(path, content, status.st_mode & 0o777, (status.st_uid, status.st_gid))
+        put_back()
         raise comparison.Harmful(f"{error}\nIts previous certificate is back.") from None

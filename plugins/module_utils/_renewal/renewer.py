@@ -13,6 +13,7 @@ import zlib
 from datetime import datetime, timezone
 from pathlib import Path
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import step_records
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import FAILURES
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
@@ -207,7 +208,7 @@ class Renewer:
         """The VIP stays, since HAProxy goes on."""
         root = self._root
         if self._server and kubelet_server.another_ready(local_kubectl(Deadline(BRIEFLY), root), self._server, root):
-            (root / OUT_OF_SERVICE).touch()
+            step_records.mark(root / OUT_OF_SERVICE)
             time.sleep(DRAINING)
         if endpoints := etcd.local_endpoints(root):
             leadership.move(etcd.asker(root), endpoints, self._name, [], False)
@@ -216,7 +217,7 @@ class Renewer:
 def release(root: Path, result: str) -> None:
     """Return the host to service, unless its API server answers wrongly. `result` is systemd's word for how the run has ended."""
     if not (comparison.recorded(root) and comparison.DIFFERS in status.read(root)["problem"]):
-        (root / OUT_OF_SERVICE).unlink(missing_ok=True)
+        step_records.clear(root / OUT_OF_SERVICE)
     if result != "success" and (result != "exit-code" or not status.read(root)["problem"]):
         status.note_failure(root, f"it was interrupted ({result})")
     left = status.read(root)

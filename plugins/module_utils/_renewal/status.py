@@ -5,13 +5,12 @@
 
 from __future__ import annotations
 
-import json
 import time
 from pathlib import Path
 from typing import Any, TypedDict
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import step_records
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import replace, text_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._renewal.timing import renewable
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.settings_files import RENEWAL_SETTINGS
 
@@ -32,22 +31,13 @@ class Renewal(TypedDict):
     """The fields of the ClusterConfiguration with which it renews."""
 
 
-def _load(path: Path) -> dict[str, Any]:
-    try:
-        return dict(json.loads(text_of(path)))
-    except (TypeError, ValueError):
-        return {}
-
-
 def read(root: Path) -> dict[str, Any]:
     """`lease`: whether this host may hold the Lease. `expiries`: those of its certificates at the time of `problem`."""
-    return {"stage": "", "lease": False, "problem": "", "expiries": [], **_load(root / STATUS)}
+    return {"stage": "", "lease": False, "problem": "", "expiries": [], **(step_records.load(root / STATUS) or {})}
 
 
 def note(root: Path, **changes: Any) -> None:
-    beside = (root / STATUS).with_suffix(".new")
-    beside.write_text(json.dumps({**read(root), **changes}), encoding="utf-8")
-    replace(beside, root / STATUS)
+    step_records.store(root / STATUS, {**read(root), **changes}, mode=None)
 
 
 def _expiries(root: Path) -> list[str | None]:
@@ -75,4 +65,4 @@ def read_renewal(runner: Runner, root: Path) -> Renewal:
     if not (root / SETTINGS).parent.is_dir():
         has_timer = (root / "etc/systemd/system" / TIMER).exists()
         return Renewal(installed=has_timer, problem="the timer is not set up: run quorum.kubeadm.site", configuration={})
-    return Renewal(installed=True, problem=_problem(runner, root), configuration=_load(root / SETTINGS).get("configuration", {}))
+    return Renewal(installed=True, problem=_problem(runner, root), configuration=(step_records.load(root / SETTINGS) or {}).get("configuration", {}))

@@ -7,11 +7,11 @@ from __future__ import annotations
 
 import contextlib
 import ipaddress
-import json
 import re
 from pathlib import Path
 from typing import Any
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import step_records
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_if_readable
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import CertificateError, alternative_names
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import API_SERVER_MANIFEST, ETCD_MANIFEST, KUBELET_FILES, PKI, located
@@ -46,9 +46,10 @@ def names_in(certificate: Path) -> list[str]:
 def read_record(root: Path) -> dict[str, Any]:
     """Return the `former` addresses of an unfinished move, and whether the kubelet was `restarted` with the new ones."""
     try:
-        return dict(json.loads(text_if_readable(root / RECORD)))
-    except ValueError:
-        return {"former": [], "restarted": False}
+        record = step_records.load(root / RECORD)
+    except OSError:
+        record = None
+    return record or {"former": [], "restarted": False}
 
 
 def read(root: Path, _thorough: bool) -> dict[str, Any]:

@@ -29,7 +29,7 @@ def _running(procedure: str, holder: str) -> Refused:
 def set_file(root: Path, hold: bool, run: str, dead: Collection[str]) -> None:
     """Write or remove the file, unless a living run has it."""
     path = root / LOCK
-    with os.fdopen(os.open(path, os.O_RDWR | os.O_CREAT, 0o600), "r+", encoding="utf-8") as file:
+    with os.fdopen(os.open(path, os.O_RDWR | os.O_CREAT | os.O_NOFOLLOW, 0o600), "r+", encoding="utf-8") as file:
         holder = file.read() if take_lock(fcntl.flock, file.fileno(), 10) else "another run"
         if holder not in ("", run, *dead):
             if hold:

@@ -10,7 +10,7 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base import yaml_reader
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import step_records, yaml_reader
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_of
@@ -27,7 +27,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.key_pairs impo
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.files.remedy import SANS, _extended
 from ansible_collections.quorum.kubeadm.plugins.module_utils._rotation import files, progress
 from ansible_collections.quorum.kubeadm.plugins.module_utils._rotation.progress import DISTRUST, ISSUE, SERVE, TRUST, Leaf, is_before
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import backups, kept_files, old_manifests
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state import backups, old_manifests
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.authorities import AUTHORITIES, CLUSTER, SERVICE_ACCOUNT, SIGNER, Rotation, stage_mark
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.kubeconfig_copies import update_copies
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import CERTIFICATE_DATA, KEY_DATA, KUBELET_KUBECONFIG, MANIFESTS, located
@@ -57,7 +57,7 @@ class Host(NamedTuple):
         if not rotation["at_once"] and progress.STAGES.index(stage) - progress.STAGES.index(reached) > 1:
             raise Refused(f"this host has not completed the stage before `{stage}`")
         for later in progress.STAGES[progress.STAGES.index(stage) :]:
-            stage_mark(rotation, later, root).unlink(missing_ok=True)
+            step_records.clear(stage_mark(rotation, later, root))
         due = self.write(stage)
         if stage == SERVE:
             self._wait_served()
@@ -68,7 +68,7 @@ class Host(NamedTuple):
         if is_before(progress.stage_of_files(rotation, root), stage):
             left = ", ".join(leaf.name for leaf in progress.to_issue(rotation["new"], stage != ISSUE, root))
             raise Refused(f"the new CA has not signed {left}: replace that by hand if something else issues it")
-        kept_files.write(stage_mark(rotation, stage, root), progress.now().encode(), 0o600)
+        step_records.mark(stage_mark(rotation, stage, root), progress.now(), 0o600)
         return True
 
     def write(self, stage: str) -> list[Leaf]:

@@ -12,6 +12,7 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import Any
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic, step_records
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_of
@@ -19,7 +20,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kub
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import kubeadm, own_version
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.key_pairs import is_certificate, public_blocks
 from ansible_collections.quorum.kubeadm.plugins.module_utils._rotation.progress import DISTRUST, reached
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import authorities, kept_files
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state import authorities
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.authorities import AUTHORITIES, CLUSTER, RECORD, RETIRED, ROTATION, Rotation, key_file
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import KUBERNETES, PKI, located
 
@@ -72,7 +73,7 @@ def join(rotation: Rotation, keys: Mapping[str, Sequence[str]], root: Path) -> b
     files[located(root, RECORD)] = json.dumps(rotation, indent=2, sort_keys=True)
     changed = {path: text for path, text in files.items() if text_of(path) != text}
     for path, text in changed.items():
-        kept_files.write(path, text.encode(), 0o600)
+        atomic.write(path, text, owner=atomic.ROOT)
     return bool(changed)
 
 
@@ -86,7 +87,7 @@ def end(root: Path) -> bool:
         known = dict.fromkeys([*public_blocks(found["retired"]), *filter(is_certificate, rotation["old"].values())])
         retired = [pem for pem in known if pem not in rotation["new"].values()]
         if retired:
-            kept_files.write(located(root, RETIRED), "".join(retired).encode(), 0o644)
-        located(root, RECORD).unlink()
+            atomic.write(located(root, RETIRED), "".join(retired), 0o644, atomic.ROOT)
+        step_records.clear(located(root, RECORD))
     shutil.rmtree(located(root, ROTATION), ignore_errors=True)
     return rotation is not None

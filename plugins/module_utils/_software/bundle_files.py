@@ -11,10 +11,11 @@ import re
 import stat
 from collections.abc import Iterable, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
 from typing import Any, NamedTuple
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software import config_files
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import replace
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic
 
 SUMS = "SHA256SUMS"
 # What a user may write; the action and the module check the same.
@@ -132,7 +133,7 @@ def has_mode(path: str, mode: int) -> bool:
 
 def beside(file: Wanted) -> Wanted:
     """Return the place from which a file is renamed to its destination."""
-    return file._replace(dest=f"{file.dest}.new")
+    return file._replace(dest=atomic.NEW.format(file.dest))
 
 
 def to_transfer(files: Sequence[Wanted], mode: int) -> list[Wanted]:
@@ -148,16 +149,11 @@ def install(staged: str, file: Wanted, mode: int) -> None:
     and is impossible from another file system.
     """
     os.makedirs(os.path.dirname(file.dest), mode=0o755, exist_ok=True)
-    copy = beside(file).dest
     digest = hashlib.sha256()
-    with open(staged, "rb", buffering=0) as source, open(copy, "wb") as target:
+    with open(staged, "rb", buffering=0) as source, atomic.writing(Path(file.dest), mode, atomic.ROOT, temporary=atomic.NEW) as target:
         while chunk := source.read(_CHUNK):
             digest.update(chunk)
             target.write(chunk)
-        os.fchown(target.fileno(), 0, 0)
-        os.fchmod(target.fileno(), mode)
-    if digest.hexdigest() != file.sha256:
-        os.unlink(copy)
-        raise BundleError(f"{file.src} has SHA-256 {digest.hexdigest()} on arrival, but {SUMS} says {file.sha256}.")
-    replace(copy, file.dest)
+        if digest.hexdigest() != file.sha256:
+            raise BundleError(f"{file.src} has SHA-256 {digest.hexdigest()} on arrival, but {SUMS} says {file.sha256}.")
     os.unlink(staged)

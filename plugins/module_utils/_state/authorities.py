@@ -6,11 +6,11 @@
 from __future__ import annotations
 
 import hashlib
-import json
 import re
 from pathlib import Path
 from typing import NamedTuple, Optional, TypedDict
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import step_records
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.key_pairs import public_blocks
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state import node_state
@@ -85,10 +85,7 @@ def with_signer(manifest: str, root: Path) -> str:
 
 def read_rotation(root: Path) -> Rotation | None:
     """Return the rotation that a host takes part in."""
-    try:
-        record: Rotation = json.loads(text_of(located(root, RECORD)))
-    except ValueError:
-        return None
+    record: Rotation | None = step_records.load(located(root, RECORD))
     return record
 
 

@@ -1,8 +1,9 @@
 # Copyright: Quorum contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Backups of files that are about to be replaced, unless their content is what this collection wrote.
+"""Copy a file before it is replaced or removed. Other stores choose their own place, and copy with `copy`.
 
+The store in this file takes what the collection did not write itself.
 A header proves nothing, since it survives an edit. So the checksums of what was written are recorded on the host.
 """
 
@@ -14,10 +15,11 @@ import os
 import shutil
 import socket
 from pathlib import Path
-from typing import TYPE_CHECKING, Iterable, Iterator
+from typing import TYPE_CHECKING, Callable, Iterable, Iterator
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import FILE as ENCRYPTION_FILE
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import TextFile, replace
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import TextFile
 
 # Services on the hosts use this file without Ansible.
 if TYPE_CHECKING:
@@ -80,37 +82,57 @@ def _private_directory(name: str) -> None:
     (DIRECTORY / name).mkdir(mode=0o700, parents=True, exist_ok=True)
 
 
-def _copy(source: str, backup: Path) -> None:
+def copy(source: Path, target: Path, temporary: str = atomic.HIDDEN) -> None:
+    """Copy a file in one step, with its owner, mode, times and extended attributes, which include the SELinux label."""
+    status = source.stat()
+    # Opening a named pipe would block.
+    if not source.is_file():
+        raise shutil.SpecialFileError(f"{source} is not a regular file")
+    with source.open("rb") as original, atomic.writing(target, owner=(status.st_uid, status.st_gid), temporary=temporary) as file:
+        shutil.copyfileobj(original, file)
+        file.flush()
+        shutil.copystat(source, file.fileno())  # type: ignore[arg-type]  # unlike a name, a descriptor cannot become a link
+
+
+def copy_tree(source: Path, target: Path) -> None:
+    """Copy a directory, with links as links."""
+    shutil.copytree(source, target, symlinks=True, dirs_exist_ok=True, copy_function=lambda file, copied: copy(Path(file), Path(copied)))
+
+
+def in_memory(paths: Iterable[Path]) -> Callable[[], None]:
+    """Read those of the files that exist, and return a function that puts them back."""
+    held = [(path, path.read_bytes(), path.stat()) for path in paths if path.is_file()]
+
+    def put_back() -> None:
+        for path, content, status in held:
+            atomic.rewrite(path, content, status)
+
+    return put_back
+
+
+def _prepared(backup: Path) -> Path:
     _private_directory(BACKUPS)
     backup.parent.mkdir(parents=True, exist_ok=True)
-    beside, status = f"{backup}.new", os.stat(source)
-    shutil.copyfile(source, beside)
-    os.chown(beside, status.st_uid, status.st_gid)
-    shutil.copystat(source, beside)
-    replace(beside, backup)
+    return backup
 
 
 def keep_copy(path: Path) -> str:
     """Copy a file to the backups, whoever wrote it, and return where it is."""
     backup = _place(os.path.abspath(path), path.read_bytes())
-    _copy(str(path), backup)
+    # A reset looks for keys under this temporary name, too.
+    copy(path, _prepared(backup), atomic.NEW)
     return str(backup)
 
 
 def keep_text(name: str, text: str) -> None:
     """Put a text that is in no file among the backups."""
-    _private_directory(BACKUPS)
-    backup = _place(name, text.encode())
-    backup.parent.mkdir(parents=True, exist_ok=True)
-    backup.write_text(text, encoding="utf-8")
+    atomic.write(_prepared(_place(name, text.encode())), text, mode=None)
 
 
 def _remember(path: str, content: bytes) -> None:
     _private_directory(CHECKSUMS)
     checksums = list(dict.fromkeys([_checksum(content), *_recorded(path)]))
-    beside = _record(path).with_suffix(".new")
-    beside.write_text("\n".join(checksums[:REMEMBERED]) + "\n", encoding="ascii")
-    replace(beside, _record(path))
+    atomic.write(_record(path), "\n".join(checksums[:REMEMBERED]) + "\n", mode=None)
 
 
 @contextlib.contextmanager
@@ -131,7 +153,7 @@ def back_up(module: AnsibleModule, files: Iterable[TextFile]) -> dict[str, str]:
         backup = _backup_path(file)
         if not module.check_mode:
             if backup:
-                _copy(file.path, backup)
+                copy(Path(file.path), _prepared(backup), atomic.NEW)
             _remember(file.path, file.content.encode())
         if backup:
             backups[file.path] = str(backup)

@@ -5,13 +5,13 @@
 
 from __future__ import annotations
 
-import os
 import shutil
 from pathlib import Path
 from typing import Iterable
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state import backups
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import KUBERNETES
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import replace
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic
 
 BEFORE = f"{KUBERNETES}/quorum.kubeadm/before"
 # Stands for a file that there was not.
@@ -30,13 +30,9 @@ def keep(paths: Iterable[str], root: Path) -> None:
             continue
         _directory(kept.parent, root)
         if source.is_file():
-            beside = kept.with_name(f".{kept.name}")
-            shutil.copy2(source, beside)
-            status = source.stat()
-            os.chown(beside, status.st_uid, status.st_gid)
-            replace(beside, kept)
+            backups.copy(source, kept)
         elif not source.exists():
-            absent.touch(mode=0o600)
+            atomic.write(absent, "")
 
 
 def _directory(path: Path, root: Path) -> None:
@@ -56,7 +52,7 @@ def put_back(root: Path) -> list[str]:
     """Write all that was kept and has changed since over what is there; return the paths."""
     before = root / BEFORE
     changed = []
-    for kept in sorted(path for path in before.rglob("*") if path.is_file()) if before.is_dir() else []:
+    for kept in sorted(path for path in before.rglob("*") if path.is_file() and not atomic.is_temporary(path)) if before.is_dir() else []:
         path = str(kept.relative_to(before))
         if path.endswith(ABSENT):
             target = root / path[: -len(ABSENT)]
@@ -64,21 +60,14 @@ def put_back(root: Path) -> list[str]:
                 target.unlink()
                 changed.append(path[: -len(ABSENT)])
         elif not (root / path).exists() or (root / path).read_bytes() != kept.read_bytes():
-            status = kept.stat()
-            write(root / path, kept.read_bytes(), status.st_mode & 0o777, (status.st_uid, status.st_gid))
+            atomic.rewrite(root / path, kept.read_bytes(), kept.stat())
             changed.append(path)
     return changed
 
 
 def write(target: Path, content: bytes, mode: int, owner: tuple[int, int] = (0, 0)) -> None:
-    """Write a file in one step. What is beside it meanwhile has a name that the kubelet passes over in its directory of manifests."""
-    beside = target.with_name(f".{target.name}.quorum")
-    descriptor = os.open(beside, os.O_WRONLY | os.O_CREAT | os.O_TRUNC | os.O_NOFOLLOW, 0o600)
-    with os.fdopen(descriptor, "wb") as file:
-        os.fchmod(file.fileno(), mode)
-        os.fchown(file.fileno(), *owner)
-        file.write(content)
-    replace(beside, target)
+    """The released name of `atomic.write`."""
+    atomic.write(target, content, mode, owner)
 
 
 def forget(root: Path) -> None:

@@ -11,7 +11,7 @@ import stat
 from pathlib import Path
 from typing import Callable
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base import yaml_reader
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic, yaml_reader
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import common_name, organizations
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.key_pairs import decoded, is_client_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ADMIN_KUBECONFIG, CERTIFICATE_DATA, KEY_DATA
@@ -94,20 +94,5 @@ def _visit(root: Path, is_wanted: Callable[[str], bool], check_mode: bool) -> li
             if is_wanted(text):
                 copies.append(path)
                 if not check_mode:
-                    _update(directory, path.name, status, (root / ADMIN_KUBECONFIG).read_bytes())
+                    atomic.rewrite(Path(path.name), (root / ADMIN_KUBECONFIG).read_bytes(), status, dir_fd=directory)
     return copies
-
-
-def _update(directory: int, name: str, status: os.stat_result, content: bytes) -> None:
-    """Write the file in one step; owner and mode stay."""
-    beside = f".{name}.quorum"
-    with contextlib.suppress(FileNotFoundError):
-        os.unlink(beside, dir_fd=directory)
-    descriptor = os.open(beside, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600, dir_fd=directory)
-    with os.fdopen(descriptor, "wb") as file:
-        os.fchown(descriptor, status.st_uid, status.st_gid)
-        os.fchmod(descriptor, status.st_mode & 0o777)
-        file.write(content)
-        file.flush()
-        os.fsync(descriptor)
-    os.replace(beside, name, src_dir_fd=directory, dst_dir_fd=directory)

@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import Literal, NamedTuple, TypedDict
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_of
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base import yaml_reader
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic, yaml_reader
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import CertificateError, common_name, first_certificate, public_key_pin
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.key_pairs import decoded, is_certificate, names_issuer, public_blocks
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import API_SERVER
@@ -202,6 +202,8 @@ def read_traces(root: Path) -> Traces:
     manifest = text_of(root / API_SERVER_MANIFEST)
     pki = root / PKI
     apart = {Path(one).name for one in (CA_CERTIFICATE, CA_KEY, UNFINISHED_MARK)}
+    # A run that was killed while it wrote the mark has not started kubeadm.
+    apart.add(atomic.HIDDEN.format(Path(UNFINISHED_MARK).name))
     # The CA of a dedicated etcd is there before `init`, like the cluster's.
     if {entry.name for entry in pki.glob("etcd/*")} in ({"ca.key"}, {"ca.crt", "ca.key"}):
         apart.add("etcd")

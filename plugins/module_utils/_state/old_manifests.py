@@ -5,12 +5,11 @@
 
 from __future__ import annotations
 
-import os
 from pathlib import Path
 from typing import Iterable, Mapping
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import KUBERNETES, MANIFESTS, STATIC_PODS
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import replace
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic
 
 # In it, one directory for each version that the node was upgraded to.
 OLD_MANIFESTS = f"{KUBERNETES}/quorum.kubeadm/manifests-before-upgrade"
@@ -18,17 +17,12 @@ OLD_MANIFESTS = f"{KUBERNETES}/quorum.kubeadm/manifests-before-upgrade"
 
 def read_manifests(root: Path) -> dict[str, str]:
     """Return the manifests of the static pods that there are, by component."""
-    paths = {name: root / MANIFESTS / f"{name}.yaml" for name in STATIC_PODS}
-    return {name: path.read_text(encoding="utf-8") for name, path in paths.items() if path.exists()}
+    return kept(root / MANIFESTS)
 
 
 def write_manifest(directory: Path, name: str, text: str) -> None:
-    """Write a manifest in one step, mode 0600 as kubeadm does; the kubelet passes over a file whose name begins with a dot."""
-    beside = directory / f".{name}.yaml"
-    descriptor = os.open(beside, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600)
-    with os.fdopen(descriptor, "w", encoding="utf-8") as file:
-        file.write(text)
-    replace(beside, directory / f"{name}.yaml")
+    """Write a manifest in one step, mode 0600 as kubeadm does."""
+    atomic.write(directory / f"{name}.yaml", text)
 
 
 def keep(directory: Path, manifests: Mapping[str, str]) -> None:

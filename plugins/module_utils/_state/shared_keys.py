@@ -10,10 +10,11 @@ import hashlib
 from pathlib import Path
 from typing import Collection, Mapping, TypedDict
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import CertificateError, _to_be_signed, der_certificate, public_key_pin
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.key_pairs import blocks, public_blocks
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import authorities, kept_files
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state import authorities
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import file_on_host
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import API_SERVER_MANIFEST, PKI, certificates_dir, located
 
@@ -112,4 +113,4 @@ def write(files: Mapping[str, str], root: Path) -> None:
     for path, content in files.items():
         target = root / path.lstrip("/")
         target.parent.mkdir(parents=True, exist_ok=True)
-        kept_files.write(target, content.encode(), 0o644 if path.endswith((".crt", ".pub")) else 0o600)
+        atomic.write(target, content, 0o644 if path.endswith((".crt", ".pub")) else 0o600, atomic.ROOT)

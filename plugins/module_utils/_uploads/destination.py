@@ -13,6 +13,7 @@ from pathlib import Path
 from typing import Any, Mapping, Union
 from urllib.parse import urlsplit
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import plain_pem
 
@@ -38,18 +39,11 @@ class Directory:
         return os.listdir(self.path)
 
     def put(self, file: Path, name: str) -> None:
-        partial = self.path / f".{name}.partial"
-        try:
-            with file.open("rb") as source, partial.open("wb") as target:
-                shutil.copyfileobj(source, target)
-                target.flush()
-                os.fsync(target.fileno())
-            partial.replace(self.path / name)
-        finally:
-            partial.unlink(missing_ok=True)
+        with file.open("rb") as source, atomic.writing(self.path / name, mode=None, temporary=atomic.PARTIAL) as target:
+            shutil.copyfileobj(source, target)
         # What killed uploads of this cluster have left.
         for left in self.path.glob(f".{name.rpartition('-')[0]}-*.partial"):
-            if left < partial:
+            if left.name < atomic.PARTIAL.format(name):
                 left.unlink(missing_ok=True)
 
     def get(self, name: str, _directory: Path) -> Path:

@@ -12,9 +12,9 @@ import shutil
 from pathlib import Path
 from typing import Any, Iterator, Optional, TypedDict
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import step_records
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import SEARCH_PATH, Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.scheduled_snapshots import next_due
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import kept_files
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.settings_files import UPLOAD_SETTINGS
 
 TIMER = "quorum-snapshot-uploads.timer"
@@ -51,7 +51,7 @@ def _is_running(root: Path) -> bool:
 
 def _read(root: Path) -> dict[str, Any]:
     try:
-        status: dict[str, Any] = json.loads((root / STATUS).read_bytes())
+        status: dict[str, Any] = step_records.load(root / STATUS) or {}
         destination = json.loads((root / SETTINGS).read_bytes())["destination"].rstrip("/")
         if (status.get("url") or "").rpartition("/")[0] != destination:
             status.update(last=None, url=None)
@@ -66,9 +66,9 @@ def attempt(root: Path) -> Iterator[dict[str, Any]]:
     status = _read(root)
     with (root / RUNNING).open("wb") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
-        kept_files.write(root / STATUS, json.dumps({**status, "unfinished": True}).encode(), 0o600)
+        step_records.store(root / STATUS, {**status, "unfinished": True})
         yield status
-        kept_files.write(root / STATUS, json.dumps({**status, "unfinished": False}).encode(), 0o600)
+        step_records.store(root / STATUS, {**status, "unfinished": False})
 
 
 def read_uploads(runner: Runner, root: Path) -> Uploads:

@@ -10,6 +10,8 @@ import re
 import stat
 from pathlib import Path
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic
+
 MODE = 0o600
 
 
@@ -32,11 +34,7 @@ def is_as_wanted(path: Path, text: str) -> bool:
 def write(path: Path, text: str) -> None:
     """Put the file in its place in one step. At no moment has it another mode: it holds the key of the cluster's administrator."""
     path.parent.mkdir(parents=True, exist_ok=True)
-    beside = path.with_name(f"{path.name}.new")
-    beside.unlink(missing_ok=True)
-    with open(os.open(beside, os.O_WRONLY | os.O_CREAT | os.O_EXCL, MODE), "w", encoding="utf-8") as file:
-        file.write(text)
-    os.replace(beside, path)
+    atomic.write(path, text, MODE)
 
 
 def unwritable(path: Path) -> str:

@@ -24,7 +24,6 @@ from __future__ import annotations
 import contextlib
 import hashlib
 import json
-import os
 import secrets
 import tarfile
 import weakref
@@ -34,6 +33,7 @@ from datetime import datetime
 from pathlib import Path
 from typing import IO, Any, cast
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.file_parts import decompressed
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import archive, etcd_snapshot
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.archive import DESCRIPTION, FILES, FORMAT, SECRETS, SUMS, Contents, Description, part_count
@@ -81,8 +81,6 @@ def write(path: Path, description: Description, contents: Contents, parts: Itera
     parts: the compressed parts of the database, each taken when the one before it is written. encrypt: what encrypts the small part; None leaves all plain.
     """
     path.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
-    partial = path.with_name(f".{path.name}.partial")
-    partial.unlink(missing_ok=True)
     key = secrets.token_bytes(32) if encrypt else b""
     # Imported here: documentation and checks load plugins where nothing but ansible-core's code is.
     from cryptography.hazmat.primitives.ciphers.aead import AESGCM
@@ -91,14 +89,8 @@ def write(path: Path, description: Description, contents: Contents, parts: Itera
     if encrypt:
         sealer, bound = AESGCM(key), _bound(archive.as_json(description))
         parts = (sealer.encrypt(_nonce(number), part, bound) for number, part in enumerate(parts))
-    try:
-        with open(os.open(partial, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600), "wb") as file:
-            archive.write_tar(file, description, {**contents, "key": key.hex()}, parts, encrypt)
-            file.flush()
-            os.fsync(file.fileno())
-        os.replace(partial, path)
-    finally:
-        partial.unlink(missing_ok=True)
+    with atomic.writing(path, temporary=atomic.PARTIAL) as file:
+        archive.write_tar(file, description, {**contents, "key": key.hex()}, parts, encrypt)
 
 
 class Archive:
@@ -204,15 +196,9 @@ class Archive:
                 if etcd_snapshot.verify(path).sha256 == self.description["sha256"]:
                     return False
             raise RefusedValue(f"{path} exists, and is not this snapshot: delete it, or name another file")
-        partial = path.with_name(f".{path.name}.partial")
         if not check_mode:
-            partial.unlink(missing_ok=True)
-            try:
-                with open(os.open(partial, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600), "wb") as file:
-                    file.writelines(zlib.decompress(part, GZIP) for part in checked(self.parts(), self.description))
-                os.replace(partial, path)
-            finally:
-                partial.unlink(missing_ok=True)
+            with atomic.writing(path, temporary=atomic.PARTIAL) as file:
+                file.writelines(zlib.decompress(part, GZIP) for part in checked(self.parts(), self.description))
         return True
 
 

@@ -18,7 +18,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import replace
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_files import SUMS, BundleError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_images import normalise
 
@@ -115,7 +115,6 @@ def finish(bundle: str, version: str, architecture: str, items: Iterable[Item]) 
     changed = False
     for path, text in ((Path(bundle, CONTENTS), json.dumps(listed, indent=2) + "\n"), (Path(bundle, SUMS), "".join(sums))):
         if not path.is_file() or path.read_bytes() != text.encode():
-            Path(f"{path}.new").write_text(text, encoding="utf-8")
-            replace(f"{path}.new", str(path))
+            atomic.write(path, text, mode=None)
             changed = True
     return changed

@@ -7,11 +7,11 @@ from __future__ import annotations
 
 import json
 import os
-import tempfile
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from typing import Any, Literal
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._terminal.journal import Journal
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._terminal.outcomes import Outcome, as_text
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._terminal.text import in_order
@@ -102,10 +102,5 @@ def write(path: str, document: dict[str, Any]) -> None:
     target = Path(os.path.expanduser(path)).resolve()
     if target.exists() and not target.is_file():
         raise OSError(0, "It is not a regular file")
-    descriptor, temporary = tempfile.mkstemp(dir=target.parent, prefix=f".{target.name}.")
-    try:
-        with os.fdopen(descriptor, "w", encoding="utf-8") as file:
-            file.write(json.dumps(document, indent=2) + "\n")
-        os.replace(temporary, target)
-    finally:
-        Path(temporary).unlink(missing_ok=True)
+    with atomic.writing(target, temporary=atomic.unique()) as file:
+        file.write(json.dumps(document, indent=2).encode() + b"\n")

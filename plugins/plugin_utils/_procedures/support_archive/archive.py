@@ -11,7 +11,6 @@ import json
 import os
 import re
 import tarfile
-import tempfile
 import time
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
@@ -20,6 +19,7 @@ from urllib.parse import quote
 
 import yaml
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic
 from ansible_collections.quorum.kubeadm.plugins.module_utils._support.parts import Part
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_conversion import to_int
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
@@ -101,13 +101,8 @@ def write(path: Path, heading: str, parts: Iterable[Part]) -> None:
         archive.addfile(member, io.BytesIO(content))
         return member.size
 
-    handle, beside = tempfile.mkstemp(dir=path.parent, prefix=f".{path.name}.")
-    try:
-        with open(handle, "wb") as file, tarfile.open(path.name, "w:gz", file, compresslevel=6) as archive:
-            for part in parts:
-                size = add(part.name, part.content) if part.content else "-"
-                index.append(f"{size:>9}  {part.name}" + (f"  ({part.note})" if part.note else ""))
-            add("index.txt", "\n".join([*index, ""]))
-        os.replace(beside, path)
-    finally:
-        Path(beside).unlink(missing_ok=True)
+    with atomic.writing(path, temporary=atomic.unique()) as file, tarfile.open(path.name, "w:gz", file, compresslevel=6) as archive:
+        for part in parts:
+            size = add(part.name, part.content) if part.content else "-"
+            index.append(f"{size:>9}  {part.name}" + (f"  ({part.note})" if part.note else ""))
+        add("index.txt", "\n".join([*index, ""]))

@@ -117,9 +117,9 @@ def test_the_kubelet_passes_over_what_lies_beside_the_manifests_meanwhile(node: 
     names: list[str] = []
     really = os.replace
 
-    def replace(source: Path, target: Path) -> None:
+    def replace(source: Path, target: Path, **options) -> None:
         names.append(source.name)
-        really(source, target)
+        really(source, target, **options)
 
     monkeypatch.setattr(os, "replace", replace)
     node.change({API_SERVER: "new"})

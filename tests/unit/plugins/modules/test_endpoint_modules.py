@@ -35,7 +35,7 @@ def hosts_file(tmp_path: Path) -> Path:
 def test_lines_are_written(run_module: RunModule, hosts: Path, monkeypatch: pytest.MonkeyPatch, mounted: bool) -> None:
     if mounted:  # as Docker does
 
-        def busy(*_arguments: str) -> None:
+        def busy(*_arguments: str, **_options) -> None:
             raise OSError(errno.EBUSY, "Device or resource busy")
 
         monkeypatch.setattr(os, "replace", busy)
