@@ -532,6 +532,7 @@ from typing import Any, Iterable
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.processes import NAME_LENGTH, Process, all_processes
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.address_movers import read_movers
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.facts import read_endpoint_use, read_old_endpoint
@@ -611,10 +612,10 @@ def read(path: Path) -> str:
         return ""
 
 
-def process_name(process: Path) -> str:
+def process_name(process: Process) -> str:
     """Return a process's name, whole where the kernel keeps its first 15 letters alone."""
-    name = read(process / "comm").strip()
-    program = os.path.basename(os.readlink(process / "exe")) if len(name) == 15 else name
+    name = process.name()
+    program = os.path.basename(process.program()) if len(name) == NAME_LENGTH else name
     return program if program.startswith(name) else name
 
 
@@ -622,16 +623,10 @@ def processes(inodes: Iterable[str], root: Path = ROOT) -> dict[str, str]:
     """Return the names of the processes that hold the sockets with these inodes."""
     wanted = {f"socket:[{inode}]": inode for inode in inodes}
     found: dict[str, str] = {}
-    for process in (root / "proc").iterdir() if wanted else ():
-        if not process.name.isdigit() or len(found) == len(wanted):
-            continue
-        try:
-            for descriptor in os.scandir(process / "fd"):
-                inode = wanted.get(os.readlink(descriptor.path))
-                if inode:
-                    found[inode] = process_name(process)
-        except OSError:  # the process, or one of its descriptors, is gone
-            continue
+    for process in all_processes(root / "proc"):
+        if len(found) == len(wanted):
+            break
+        found.update({wanted[file]: name for file in process.open_files() if file in wanted and (name := process_name(process))})
     return found
 
 

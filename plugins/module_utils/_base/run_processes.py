@@ -10,6 +10,7 @@ import os
 from pathlib import Path
 from typing import Callable
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.processes import Process, all_processes
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
 
 # Set by the plays of a procedure for everything that they start.
@@ -18,8 +19,7 @@ VARIABLE = "QUORUM_KUBEADM_RUN"
 
 def processes(run: str, root: Path = Path("/")) -> list[str]:
     """Return the processes whose environment names the run."""
-    wanted = f"{VARIABLE}={run}".encode()
-    return _others(root, lambda process: wanted in (process / "environ").read_bytes().split(b"\0"))
+    return _others(root, lambda process: f"{VARIABLE}={run}" in process.environment())
 
 
 def take_lock(how: Callable[[int, int], object], descriptor: int, patience: float) -> bool:
@@ -36,19 +36,9 @@ def take_lock(how: Callable[[int, int], object], descriptor: int, patience: floa
 def having_open(path: Path, root: Path = Path("/")) -> list[str]:
     """Return the processes that have a file open."""
     wanted = os.path.realpath(path)
-    return _others(root, lambda process: any(os.path.realpath(link) == wanted for link in (process / "fd").iterdir()))
+    return _others(root, lambda process: wanted in process.open_files())
 
 
-def _others(root: Path, belongs: Callable[[Path], bool]) -> list[str]:
+def _others(root: Path, belongs: Callable[[Process], bool]) -> list[str]:
     """Return the processes, but this one, that belong to what is looked for, each with its number and its command line."""
-    found = []
-    for process in (root / "proc").iterdir():
-        if not process.name.isdigit() or int(process.name) == os.getpid():
-            continue
-        try:
-            if belongs(process):
-                words = (process / "cmdline").read_bytes().replace(b"\0", b" ").decode("utf-8", "replace").strip()
-                found.append(f"{process.name} ({words[:80]})")
-        except OSError:  # it is gone
-            continue
-    return found
+    return [f"{one.pid} ({' '.join(one.command()).strip()[:80]})" for one in all_processes(root / "proc") if one.pid != os.getpid() and belongs(one)]

@@ -14,7 +14,6 @@ import contextlib
 import json
 import os
 import re
-import signal
 import subprocess
 import sys
 from pathlib import Path
@@ -22,6 +21,7 @@ from types import ModuleType
 from typing import IO, Any, Callable, Mapping, Optional, cast
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.processes import all_processes, terminate
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.run_processes import VARIABLE as RUN_VARIABLE
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts, wait_until
 
@@ -89,16 +89,8 @@ class Background:
 
     def ids(self) -> list[int]:
         """The ids of its processes, known by their command line."""
-        found = []
-        for entry in self._proc.iterdir():
-            if entry.name.isdigit() and int(entry.name) != os.getpid():
-                try:
-                    words = (entry / "cmdline").read_bytes().split(b"\0")
-                except OSError:
-                    continue
-                if BOOT.encode() in words and words[words.index(BOOT.encode()) + 1 :][:1] == [self._title.encode()] and b"systemd-run" not in words[0]:
-                    found.append(int(entry.name))
-        return found
+        commands = {process.pid: process.command() for process in all_processes(self._proc) if process.pid != os.getpid()}
+        return [pid for pid, words in commands.items() if (BOOT, self._title) in zip(words, words[1:]) and "systemd-run" not in words[0]]
 
     @property
     def _title(self) -> str:
@@ -171,12 +163,7 @@ class Background:
 
     def end(self, seconds: float) -> None:
         """Tell it to end, and wait until it has."""
-        for one in self.ids():
-            try:
-                os.kill(one, signal.SIGTERM)
-            except ProcessLookupError:
-                pass
-        if not wait_until(lambda: not self.ids(), Deadline(seconds), PAUSE):
+        if not terminate(self.ids, seconds, PAUSE):
             raise Refused(f"{self.name} does not end: {self.words()}")
 
     def forget(self) -> None:

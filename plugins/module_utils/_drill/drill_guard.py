@@ -3,8 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Break something for a while, and mend it again whatever happens.
 
-The drill runs this by itself (see drill_background) on the host under fault, or on the controller: it is given its job on standard input
-and imports the standard library alone. It mends when its time is over or when it is told to end, whichever is first, and needs nobody
+The drill runs this by itself (see drill_background) on the host under fault, or on the controller: it is given its job on standard input.
+It mends when its time is over or when it is told to end, whichever is first, and needs nobody
 for that: a controller that dies, and a host that is cut off, change nothing.
 
 A step is one of
@@ -31,15 +31,16 @@ import subprocess
 import sys
 import threading
 import time
+from pathlib import Path
 from typing import Any, Iterable, Mapping, Sequence
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.processes import NAME_LENGTH, Process, all_processes, send
 
 COMMAND_SECONDS = 120
 GONE_PAUSE = 0.05
 # The guard's own priority is not to be that of other work.
 SPIN = "import os, time; os.nice(-os.nice(0)); end = time.monotonic() + {}\nwhile time.monotonic() < end: pass"
 SPIN_GRACE = 10.0
-# The kernel's names of processes have no more.
-NAME_LENGTH = 15
 CGROUPS = "/sys/fs/cgroup"
 # Microseconds; the default of the kernel and of the kubelet.
 CPU_PERIOD = 100_000
@@ -48,13 +49,7 @@ CPU_PERIOD = 100_000
 def processes(names: Iterable[str], proc: str = "/proc") -> list[int]:
     """The ids of all processes with one of these names."""
     wanted = {name[:NAME_LENGTH] for name in names}
-    found = []
-    for entry in os.listdir(proc):
-        if entry.isdigit():
-            with contextlib.suppress(OSError), open(f"{proc}/{entry}/comm", encoding="utf-8", errors="replace") as file:
-                if file.read().rstrip("\n") in wanted:
-                    found.append(int(entry))
-    return found
+    return [process.pid for process in all_processes(Path(proc)) if process.name() in wanted]
 
 
 def running(names: Sequence[str]) -> list[int]:
@@ -147,9 +142,7 @@ class Guard:
             return
         if "signal" in step:
             found = running(step["processes"])
-            for one in found:
-                with contextlib.suppress(ProcessLookupError):
-                    os.kill(one, getattr(signal, f"SIG{step['signal']}"))
+            send(found, getattr(signal, f"SIG{step['signal']}"))
             self.wait_gone(found, float(step.get("gone", 0)))
         elif "limit" in step:
             self.limit(running(step["processes"])[0], step["limit"], step["to"])
@@ -222,7 +215,7 @@ class Guard:
     def wait_gone(self, ids: Sequence[int], seconds: float) -> None:
         """Wait until none of these processes is there, or the time is over, or it is told to end."""
         end = time.monotonic() + seconds
-        while time.monotonic() < end and any(os.path.exists(f"/proc/{one}") for one in ids):
+        while time.monotonic() < end and any(Process(one).directory.exists() for one in ids):
             if self.told_to_end.wait(GONE_PAUSE):
                 return
 

@@ -16,7 +16,7 @@ from pathlib import Path
 from types import FrameType
 from typing import Any, NamedTuple, NoReturn, Optional
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, wait_until
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import processes
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.balancer import USER_AGENT
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.machine import parse_listeners
 
@@ -178,28 +178,16 @@ def _serve(listener: socket.socket, context: ssl.SSLContext, page: str, files: F
 def running(files: Files = Files()) -> int | None:
     """Return the number of the listener's process, None when there is none."""
     try:
-        pid = int(files.pid.read_text(encoding="ascii"))
-        process = files.proc / str(pid)
-        name, _mark, state = (process / "stat").read_text(encoding="utf-8", errors="replace").partition(" (")[2].rpartition(") ")
-        # The first thread can be a zombie while others have not let go of the port.
-        ended = state.startswith("Z") and len(os.listdir(process / "task")) == 1
+        process = processes.Process(int(files.pid.read_text(encoding="ascii")), files.proc)
     except (OSError, ValueError):
         return None
     # Numbers are given to others later.
-    return pid if name == PROCESS and not ended else None
+    return process.pid if process.name() == PROCESS and process.is_running() else None
 
 
 def stop(files: Files = Files()) -> dict[str, Any] | None:
     """End the listener and return what it saw, None when it tells nothing any more."""
-    for signal_number in (signal.SIGTERM, signal.SIGKILL):
-        pid = running(files)
-        if pid is None:
-            break
-        try:
-            os.kill(pid, signal_number)
-        except ProcessLookupError:
-            break
-        wait_until(lambda: running(files) is None, Deadline(PATIENCE), 0.02)  # it is no child of ours to wait for
+    processes.stop(lambda: [pid] if (pid := running(files)) else [], PATIENCE, 0.02)
     report: dict[str, Any] | None = None
     try:
         report = json.loads(files.report.read_text(encoding="utf-8"))
@@ -219,10 +207,7 @@ def listening_process(port: int, proc: Path = Path("/proc")) -> str | None:
         except OSError:  # no IPv6
             continue
     wanted = {f"socket:[{inode}]" for inode in inodes}
-    for process in proc.iterdir() if wanted else ():
-        try:
-            if process.name.isdigit() and any(os.readlink(descriptor.path) in wanted for descriptor in os.scandir(process / "fd")):
-                return f"{(process / 'comm').read_text(encoding='utf-8').strip()} (process {process.name})"
-        except OSError:  # gone meanwhile
-            continue
+    for process in processes.all_processes(proc) if wanted else ():
+        if wanted.intersection(process.open_files()):
+            return f"{process.name()} (process {process.pid})"
     return "a process that cannot be seen" if wanted else None

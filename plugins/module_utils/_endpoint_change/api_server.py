@@ -5,10 +5,7 @@
 
 from __future__ import annotations
 
-import contextlib
 import json
-import os
-import signal
 import socket
 import time
 from collections.abc import Mapping, Sequence
@@ -18,6 +15,7 @@ from typing import Any
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import yaml_reader
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.processes import kill
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, wait_until
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import issuing
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import static_pods
@@ -95,8 +93,8 @@ def _restart(manifest: str, root: Path) -> float:
     path, server = root / API_SERVER_MANIFEST, read_api_server(root)
     old = static_pods.processes(KUBE_APISERVER, root)
 
-    def remaining() -> list[static_pods.Process]:
-        return [one for one in static_pods.processes(KUBE_APISERVER, root) if one.pid in [process.pid for process in old]]
+    def remaining() -> set[int]:
+        return {process.pid for process in old}.intersection(static_pods.pids(KUBE_APISERVER, root))
 
     kept_files.write(path, manifest.encode(), path.stat().st_mode & 0o777)
     closed = wait_until(lambda: server is None or not remaining() or not _listens(server), Deadline(static_pods.start_limit(PATIENCE, root)), 0.1)
@@ -104,9 +102,7 @@ def _restart(manifest: str, root: Path) -> float:
     # Without this flag it waits for its watches, which never end, until the kubelet kills it after 30 seconds. It accepts no connection meanwhile.
     lingers = closed and not any(word.startswith(ENDS_WATCHES) for process in old for word in process.command)
     if lingers and not wait_until(lambda: not remaining(), Deadline(IN_FLIGHT), static_pods.PAUSE):
-        for process in remaining():
-            with contextlib.suppress(ProcessLookupError):
-                os.kill(process.pid, signal.SIGKILL)
+        kill(remaining, 0)
     static_pods.wait_up(KUBE_APISERVER, [process.pid for process in old], PATIENCE, root)
     return time.monotonic() - began
 

@@ -5,10 +5,10 @@
 
 from __future__ import annotations
 
-import os
-from collections.abc import Collection, Iterator
+from collections.abc import Collection
 from pathlib import Path
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.processes import all_processes
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.proxy_daemons import text
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import machine
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.host_pods import PODS
@@ -43,27 +43,9 @@ def kube_proxy_servers(root: Path) -> list[str]:
     return [server for path in mounted if (server := kubeconfig_server(text(path)))]
 
 
-def _cluster_processes(root: Path) -> Iterator[tuple[Path, str]]:
-    """Yield the kubelet and the processes of pods, each with its name."""
-    for process in (root / "proc").glob("[0-9]*"):
-        try:
-            name = text(process / "comm").strip()
-            if name == "kubelet" or "kubepods" in text(process / "cgroup"):
-                yield process, name
-        except OSError:  # it has ended
-            continue
-
-
 def connected(peers: Collection[str], root: Path) -> list[str]:
     """Return the kubelet and the processes of pods on the host network that have a connection to one of these `address:port`."""
     tables = [text(root / "proc/net" / table) for table in ("tcp", "tcp6")]
     sockets = {f"socket:[{one['inode']}]" for table in tables for one in machine.parse_peers(table) if f"{url_host(one['address'])}:{one['port']}" in peers}
-    found = []
-    for process, name in _cluster_processes(root) if sockets else ():
-        for link in (process / "fd").glob("*"):
-            try:
-                if os.readlink(link) in sockets:
-                    found.append(f"{name} (process {process.name})")
-            except OSError:  # it was closed
-                continue
-    return list(dict.fromkeys(found))
+    of_cluster = [one for one in all_processes(root / "proc") if one.name() == "kubelet" or "kubepods" in one.cgroup()] if sockets else []
+    return [f"{one.name()} (process {one.pid})" for one in of_cluster if sockets.intersection(one.open_files())]

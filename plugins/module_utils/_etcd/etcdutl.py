@@ -16,6 +16,7 @@ from pathlib import Path
 from typing import Iterator, NamedTuple, Sequence
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.processes import Process, all_processes
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import PATIENCE, BusyError, exclusively
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import read_directories
 
@@ -110,16 +111,16 @@ def _program_in(image_root: Path) -> str | None:
 def _of_running_etcd(root: Path) -> str | None:
     """Return etcdutl in the container of this node's member. It is run as root, and any pod may call itself etcd: only the member has the database open."""
     database = read_directories(root).database
-    for process in (root / "proc").glob("[0-9]*"):
+    for process in all_processes(root / "proc"):
         with contextlib.suppress(OSError):
-            is_member = (process / "comm").read_bytes() == b"etcd\n" and _has_open(process, database)
-            if is_member and (program := _program_in(process / "root")):
+            is_member = process.name() == "etcd" and _has_open(process, database)
+            if is_member and (program := _program_in(process.directory / "root")):
                 return program
     return None
 
 
-def _has_open(process: Path, file: Path) -> bool:
-    for descriptor in (process / "fd").iterdir():
+def _has_open(process: Process, file: Path) -> bool:
+    for descriptor in process.descriptors():
         with contextlib.suppress(FileNotFoundError):  # closed meanwhile
             if descriptor.samefile(file):
                 return True

@@ -7,13 +7,13 @@ from __future__ import annotations
 
 import contextlib
 import os
-import signal
 import threading
 from pathlib import Path
 from typing import Callable, Iterator
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import was_cut
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.processes import all_processes, send
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd
 
@@ -53,11 +53,7 @@ def wait_until_spare(root: Path) -> None:
 
 
 def _end_own_kubeadm() -> None:
-    for stat in Path("/proc").glob("[0-9]*/stat"):
-        with contextlib.suppress(OSError):
-            name, _bracket, rest = stat.read_bytes().rpartition(b")")
-            if name.endswith(b"(kubeadm") and int(rest.split()[1]) == os.getpid():
-                os.kill(int(stat.parent.name), signal.SIGTERM)
+    send(one.pid for one in all_processes() if one.name() == "kubeadm" and one.parent() == os.getpid())
 
 
 @contextlib.contextmanager

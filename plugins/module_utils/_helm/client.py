@@ -6,9 +6,7 @@
 from __future__ import annotations
 
 import base64
-import glob
 import json
-import os
 import re
 from collections.abc import Mapping
 from pathlib import Path
@@ -16,6 +14,7 @@ from urllib.parse import urlsplit
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.processes import all_processes
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import plain_pem
 from ansible_collections.quorum.kubeadm.plugins.module_utils._helm.releases import Wanted, same_version
 
@@ -58,7 +57,7 @@ class Helm:
 
     def is_running(self) -> bool:
         """Whether an earlier run has left a process of it."""
-        return any(os.path.realpath(link) == str(self._program.resolve()) for link in glob.glob("/proc/[0-9]*/exe") if os.path.exists(link))
+        return str(self._program.resolve()) in (process.program() for process in all_processes())
 
     def crds(self, chart: str) -> str:
         return self._run(["show", "crds", chart], {})

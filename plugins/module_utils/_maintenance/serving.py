@@ -11,6 +11,7 @@ from pathlib import Path
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import run
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.processes import Process
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, Progress, attempts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import local_kubectl
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import (
@@ -25,7 +26,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import (
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.node_serving import behind, node_problems, when_booted, when_started
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import KUBELET_KUBECONFIG
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import COMPONENTS, has, start_limit, started, why_unhealthy
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import COMPONENTS, has, start_limit, why_unhealthy
 from ansible_collections.quorum.kubeadm.plugins.module_utils._proof import comparison
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.unit_files import unit_properties
 
@@ -50,7 +51,7 @@ def look(node: str, version: str, kubectl: Kubectl, ask: Ask | None) -> list[str
     unit = next(iter(unit_properties(shown.stdout)), {})
     if unit.get("MainPID", "0") == "0":
         return ["its kubelet does not run"]
-    since = started(int(unit["MainPID"]))
+    since = Process(int(unit["MainPID"])).started()
     if components and asked - since < SETTLING:
         return ["its kubelet has only just started"]
     began, boot = when_started(unit, since), BOOT.read_text(encoding="ascii").strip()
@@ -61,7 +62,7 @@ def look(node: str, version: str, kubectl: Kubectl, ask: Ask | None) -> list[str
 def booted() -> float:
     """Return when the node booted."""
     shown = run(["systemctl", "show", "--property=UserspaceTimestamp"], extra_environment={"TZ": "UTC"})
-    return when_booted(next(iter(unit_properties(shown.stdout)), {}), started(1))
+    return when_booted(next(iter(unit_properties(shown.stdout)), {}), Process(1).started())
 
 
 def _compare_answers() -> None:

@@ -9,16 +9,15 @@ import base64
 import contextlib
 import hashlib
 import json
-import os
 import shutil
-import signal
 from pathlib import Path
-from typing import Any, Collection, Mapping, TypedDict
+from typing import Any, Mapping, TypedDict
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import yaml_reader
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, wait_until
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host import pod_processes
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import read_control_plane
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import issuing
@@ -138,19 +137,6 @@ def _tokens(root: Path) -> list[tuple[str, str]]:
     return found
 
 
-def _restart_pods(uids: Collection[str], root: Path) -> None:
-    """End their sandboxes, upon which the kubelet stops the containers gracefully and starts them again, init containers too.
-
-    A pod that is deleted instead would lose its emptyDir, and need webhooks that are down for the same reason.
-    """
-    for process in (root / "proc").glob("[0-9]*"):
-        with contextlib.suppress(OSError):
-            if text_of(process / "comm").strip() == "pause":
-                cgroup = text_of(process / "cgroup").replace("_", "-")
-                if any(f"pod{uid}" in cgroup for uid in uids):
-                    os.kill(int(process.name), signal.SIGTERM)
-
-
 def follow(trust: Trust, client: str | None, runner: Runner, root: Path) -> dict[str, Any]:
     """Make a node and its pods work with the restored keys. client: the kubelet's new certificate and key, if it needs them."""
     # First, so that the evidence of the CA that goes is never lost.
@@ -161,7 +147,8 @@ def follow(trust: Trust, client: str | None, runner: Runner, root: Path) -> dict
     if client or pods:
         # It then writes a pod's token and CA again before it starts a container.
         kubelet.restart(runner)
-        _restart_pods(pods, root)
+        # A pod that is deleted instead would lose its emptyDir, and need webhooks that are down for the same reason.
+        pod_processes.restart(pods, root)
     if (root / PKI / ROTATION).exists():
         shutil.rmtree(root / PKI / ROTATION)
         changed = True

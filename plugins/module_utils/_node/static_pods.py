@@ -8,9 +8,9 @@ All of it without the API server and without the container runtime's tools, whic
 
 from __future__ import annotations
 
+import contextlib
 import os
 import re
-import signal
 import ssl
 import time
 from pathlib import Path
@@ -18,6 +18,7 @@ from typing import Callable, NamedTuple, Sequence
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import yaml_reader
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import FAILURES, client_context, request, tls_socket, unverified
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.processes import all_processes, send, stop, terminate
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts, wait_until
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import has_read, why_not_ready
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import CertificateError, der_certificate
@@ -97,35 +98,26 @@ def start_limit(timeout: float, root: Path, components: Sequence[str] = (KUBE_AP
     return timeout and timeout + max(_extra_time(component, root) for component in components)
 
 
-def started(pid: int, root: Path = Path("/")) -> float:
-    """Return when a process began, in seconds since the epoch; raise OSError when there is none."""
-    # After the name in parentheses, which may hold anything: proc_pid_stat(5), field 22.
-    ticks = int((root / "proc" / str(pid) / "stat").read_text(encoding="utf-8").rpartition(")")[2].split()[19])
-    return time.time() - time.clock_gettime(time.CLOCK_BOOTTIME) + ticks / os.sysconf("SC_CLK_TCK")
-
-
 def processes(component: str, root: Path = Path("/")) -> list[Process]:
     """Return the processes of a component that the kubelet's containers run; the kernel's count of time since boot gives their age."""
     found = []
-    for entry in (root / "proc").iterdir():
-        if not entry.name.isdigit():
-            continue
-        try:
-            command = (entry / "cmdline").read_bytes().decode("utf-8", "replace").rstrip("\0").split("\0")
-            if os.path.basename(command[0]) != component or "kubepods" not in (entry / "cgroup").read_text(encoding="utf-8"):
-                continue
-            # An application may run the same program, in the network of its pod.
-            if (root / "proc/self/ns/net").exists() and not (entry / "ns/net").samefile(root / "proc/self/ns/net"):
-                continue
-            found.append(Process(int(entry.name), started(int(entry.name), root), command))
-        except (OSError, ValueError, IndexError):  # it has ended meanwhile
-            continue
+    for process in all_processes(root / "proc"):
+        command = process.command()
+        # An application may run the same program, in the network of its pod.
+        if os.path.basename(command[0]) == component and "kubepods" in process.cgroup() and process.is_on_host_network():
+            with contextlib.suppress(ProcessLookupError):
+                found.append(Process(process.pid, process.started(), command))
     return found
+
+
+def pids(component: str, root: Path) -> list[int]:
+    """Return the IDs of a component's processes."""
+    return [process.pid for process in processes(component, root)]
 
 
 def is_starting(component: str, root: Path = Path("/")) -> bool:
     """Tell whether a component runs in a process so young that it need not be ready yet."""
-    return (root / "proc").is_dir() and any(time.time() - one.started < STARTING for one in processes(component, root))
+    return any(time.time() - one.started < STARTING for one in processes(component, root))
 
 
 def files_read(command: Sequence[str], root: Path = Path("/")) -> list[Path]:
@@ -245,7 +237,7 @@ def _client(root: Path) -> tuple[Path, Path]:
     return located(root, f"{ETCD_CLIENT}.crt"), located(root, f"{ETCD_CLIENT}.key")
 
 
-def _logs(component: str, root: Path) -> list[Path]:
+def log_files(component: str, root: Path) -> list[Path]:
     """Return a component's logs; the kubelet begins one at each start of its container, and keeps those of the last two."""
     return list((root / "var/log/pods").glob(f"kube-system_{component}-*/{component}/*.log"))
 
@@ -259,7 +251,7 @@ def _is_empty(log: Path) -> bool:
 
 def last_words(component: str, root: Path = Path("/"), lines: int = 6) -> str:
     """Return the end of a component's newest log that says something, without secrets."""
-    logs = sorted(_logs(component, root), key=lambda path: path.stat().st_mtime, reverse=True)
+    logs = sorted(log_files(component, root), key=lambda path: path.stat().st_mtime, reverse=True)
     for log in logs[:2]:
         with open(log, "rb") as file:
             file.seek(max(0, log.stat().st_size - 16384))
@@ -286,13 +278,13 @@ Check = Callable[[], None]
 
 def wait_up(component: str, gone: Sequence[int], timeout: float, root: Path = Path("/"), sleep: Callable[[float], None] = time.sleep) -> None:
     """Wait until a component runs in a process that is none of these, and is well; raise NotUp with what it said last. See `start_limit`."""
-    before = set(_logs(component, root))
+    before = set(log_files(component, root))
     starts: set[Path] = set()
     limit, has_begun = start_limit(timeout, root, [component]), False
     for _attempt in attempts(Deadline(limit), PAUSE, sleep):
         # One that does not know a flag lives for some milliseconds, in which nobody sees it, so its logs are counted. The runtime makes a log before the
         # process: read in this order, only a start with an empty log can still be without one.
-        new = set(_logs(component, root)) - before
+        new = set(log_files(component, root)) - before
         beginning = any(map(_is_empty, new))
         running = processes(component, root)
         # What begins beside the old one finds the port taken.
@@ -311,25 +303,22 @@ def wait_up(component: str, gone: Sequence[int], timeout: float, root: Path = Pa
     raise (StillStarting if has_begun else NotUp)(f"{component} is not up after {limit:g} seconds: {reason}. Last log lines: {last_words(component, root)}")
 
 
-def _tell_to_end(component: str, root: Path) -> list[Process]:
-    running = processes(component, root)
-    for process in running:
-        try:
-            os.kill(process.pid, signal.SIGTERM)
-        except ProcessLookupError:
-            continue
-    return running
-
-
 def start_anew(component: str, timeout: float, root: Path = Path("/")) -> None:
     """End a component in order, and wait until the kubelet has started it anew and it is well.
 
     Its container is started anew in the same pod: deleting the mirror pod would do nothing (kubernetes#103575), and the manifest stays where it is,
     because kubeadm wants it there.
     """
-    wait_up(component, [process.pid for process in _tell_to_end(component, root)], timeout, root)
+    old = pids(component, root)
+    send(old)
+    wait_up(component, old, timeout, root)
 
 
 def end(component: str, timeout: float, root: Path = Path("/"), sleep: Callable[[float], None] = time.sleep) -> bool:
     """End a component in order on a node whose kubelet does not run, and tell whether it has ended within so many seconds."""
-    return not _tell_to_end(component, root) or wait_until(lambda: not processes(component, root), Deadline(timeout), PAUSE, sleep)
+    return terminate(lambda: pids(component, root), timeout, PAUSE, sleep)
+
+
+def end_unused(component: str, root: Path) -> None:
+    """End a component that serves nobody, by force if need be, for the kubelet to start it again. An API server would wait a minute for its clients."""
+    stop(lambda: pids(component, root), 10, PAUSE)

@@ -13,7 +13,9 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import run
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.processes import all_processes
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.run_processes import VARIABLE
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_if_readable
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint import haproxy_socket
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_remains import own_proxies
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.installation import configured_cri_socket
@@ -24,12 +26,6 @@ LOCK = "run/quorum.kubeadm.repair"
 KUBELET = "kubelet.service"
 RUNTIMES = {"containerd.sock": "containerd.service", "crio.sock": "crio.service"}
 PROPERTIES = "--property=Id,LoadState,ActiveState,Job,ActiveEnterTimestampMonotonic"
-
-
-def _text(path: Path) -> str:
-    with suppress(OSError):
-        return path.read_text(encoding="utf-8", errors="replace")
-    return ""
 
 
 def parse_units(shown: str, now: float) -> dict[str, Any]:
@@ -57,20 +53,20 @@ def _drained(root: Path) -> list[str]:
 
 def _runs(root: Path) -> list[str]:
     """Return the runs that have processes here."""
-    environments = (_text(process / "environ") for process in root.glob("proc/[0-9]*"))
-    return sorted({name for environment in environments for name in re.findall(f"(?:^|\0){VARIABLE}=([^\0]+)", environment)})
+    variables = (entry.partition("=") for process in all_processes(root / "proc") for entry in process.environment())
+    return sorted({value for name, _equals, value in variables if name == VARIABLE and value})
 
 
 def _cluster_names(root: Path) -> list[str]:
     """Return the cluster's name from two files, since the owner may have changed it in one."""
-    context = re.findall(r"^current-context: kubernetes-admin@(\S+)\n", _text(root / ADMIN_KUBECONFIG), re.MULTILINE)
-    flag = re.findall(r"- --cluster-name=(\S+)\n", _text(root / "etc/kubernetes/manifests/kube-controller-manager.yaml"))
+    context = re.findall(r"^current-context: kubernetes-admin@(\S+)\n", text_if_readable(root / ADMIN_KUBECONFIG), re.MULTILINE)
+    flag = re.findall(r"- --cluster-name=(\S+)\n", text_if_readable(root / "etc/kubernetes/manifests/kube-controller-manager.yaml"))
     return sorted({*context, *flag})
 
 
 def read(root: Path, thorough: bool) -> dict[str, Any]:
     """Return the evidence."""
-    lock = {"lock": _text(root / LOCK)}
+    lock = {"lock": text_if_readable(root / LOCK)}
     if not thorough:
         return lock
     socket, proxies = configured_cri_socket(root) or "", own_proxies(root)

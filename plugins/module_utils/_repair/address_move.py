@@ -10,15 +10,14 @@ import ipaddress
 import json
 import os
 import re
-import signal
 from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import processes
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_if_readable
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts, wait_until
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import parse_node
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change import clients
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.references import config_map
@@ -158,19 +157,14 @@ def network_processes(root: Path) -> dict[int, str]:
         for uid, name in pod_processes.known_pods(root).items()
         if re.fullmatch(rf"({agents})-\w{{5}}", name) or (root / PODS / uid / "volumes/kubernetes.io~configmap/kube-proxy").exists()
     }
-    running = pod_processes.processes(pods, root).items()
-    return {pid: name for pid, name in running if text_if_readable(root / f"proc/{pid}/comm").strip() not in ("pause", "conmon")}
+    return pod_processes.running(pods, root, without=(pod_processes.SANDBOX, pod_processes.MONITOR))
 
 
 def restart_network(moves: Moves, root: Path) -> None:
     """Restart the containers that read the node's address at their start. A deleted pod might need a webhook that only this restart makes reachable."""
     _wait(lambda: "".join(f"kube-proxy's kubeconfig still names {url}" for url in clients.kube_proxy_servers(root) if replaced(url, moves) != url))
     before = network_processes(root)
-    for number in (signal.SIGTERM, signal.SIGKILL):
-        for pid in before.keys() & network_processes(root):
-            with contextlib.suppress(ProcessLookupError):
-                os.kill(pid, number)
-        wait_until(lambda: before.keys().isdisjoint(network_processes(root)), Deadline(GRACE), PAUSE)
+    processes.stop(lambda: network_processes(root), GRACE, PAUSE)
 
     def problem() -> str:
         missing = ", ".join(sorted(set(before.values()) - set(network_processes(root).values())))

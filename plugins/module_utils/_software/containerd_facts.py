@@ -10,6 +10,7 @@ import re
 from pathlib import Path
 from typing import TypedDict
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.processes import Process, all_processes
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.backups import is_unedited
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_config import HIDDEN
@@ -45,29 +46,8 @@ def redacted(text: str) -> str:
     return URL_LOGIN.sub(HIDDEN, _SECRET_VARIABLE.sub(rf"\1{HIDDEN}", _SECRET_FIELD.sub(rf'\1"{HIDDEN}"', text)))
 
 
-def _processes(root: Path) -> dict[Path, str]:
-    names = {}
-    for process in root.glob("proc/[0-9]*"):
-        try:
-            names[process] = (process / "comm").read_text(encoding="utf-8", errors="replace").strip()
-        except OSError:  # it has ended
-            continue
-    return names
-
-
-def _open_root(process: Path) -> str | None:
-    try:
-        descriptors = list((process / "fd").iterdir())
-    except OSError:
-        return None
-    for descriptor in descriptors:
-        try:
-            target = os.readlink(descriptor)
-        except OSError:  # it has been closed
-            continue
-        if target.endswith(DATABASE):
-            return target[: -len(DATABASE)]
-    return None
+def _open_root(process: Process) -> str | None:
+    return next((path[: -len(DATABASE)] for path in process.open_files() if path.endswith(DATABASE)), None)
 
 
 def read_configuration(runner: Runner, root: Path) -> Facts:
@@ -79,7 +59,7 @@ def read_configuration(runner: Runner, root: Path) -> Facts:
     text = None if content is None else redacted(content.decode(errors="replace"))
     unedited = None if content is None else is_unedited(CONFIG, content)
     defaults = runner(["containerd", "config", "default"]) if text and not unedited else None
-    processes = _processes(root)
+    processes = {process: process.name() for process in all_processes(root / "proc")}
     # Several where containers run their own containerd: then nothing is known.
     used = [found for process, name in processes.items() if name == "containerd" for found in [_open_root(process)] if found]
     named = [*re.findall(r"""(?m)^\s*root\s*=\s*["']([^"']+)""", text or ""), DEFAULT_ROOT]

@@ -17,6 +17,7 @@ from pathlib import Path
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.processes import Process
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
 
 # Locked by fcntl(2).
@@ -44,15 +45,12 @@ def _locker(path: Path) -> int | None:
 
 def _named(path: Path) -> int | None:
     process = path.read_text(encoding="ascii", errors="replace").strip()
-    return int(process) if process.isdigit() and Path("/proc", process).exists() else None
+    return int(process) if process.isdigit() and Process(int(process)).directory.exists() else None
 
 
 def _program(process: int) -> str:
     """Return the name alone: arguments can contain a proxy's password."""
-    try:
-        return Path(f"/proc/{process}/comm").read_text(encoding="utf-8", errors="replace").strip()
-    except OSError:
-        return "unknown"
+    return Process(process).name() or "unknown"
 
 
 def holders(root: Path) -> Iterator[str]:

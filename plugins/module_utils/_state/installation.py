@@ -10,6 +10,7 @@ import re
 from pathlib import Path
 from typing import Optional, TypedDict
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.processes import all_processes
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_if_readable
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import environment
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.node_settings import HEADER
@@ -41,9 +42,9 @@ class KubeletSetup(TypedDict):
 
 def _kubelet_command(root: Path) -> list[str]:
     """Return the command line of the service's kubelet, and not of one in a pod; empty where none runs."""
-    for process in (root / "proc").glob("[0-9]*"):
-        if text_if_readable(process / "comm") == "kubelet\n" and "kubepods" not in text_if_readable(process / "cgroup"):
-            command = text_if_readable(process / "cmdline").rstrip("\0").split("\0")
+    for process in all_processes(root / "proc"):
+        if process.name() == "kubelet" and "kubepods" not in process.cgroup():
+            command = process.command()
             # Not the `kubelet --version` that runs beside this.
             if any(word.startswith("--kubeconfig") for word in command):
                 return command

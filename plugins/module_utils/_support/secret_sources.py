@@ -13,7 +13,7 @@ from pathlib import Path
 from typing import Iterator
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import run
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_if_readable
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.processes import all_processes
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state import installation
 from ansible_collections.quorum.kubeadm.plugins.module_utils._support import parts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._support.parts import Part
@@ -46,11 +46,11 @@ def _files(root: Path) -> Iterator[Part]:
 def _processes(root: Path) -> Iterator[Part]:
     """Those whose logs are collected. Their variables may come from a Secret, or from a file that has changed since."""
     uids = _uids(root)
-    for process in root.glob("proc/[0-9]*"):
-        group = text_if_readable(process / "cgroup").replace("_", "-")
+    for process in all_processes(root / "proc"):
+        group = process.cgroup().replace("_", "-")
         if _UNIT.search(group) or any(uid in group for uid in uids):
-            flags = [word for word in text_if_readable(process / "cmdline").split("\0") if word.startswith("--")]
-            yield Part("processes", "data", {"env": text_if_readable(process / "environ").split("\0"), "args": flags})
+            flags = [word for word in process.command() if word.startswith("--")]
+            yield Part("processes", "data", {"env": process.environment(), "args": flags})
 
 
 def _containers(root: Path) -> Iterator[Part]:

@@ -15,6 +15,8 @@ import socket
 from pathlib import Path
 from typing import Literal, NamedTuple
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.processes import Process
+
 Verdict = Literal["own", "alive", "dead", "unknown"]
 BOOT_ID = "proc/sys/kernel/random/boot_id"
 
@@ -36,11 +38,8 @@ class Run(NamedTuple):
 
 def _started(process: str, root: Path) -> str:
     """When a process started, in ticks since the boot; nothing where there is no such process."""
-    try:
-        # The name, in parentheses, may contain spaces.
-        return (root / "proc" / process / "stat").read_text(encoding="utf-8", errors="replace").rpartition(")")[2].split()[19]
-    except (OSError, IndexError):
-        return ""
+    ticks = Process(int(process), root / "proc").start_ticks() if process.isdecimal() else None
+    return "" if ticks is None else str(ticks)
 
 
 def this_run(root: Path = Path("/"), process: int | None = None) -> Run:

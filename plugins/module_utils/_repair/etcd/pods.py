@@ -10,15 +10,15 @@ from __future__ import annotations
 
 import contextlib
 import os
-import signal
 import time
 from pathlib import Path
 from typing import Iterator, Sequence
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.processes import kill
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_of
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts, wait_until
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import why_not_ready
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet, static_pods
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import CONTROLLER_MANAGER, ETCD, KUBE_APISERVER, SCHEDULER
@@ -33,12 +33,7 @@ OWN_FLAGS = {ETCD: "initial-advertise-peer-urls", KUBE_APISERVER: "advertise-add
 def running(component: str, root: Path) -> list[int]:
     """Return the processes of a static pod."""
     own = f"--{OWN_FLAGS[component]}={flag(text_of(root / static_pods.manifest_of(component)), OWN_FLAGS[component])}"
-    found = []
-    for process in static_pods.processes(component, root):
-        with contextlib.suppress(FileNotFoundError, ProcessLookupError):
-            if own in process.command and (root / f"proc/{process.pid}/ns/net").samefile(root / "proc/self/ns/net"):
-                found.append(process.pid)
-    return found
+    return [process.pid for process in static_pods.processes(component, root) if own in process.command]
 
 
 def require_startable(components: Sequence[str], runner: Runner, root: Path) -> None:
@@ -55,12 +50,8 @@ def require_startable(components: Sequence[str], runner: Runner, root: Path) -> 
                 raise Refused(f"{name} is not on this host and cannot be pulled, so nothing was stopped. Pull or import it, and run again. crictl says: {said}")
 
 
-def _kill(components: Sequence[str], root: Path) -> list[int]:
-    pids = [pid for component in components for pid in running(component, root)]
-    for pid in pids:
-        with contextlib.suppress(ProcessLookupError):
-            os.kill(pid, signal.SIGKILL)
-    return pids
+def _kill(components: Sequence[str], root: Path, seconds: float = 0) -> bool:
+    return kill(lambda: [pid for component in components for pid in running(component, root)], seconds)
 
 
 @contextlib.contextmanager
@@ -72,7 +63,7 @@ def stopped(components: Sequence[str], runner: Runner, root: Path) -> Iterator[N
         _kill(components, root)
         # The runtime finishes a start that the kubelet has asked for.
         time.sleep(0.5)
-        if not wait_until(lambda: not _kill(components, root), Deadline(30), 0.1):
+        if not _kill(components, root, 30):
             raise Refused(f"{' or '.join(components)} still runs 30 seconds after SIGKILL: check the disk")
         yield
     finally:

@@ -5,9 +5,6 @@
 
 from __future__ import annotations
 
-import contextlib
-import os
-import signal
 from pathlib import Path
 from typing import Sequence
 
@@ -35,30 +32,15 @@ def _restart_kubelet(runner: Runner, root: Path) -> None:
     kubelet.wait_up(READY, runner, root)
 
 
-def _logs(component: str, root: Path) -> set[Path]:
-    return set(root.glob(f"var/log/pods/kube-system_{component}-*/{component}/*.log"))
-
-
 def _wait(component: str, logs: set[Path], root: Path) -> None:
-    wait_until(lambda: static_pods.processes(component, root) or _logs(component, root) - logs, Deadline(STARTS), 0.5)
+    wait_until(lambda: static_pods.processes(component, root) or set(static_pods.log_files(component, root)) - logs, Deadline(STARTS), 0.5)
     static_pods.wait_up(component, [], READY, root)
-
-
-def _end(component: str, root: Path) -> None:
-    """End a component that serves nobody. An API server would wait a minute for its clients."""
-    old = {process.pid for process in static_pods.processes(component, root)}
-    for sent in (signal.SIGTERM, signal.SIGKILL):
-        for pid in old:
-            with contextlib.suppress(ProcessLookupError):
-                os.kill(pid, sent)
-        if wait_until(lambda: old.isdisjoint(process.pid for process in static_pods.processes(component, root)), Deadline(10), static_pods.PAUSE):
-            return
 
 
 def start_stopped(runner: Runner, root: Path) -> list[str]:
     """Start what does not serve. Return why something stays down: that may have a second cause, which the next diagnosis finds."""
     present = [one for one in COMPONENTS if static_pods.has(one, root)]
-    logs = {one: _logs(one, root) for one in present}
+    logs = {one: set(static_pods.log_files(one, root)) for one in present}
 
     def serves(component: str) -> bool:
         return bool(static_pods.processes(component, root)) and wait_until(lambda: not static_pods.why_unhealthy(component, root), Deadline(5), 0.5)
@@ -66,7 +48,7 @@ def start_stopped(runner: Runner, root: Path) -> list[str]:
     down = [one for one in present if not serves(one)]
     # An etcd that runs may only be slow, and still vote. It reads its certificates for each connection, and is restarted in its turn.
     for component in static_pods.outdated(root, [one for one in down if one != ETCD]):
-        _end(component, root)
+        static_pods.end_unused(component, root)
     if down or KUBELET in text_of(root / PENDING).split():
         _restart_kubelet(runner, root)
     if (root / PENDING).exists():
@@ -120,7 +102,7 @@ def restart_running(api_servers: Sequence[str], members: Sequence[str], runner: 
             left.append("kube-apiserver was not restarted, because no other one is ready")
         elif component == ETCD and not etcd.is_healthy(etcd.asker(root), etcd.local_endpoints(root)):
             # It may not become ready before the next member has restarted.
-            _end(ETCD, root)
+            static_pods.end_unused(ETCD, root)
             restarted.append(ETCD)
             left += start_stopped(runner, root)
         else:

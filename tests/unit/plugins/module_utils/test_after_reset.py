@@ -96,7 +96,7 @@ def test_the_data_stay_while_a_pod_cannot_be_killed(start, tmp_path, monkeypatch
     start(f"/kubepods/pod{STATIC}/87ad0e537cbb")
     with monkeypatch.context() as patched:
         patched.setattr(pod_processes, "PATIENCE", 0)
-        patched.setattr(pod_processes.os, "kill", lambda _pid, _signal: None)
+        patched.setattr("os.kill", lambda _pid, _signal: None)
         with pytest.raises(Refused, match=r"still running 0 seconds after SIGKILL: etcd-cp1\. .* Reboot the host"):
             reset(tmp_path)
     assert (tmp_path / "var/lib/etcd/member").is_dir()

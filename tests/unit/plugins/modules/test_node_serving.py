@@ -20,7 +20,7 @@ def test_healthy_components_count_only_after_the_kubelet_has_seen_them(monkeypat
         "why_unhealthy": lambda *_: None,
         "node_problems": lambda *_: [],
         "run": lambda *_, **__: Result(0, "MainPID=8375\nExecMainStartTimestamp=Tue 2026-12-29 09:44:39 UTC\n", ""),
-        "started": lambda _: 1000,
+        "Process": lambda _: SimpleNamespace(started=lambda: 1000),
         "time": SimpleNamespace(time=lambda: 1000 + age),
         "BOOT": SimpleNamespace(read_text=lambda **_: "boot"),
     }
