@@ -1,7 +1,7 @@
 # Copyright: Quorum contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Write the manual's lists of `-e` variables, of the checks of `verify` and of states; `make tables` runs it."""
+"""Write the manual's lists of `-e` variables, of the checks of `verify`, of states and of files on hosts; `make tables` runs it."""
 
 from __future__ import annotations
 
@@ -9,6 +9,7 @@ import re
 from collections.abc import Iterable, Sequence
 from pathlib import Path
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_remains import STORED
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.etcd_defragment.plan import DEFAULT_ABOVE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.registry import PROCEDURES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.verification import JUDGES, NO_CLUSTER
@@ -70,6 +71,48 @@ MEANINGS = {
     "upgrade_despite_budgets": (NO, "Whether to begin although a PodDisruptionBudget allows no eviction. No pod is evicted against its budget."),
     "verify_image": (f"`{VERIFY_IMAGE}`", "The image of the test pods, such as a copy in your own registry."),
 }
+# The sections of the page of files: the keys of STORED that each lists, and its text.
+REMOVERS = {
+    "Removed by a reset": (
+        ("kubeadm", "pod network", "node", "haproxy", "keepalived", "own step"),
+        "`reset` and `remove_node` remove these, your `cluster_files` on control planes, and the `dataDir` of the CNI plugin `host-local`. Empty directories\n"
+        "may stay. The files of HAProxy and keepalived go only if the collection has configured that daemon.",
+    ),
+    "Edited by a reset": (("lines",), "`reset` and `remove_node` remove only the collection's lines."),
+    "Removed with the software": (
+        ("software",),
+        "With `-e remove_packages=yes`, they also remove these, and the packages of Kubernetes, containerd and the endpoint's proxies.",
+    ),
+    "Removed by a reboot": (("boot",), "These are in memory."),
+    "Removed by you": (
+        ("owner",),
+        "A reset keeps these. From `backups` and `replaced`, it deletes only [the cluster's credentials](secrets.md). Further packages that the collection\n"
+        "has installed stay too, such as nftables, age and rclone, and so does the SELinux boolean `haproxy_connect_any`.",
+    ),
+}
+FILES_INTRODUCTION = """\
+# Files that are kept on hosts
+
+These tables list what the collection leaves on a host, and what kubeadm and the daemons write on its behalf, at the default paths. A directory includes what is
+below it, unless another row names that. The package manager lists the files of packages. A killed run can leave a temporary file beside the one that it wrote.
+
+*Secret* means that a path can contain [secrets](secrets.md). What **grows** may be the only copy of your data or settings, and is never deleted for its age.
+Delete it when the cluster works and you have a new [archive](../operations/backup.md).
+"""
+SNAPSHOTS_OF_UPGRADES = """
+## Snapshots of upgrades
+
+Upgrades, trials and rollbacks name their snapshots `before-*` and `during-*`.
+When a host takes the snapshot that begins an upgrade or a trial, it deletes those of earlier upgrades, except:
+
+- those of the new version and of the last one before it, at most two of each name;
+- the `before-` snapshots of the first release of their minor versions, which [lead back](../operations/rollback.md#after-a-finished-upgrade) to the minor
+  version before;
+- that of an open trial.
+
+A run that continues an upgrade or rolls back deletes none of another name. Only names of the form `before-1.37.2-20261128T170000Z.db` count, so rename a
+snapshot to keep it.
+"""
 
 
 def playbooks() -> dict[str, Sequence[str]]:
@@ -160,9 +203,22 @@ def states_page() -> list[str]:
     return lines
 
 
+def files_page() -> list[str]:
+    """The lines of the page of files on hosts."""
+    lines = FILES_INTRODUCTION.splitlines()
+    for title, (removers, text) in REMOVERS.items():
+        rows = [
+            (", ".join(f"`/{path.lstrip('/')}`" for path in row.paths.split()), row.purpose, "yes" if row.secret else "no", row.bound)
+            for remover in removers
+            for row in STORED[remover]
+        ]
+        lines += ["", f"## {title}", "", text, *table(("Path", "Purpose", "Secret", "Bound"), rows)]
+    return [*lines, *SNAPSHOTS_OF_UPGRADES.splitlines()]
+
+
 def pages() -> dict[str, str]:
     """The text of each page, by its path."""
-    made = {"playbook-variables": variables_page(), "verify-checks": checks_page(), "states": states_page()}
+    made = {"playbook-variables": variables_page(), "verify-checks": checks_page(), "states": states_page(), "stored-files": files_page()}
     return {f"docs/reference/{name}.md": "\n".join([*lines, "", "<!-- Generated by `make tables`. -->", ""]) for name, lines in made.items()}
 
 

@@ -65,6 +65,13 @@ proxies:
   type: list
   elements: str
   sample: [haproxy, keepalived]
+software_files:
+  description: The paths that belong to Kubernetes' programs and containerd, whether they exist or not. The module keeps them.
+  returned: success
+  type: list
+  elements: str
+  sample: [/usr/bin/kubelet, /var/lib/containerd]
+  version_added: 0.20.0
 """
 
 import contextlib
@@ -122,7 +129,7 @@ def main() -> None:
         done = clean(params, check_mode, runner, warn=module.warn)
         if done["changed"] and not check_mode:
             module.set_default_selinux_context(f"/{HOSTS_FILE}", False)
-        return done
+        return {**done, "software_files": [f"/{path}" for path in node_remains.removed_by("software")]}
 
     answer(module, work, Refused, ValueError)
 

@@ -29,7 +29,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state i
     certificates_dir,
     located,
 )
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.settings_files import HAPROXY_CERTIFICATES, UPLOAD_SETTINGS
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.settings_files import HAPROXY_CERTIFICATES, MODULES, SYSCTLS, UPLOAD_SETTINGS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.restored_node import BEGUN, KEPT, RECORD, STAGED
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.unit_files import PROPERTIES, unit_properties
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.daemons import NEEDRESTART, UNATTENDED_UPGRADES
@@ -38,38 +38,117 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts i
 SYSTEMD = "etc/systemd/system"
 KUBELET = "kubelet.service"
 KUBELET_DATA = "var/lib/kubelet"
-# Units of the system's packages that the roles haproxy and keepalived configure, each with the files of it; by the last one a host tells that they are
-# ours. HAProxy stops first: it hands the endpoint's address over.
-PROXIES = {
-    "haproxy.service": ("etc/haproxy/haproxy.cfg", "etc/haproxy/kubernetes-*", f"{SYSTEMD}/haproxy.service.d/quorum-kubeadm.conf"),
-    "keepalived.service": ("etc/keepalived/keepalived.conf", f"{SYSTEMD}/keepalived.service.d/quorum-kubeadm.conf"),
-}
-# Patterns of what a pod network leaves.
-POD_NETWORK_FILES = (
-    "var/lib/cni",
-    *(pattern for row in POD_NETWORKS.values() for pattern in row.files),
-    # Whoever joins another pod network would still get pods of this one.
-    "etc/cni/net.d/*",
-)
 # Which endpoint a change of it began with.
 ENDPOINT_RECORD = "var/lib/quorum.kubeadm/endpoint-change.json"
-# Patterns of what else is there for a node alone. What belongs to programs, such as the kubelet's unit and containerd's configuration, stays with them.
-FILES = (
-    "run/quorum-kubeadm",
-    "var/lib/quorum-kubeadm",
-    ENDPOINT_RECORD,
-    # Keys and data that a restore began with which was killed.
-    *(place.lstrip("/") for place in (STAGED, BEGUN, RECORD)),
-    "usr/local/libexec/quorum-kubeadm",
-    f"{SYSTEMD}/{KUBELET}.d/20-quorum-kubeadm.conf",
-    STANDALONE_KUBELET,
-    "etc/modules-load.d/quorum-kubeadm.conf",
-    "etc/sysctl.d/00-00-quorum-kubeadm.conf",
-    "etc/sysctl.d/99-zz-quorum-kubeadm.conf",
-    "etc/NetworkManager/conf.d/90-quorum-kubeadm.conf",
-    NEEDRESTART,
-    UNATTENDED_UPGRADES,
-)
+# A reset removes the first as a whole, and of the second only what the table says.
+STATE, STORE = "var/lib/quorum-kubeadm", "var/lib/quorum.kubeadm"
+
+
+class Stored(NamedTuple):
+    """A row of the table. `paths` has glob patterns, separated by spaces; each includes what is below it, unless another row names that."""
+
+    paths: str
+    purpose: str
+    bound: str = "fixed"
+    secret: bool = False
+
+
+# Everything that is left on a host, by who removes it. `make tables` makes docs/reference/stored-files.md of it.
+# A reset deletes whatever matches under "pod network", "node" and its own proxies. "kubeadm", "own step" and "lines" describe what its other steps do.
+STORED = {
+    "kubeadm": (
+        Stored(KUBERNETES, "keys, kubeconfigs, manifests, patches, the API server's files, records of unfinished steps", secret=True),
+        Stored(f"{KUBERNETES}/tmp", "kubeadm's copies of manifests and etcd's data", "**grows** by etcd's data with each failed upgrade", secret=True),
+        Stored(f"{KUBERNETES}/quorum.kubeadm/manifests-before-upgrade", "what `rollback` reads", "**grows** by four small files an upgrade", secret=True),
+        Stored(KUBELET_DATA, "the kubelet's settings and keys, volumes of pods", "the node's pods", secret=True),
+        Stored(ETCD_DATA, "etcd's data", "etcd's quota", secret=True),
+        Stored(f"{ETCD_DATA}/before-repair-*", "what a repair of etcd replaced", "**grows** by etcd's data with each rebuild", secret=True),
+    ),
+    "pod network": (
+        Stored("var/lib/cni", "addresses of pods", "the node's pods"),
+        *(Stored(" ".join(row.files), f"state of {row.title}", "the node's pods") for row in POD_NETWORKS.values()),
+        # Whoever joins another pod network would still get pods of this one.
+        Stored("etc/cni/net.d/*", "configuration of the pod network, Calico's token", secret=True),
+    ),
+    "node": (
+        Stored(STATE, "settings and status of services, records of visits and measuring clients", "the last run of each"),
+        Stored(f"{STATE}/api-health/client.pem {STATE}/answers-before-visit.json", "credentials for checks of the API server", secret=True),
+        Stored(f"{UPLOAD_SETTINGS} {STATE}/snapshot-uploads/staging", "the bucket's login, the archive being uploaded", "one archive", secret=True),
+        Stored(STAGED, "keys and data of a restore under way", "one snapshot", secret=True),
+        Stored(f"{BEGUN} {RECORD} {ENDPOINT_RECORD}", "records of an unfinished restore or change of the endpoint"),
+        Stored("run/quorum.kubeadm.repair run/quorum.kubeadm.repaired", "lock and pending restarts of a repair"),
+        Stored("run/quorum-kubeadm run/quorum-renewal", "the proxy's state, the mark that keeps an API server out of HAProxy"),
+        Stored(f"{STORE}/metrics/etcd_snapshots.prom var/lib/systemd/timers/stamp-quorum-*", "when the timers last ran"),
+        Stored(f"usr/local/libexec/quorum-kubeadm {SYSTEMD}/quorum-*", "the collection's services and timers, Helm"),
+        Stored(f"{SYSTEMD}/{KUBELET}.d/20-quorum-kubeadm.conf {STANDALONE_KUBELET}", "the kubelet's drop-ins for the API server and etcd"),
+        Stored(f"{MODULES} etc/sysctl.d/00-00-quorum-kubeadm.conf {SYSCTLS}", "kernel modules and parameters"),
+        Stored("etc/NetworkManager/conf.d/90-quorum-kubeadm.conf", "keeps NetworkManager off the pods' interfaces"),
+        Stored("etc/systemd/network/05-quorum-kubeadm.network etc/systemd/networkd.conf.d/90-quorum-kubeadm.conf", "the same for systemd-networkd"),
+        Stored(f"{NEEDRESTART} {UNATTENDED_UPGRADES}", "keep system updates from restarting daemons"),
+    ),
+    # By the last file of each, a host tells that the daemon is ours.
+    "haproxy": (
+        Stored("etc/haproxy/haproxy.cfg etc/haproxy/kubernetes-*", "HAProxy's configuration and certificates", secret=True),
+        Stored(f"{SYSTEMD}/haproxy.service.d/quorum-kubeadm.conf", "HAProxy's drop-in"),
+    ),
+    "keepalived": (Stored(f"etc/keepalived/keepalived.conf {SYSTEMD}/keepalived.service.d/quorum-kubeadm.conf", "keepalived's configuration and drop-in"),),
+    "own step": (
+        Stored(" ".join(kubeconfig_copies.PLACES), "copies of `admin.conf`; other kubeconfigs stay", secret=True),
+        Stored(f"{STORE}/held-during-reset", "your files during a restore or join; a reset moves them to `removed-static-pods`", "one copy", secret=True),
+        Stored("etc/quorum-kubeadm.nft etc/firewalld/policies/quorum-*.xml", "firewall rules"),
+        Stored(" ".join(f"{SYSTEMD}/*.wants/{unit}" for unit in ("quorum-*", KUBELET, "haproxy.service", "keepalived.service")), "start units at boot"),
+    ),
+    "lines": (Stored("etc/hosts etc/cloud/templates/hosts.*.tmpl etc/ufw/user*.rules", "names of the nodes and the endpoint, ufw's rules", "the hosts"),),
+    # No patterns here: the role node_reset passes these to the module `file`.
+    "software": (
+        Stored("usr/bin/kubelet usr/bin/kubeadm usr/bin/kubectl usr/bin/crictl opt/cni/bin", "programs of Kubernetes"),
+        Stored("usr/bin/kubelet.new usr/bin/kubectl.new", "programs of an upgrade that has not reached the node"),
+        Stored("usr/local/bin/containerd usr/local/bin/containerd-shim-runc-v2 usr/local/bin/ctr usr/local/bin/runc", "containerd of a bundle"),
+        Stored(f"{SYSTEMD}/{KUBELET} {SYSTEMD}/{KUBELET}.d {SYSTEMD}/containerd.service {SYSTEMD}/containerd.service.d/quorum-kubeadm.conf", "units"),
+        # Not conf.d, where others have written theirs.
+        Stored("etc/containerd/config.toml etc/crictl.yaml", "configuration of containerd, and of crictl unless it is yours"),
+        Stored("etc/containerd/proxy.env etc/containerd/certs.d", "containerd's HTTP proxy and registry mirrors", secret=True),
+        Stored("etc/apt/sources.list.d/kubernetes.sources etc/apt/keyrings/kubernetes.asc etc/yum.repos.d/kubernetes.repo", "Kubernetes' repository"),
+        Stored("etc/apt/sources.list.d/containerd.sources etc/apt/keyrings/containerd.asc etc/yum.repos.d/containerd.repo", "containerd's repository"),
+        Stored("var/lib/containerd", "images, containers and their environment", "the kubelet's garbage collection", secret=True),
+    ),
+    "boot": (
+        Stored("run/quorum.kubeadm.bytecode", "[compiled modules](../design/bytecode-cache.md)", "a few MB a version"),
+        Stored("run/quorum.kubeadm*.lock run/quorum.kubeadm.listener.* run/quorum.kubeadm.etcdutl run/quorum.kubeadm.rules", "locks and work files"),
+        Stored("run/quorum-drill", "records of the drill", "the drills since the boot"),
+        Stored("run/helm-*", "Helm's values and logins, while it runs", "one for each killed run", secret=True),
+        Stored("run/containerd", "state of containers", "the node's pods", secret=True),
+        Stored("run/netns run/xtables.lock run/haproxy* run/keepalived* run/vrrp.pid", "namespaces, sockets and process IDs", "the node's pods"),
+    ),
+    "owner": (
+        Stored(f"{STORE}/snapshots", "snapshots of etcd", "`timer-*`: `cluster_snapshot_keep`; [those of upgrades](#snapshots-of-upgrades)", secret=True),
+        Stored(KEPT, "what a restore replaced", "**grows** by etcd's data and `/etc/kubernetes` with each restore", secret=True),
+        Stored(f"{STORE}/removed-static-pods", "your static pods, what they mount, your files of the kubelet", "**grows** with each reset", secret=True),
+        Stored(f"{STORE}/backups", "[replaced files](../configuration/manual-changes.md)", "**grows** by a small file for each content", secret=True),
+        Stored(f"{STORE}/checksums", "tell the collection's files from your edits", "four for each file"),
+        Stored(f"{STORE}-programs", "programs without packages that an upgrade replaced", "the first version, and the last two"),
+        Stored("var/cache/quorum.kubeadm-packages", "packages of a bundle", "until their installation succeeds"),
+        Stored("usr/local/.helm-*", "a temporary Helm, while it runs", "one for each killed run"),
+        Stored("var/log/pods var/log/containers var/log/calico", "logs of pods and of Calico's CNI plugin", "their writers' rotation"),
+        Stored("var/log/kubernetes/audit", "the audit log", "11 files of 100 MB, 30 days", secret=True),
+        Stored("etc/apt/apt.conf.d/99quorum-kubeadm-proxy etc/dnf/dnf.conf", "the package manager's HTTP proxy, which the host may still need", secret=True),
+        Stored(f"etc/fstab {SYSTEMD}/swap.target {SYSTEMD}/zram*.service {SYSTEMD}/dphys-swapfile.service", "swap stays off: commented lines, masked units"),
+        Stored(f"{SYSTEMD}/*.wants/containerd.service", "starts containerd at boot, until it is uninstalled"),
+        Stored("root/.kube/cache", "kubectl's cache", "the API servers asked"),
+        Stored("opt/containerd usr/libexec/kubernetes var/lib/haproxy", "directories that the daemons create"),
+    ),
+}
+
+
+def removed_by(remover: str) -> tuple[str, ...]:
+    """Return the patterns under a key of the table, relative to the root directory, without those that go with a directory above them."""
+    patterns = [pattern.lstrip("/") for row in STORED[remover] for pattern in row.paths.split()]
+    return tuple(pattern for pattern in patterns if not any(pattern.startswith(f"{above}/") for above in patterns))
+
+
+FILES, POD_NETWORK_FILES = removed_by("node"), removed_by("pod network")
+# HAProxy stops first: it hands the endpoint's address over.
+PROXIES = {f"{name}.service": removed_by(name) for name in ("haproxy", "keepalived")}
 # Patterns of the credentials of kubeadm, the kubelet and this collection. Not the keys of encryption at rest: the snapshots that stay need them.
 OWN_SECRETS = (
     *(f"{KUBERNETES}/{name}.conf" for name in ("admin", "super-admin", "kubelet", "bootstrap-kubelet", "controller-manager", "scheduler")),
@@ -152,7 +231,7 @@ def files_of_pod_network(root: Path) -> list[Path]:
 def files(root: Path, given: Iterable[str] = ()) -> list[Path]:
     """Return the files and directories that go, those given among them."""
     of_proxies = [path for unit in own_proxies(root) for path in PROXIES[unit]]
-    return [*files_of_pod_network(root), *_found(root, [*FILES, *(path.lstrip("/") for path in given), f"{SYSTEMD}/quorum-*", *of_proxies])]
+    return [*files_of_pod_network(root), *_found(root, [*FILES, *(path.lstrip("/") for path in given), *of_proxies])]
 
 
 def backup_directory(root: Path) -> Path:
@@ -174,7 +253,7 @@ def backed_up_credentials(root: Path) -> list[Path]:
     authorities = "\n".join(text_of(located(root, path)) for path in (CA_CERTIFICATE, RETIRED))
     copies = [path for path in backups_of(kubeconfig_copies.PLACES) if kubeconfig_copies.is_only_for(text_of(path), authorities)]
     # The rest of what the collection keeps there is its own too.
-    others = [path for path in backups_of(["var/lib/quorum-kubeadm/**/*"]) if _may_be_secret(path)]
+    others = [path for path in backups_of([f"{STATE}/**/*"]) if _may_be_secret(path)]
     return [path for path in dict.fromkeys([*own, *copies, *others]) if path.is_file()]
 
 

@@ -36,5 +36,5 @@
   ansible.builtin.file:
     path: "{{ item }}"
     state: absent
-  loop: "{{ __node_reset_files + ([] if __node_reset_found.node.containerd.foreign_crictl_config else ['/etc/crictl.yaml']) }}"
+  loop: "{{ node_reset_done.software_files | reject('in', ['/etc/crictl.yaml'] if __node_reset_found.node.containerd.foreign_crictl_config else []) | list }}"
   register: __node_reset_removed

@@ -207,6 +207,30 @@ def test_only_the_clusters_credentials_go_and_other_secrets_are_named(host: Host
     assert {path for path in go | stay if (directory / path).exists()} == set(stay)
 
 
+def test_no_record_stays_that_the_next_cluster_would_read(host: Host) -> None:
+    records = {
+        "run/quorum-renewal/out-of-service",
+        "run/quorum.kubeadm.repair",
+        "run/quorum.kubeadm.repaired",
+        "var/lib/quorum.kubeadm/metrics/etcd_snapshots.prom",
+        "var/lib/systemd/timers/stamp-quorum-renewal.timer",
+        "etc/systemd/network/05-quorum-kubeadm.network",
+        "etc/systemd/networkd.conf.d/90-quorum-kubeadm.conf",
+    }
+    others = {"var/lib/quorum.kubeadm/metrics/raid.prom", "var/lib/systemd/timers/stamp-fstrim.timer", "etc/systemd/network/10-eth0.network"}
+    lay_out(host.root, dict.fromkeys(records | others, ""))
+    host.clean()
+    assert host.files & (records | others) == others
+
+
+def test_what_the_table_leaves_to_others_stays(host: Host) -> None:
+    patterns = [pattern for remover in ("lines", "software", "boot", "owner") for pattern in node_remains.removed_by(remover)]
+    paths = {pattern.replace("*", "x") for pattern in patterns if not (host.root / pattern).exists()}
+    lay_out(host.root, dict.fromkeys(paths, ""))
+    host.clean()
+    assert paths - host.files == set()
+
+
 def test_a_second_run_finds_nothing(host: Host) -> None:
     host.clean()
     host.changed.clear()
@@ -289,6 +313,7 @@ def test_main(run_module: Callable[..., dict[str, Any]], host: Host, monkeypatch
     monkeypatch.setattr(f"{kubeadm_run.__name__}.exclusively.__wrapped__.__defaults__", (host.root, 1.0, kubeadm_run.LOCK))
     monkeypatch.setattr(kubeadm_run, "run", lambda argv, stdin=None, pass_fds=(): host(argv, stdin))
     assert run_module("node_reset", pod_subnets=["10.244.0.0/16"], check_mode=True)["changed"]
+    assert {"/usr/bin/kubelet", "/var/lib/containerd"} < set(run_module("node_reset", check_mode=True)["software_files"])
     assert "pod network" in run_module("node_reset", pod_subnets=["pod network"], check_mode=True)["msg"]
 
 
@@ -311,7 +336,7 @@ def written() -> set[str]:
 
 
 def test_every_file_that_a_role_writes_goes_with_the_node_or_with_the_programs(tmp_path: Path) -> None:
-    with_programs = yaml.safe_load((ROLES / "node_reset/vars/main.yml").read_text(encoding="utf-8"))["__node_reset_files"]
+    with_programs = [f"/{path}" for path in node_remains.removed_by("software")]
     paths = {path for path in written() if not any(path == one or path.startswith(f"{one}/") for one in with_programs)}
     assert {"/etc/haproxy/haproxy.cfg", "/etc/keepalived/keepalived.conf", "/usr/local/libexec/quorum-kubeadm/proxy-state"} < paths
     for path in paths | {"/etc/systemd/system/kubelet.service.d/20-quorum-kubeadm.conf"}:
