@@ -100,7 +100,7 @@ def upgrade(params: Mapping[str, Any], check_mode: bool, runner: Runner, root: P
 
 def replace(old: str, new: str, timeout: float, root: Path) -> None:
     """Run the member from the new manifest, or else from the old one again."""
-    before = [process.pid for process in static_pods.processes(ETCD, root)]
+    before = static_pods.pids(ETCD, root)
     try:
         run_from(new, timeout, root, before)
     except NotUp as error:

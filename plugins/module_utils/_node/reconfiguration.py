@@ -94,7 +94,7 @@ class Trial:
         self.before()
         for component in (one for one in COMPONENTS if static_pods.has(one, self.root)):
             files = [file for file in change.files if component_of(file["path"]) == component]
-            before = [process.pid for process in static_pods.processes(component, self.root)]
+            before = static_pods.pids(component, self.root)
             self._write(files)
             if files:
                 # The kubelet sees the manifest and makes the pod anew.
@@ -132,7 +132,7 @@ class Trial:
 
     def _put_back(self) -> str:
         """Give the node its old settings back, and return why it does not come up with them; nothing where it does."""
-        before = {component: [process.pid for process in static_pods.processes(component, self.root)] for component in COMPONENTS}
+        before = {component: static_pods.pids(component, self.root) for component in COMPONENTS}
         back = kept_files.put_back(self.root)
         changed = {component_of(path) for path in back}
         try:
