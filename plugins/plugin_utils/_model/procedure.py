@@ -80,8 +80,6 @@ class Procedure:
     """Those of its own words that are switched on or off."""
     numbers: tuple[str, ...] = ()
     """Those that are whole numbers."""
-    removes_by: str = ""
-    """The word that names the nodes which leave the cluster."""
     owns_prefix: bool = True
     """Whether an unknown variable that begins with its name is a misspelt word, and not the user's own."""
 
@@ -89,7 +87,7 @@ class Procedure:
     writes: tuple[str, ...] = ()
     """The directories that must be writable on the nodes that it visits."""
     replaces_packages: bool = False
-    """Whether members get other versions of Kubernetes and containerd."""
+    """Whether members get other versions of Kubernetes and containerd. That can wait, so disk pressure is refused, where urgent work is only warned."""
     updates_system: bool = False
     """Whether it can install the updates of the operating system."""
     applies_settings: bool = False
@@ -102,16 +100,12 @@ class Procedure:
     """Whether the visit of a control plane may stop its API server, so that proxies have to turn away from it first."""
     changes_endpoint: bool = False
     """Whether the inventory's endpoint may be another one than the cluster has."""
-    can_wait: bool = False
-    """Whether disk pressure and budgets that allow no eviction are refused, where urgent work is only warned of them."""
     tests_all_ports: bool = False
     """Whether the ports between all hosts are tried, and not only those of hosts that join."""
 
     # Nodes that a run goes on without.
     independent: bool = False
     """Whether control planes need not be alike afterwards, so that one of them may catch up later."""
-    caught_up_by: str = ""
-    """The playbook by which such a node catches up, if that is another one."""
     repeated_words: tuple[str, ...] = ()
     """The switches that say what is to be done on a node, which the run that catches it up needs too."""
     left_behind_notice: Callable[[Situation, str], str] = lambda _situation, notice: notice
@@ -128,14 +122,10 @@ class Procedure:
     """Whether it cannot visit a node whose clock is so many seconds ahead."""
     needs_stacked_etcd: Callable[[Situation, Sequence[Host]], str] = lambda _situation, _visited: ""
     """Why the run would fail if the inventory says that etcd is stacked, and it is not; empty if it would not."""
-    without_stacked_etcd: str = ""
-    """Kept for importers: every procedure works with the topology that the inventory describes, or has a check of its own."""
     resets: Callable[[Situation], Sequence[Host]] = lambda situation: [situation.hosts[host] for host in situation.course.reset]
     """The hosts from which it deletes everything that kubeadm may have left."""
     needs_containerd: Callable[[Situation, Sequence[Host]], Sequence[Host]] = lambda _situation, _visited: ()
     """The nodes on which it installs or configures containerd, or gives kubeadm its socket."""
-    without_containerd: str = "migrate to containerd first, or exclude such nodes with --limit and maintain them with kubeadm"
-    """Kept for importers: every procedure works with a runtime that the inventory describes."""
     losses: Callable[..., dict[str, str]] | None = None
     """Notes the settings of nodes that it would lose, and returns the documents to be written first; see _plan/preservation.py."""
 
@@ -178,5 +168,7 @@ DRAIN_WORDS = EVICT_UNMANAGED, SKIP_DRAIN = "evict_unmanaged_pods", "skip_drain"
 STOP_WORDS = STOP_AFTER, STOP_BEFORE = "stop_after", "stop_before"
 DISCARD_SETTINGS = "discard_settings"
 IGNORE_ADMISSION = "ignore_admission"
+# Names the nodes that leave the cluster.
+REMOVE = "remove"
 
 YES, NO = (True, "yes", "true"), (False, "no", "false", "")

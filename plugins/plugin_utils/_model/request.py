@@ -32,7 +32,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.upgrade_fact
 from ansible_collections.quorum.kubeadm.plugins.module_utils._renewal.status import Renewal
 from ansible_collections.quorum.kubeadm.plugins.module_utils._uploads.status import Uploads
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import Groups
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import Procedure
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import REMOVE, Procedure
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure_run import Run, Verdict, this_run
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.restoration import Restoration
 
@@ -203,6 +203,6 @@ class Request:
     @property
     def removed(self) -> list[str]:
         """The nodes that are to leave the cluster, as the user says them: a list, or a text with commas."""
-        said = self.words.get(self.procedure.removes_by)
+        said = self.words.get(REMOVE) if REMOVE in self.procedure.words else None
         names = said if isinstance(said, (list, tuple)) else re.split(r"[,\s]+", str(said or ""))
         return list(dict.fromkeys(str(name) for name in names if name))

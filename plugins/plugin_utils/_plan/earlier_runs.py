@@ -11,7 +11,7 @@ from collections.abc import Iterator
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import MAINTENANCE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import as_option, listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import PREFIX
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import TAKEOVER
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import REMOVE, TAKEOVER
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Request
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.registry import PROCEDURES
@@ -20,7 +20,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.registr
 def options_of(request: Request, limit: str) -> str:
     """What the command that continues this run needs. It is stored in the Lease, so it has no value that may be secret, such as a command."""
     procedure, version = request.procedure, f"{PREFIX}kubernetes_version"
-    shown = {word: value for word, value in request.words.items() if procedure.is_switch(word) or word in (*procedure.numbers, procedure.removes_by)}
+    shown = {word: value for word, value in request.words.items() if procedure.is_switch(word) or word in (*procedure.numbers, REMOVE)}
     shown[version] = request.variables[request.hosts[0]].get(version)
     names = sorted(name for name in request.said if name != TAKEOVER and (name in procedure.words or name.startswith(PREFIX)))
     return " ".join([*([f"--limit {shlex.quote(limit)}"] if limit else []), *(as_option(name, shown.get(name, "...")) for name in names)])
@@ -37,6 +37,6 @@ def warn_of_nodes_left(situation: Situation) -> Iterator[str]:
     # Whoever works on one node after the other puts them back first; this one changes nothing else on a worker.
     procedure = PROCEDURES.get(lease["procedure"]) if lease else None
     playbook = procedure.playbook if procedure else "quorum.kubeadm.etcd_defragment"
-    same = f" with the same -e {procedure.removes_by}= as then" if procedure and procedure.removes_by else ""
+    same = f" with the same -e {REMOVE}= as then" if procedure and REMOVE in procedure.words else ""
     if left:
         yield f"{listed(left)}: an earlier run has left it out of service. `ansible-playbook {playbook}`{same}, without --limit, puts it back."

@@ -13,7 +13,7 @@ from collections.abc import Iterable, Iterator
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.other_variables import GIVEN_TO_ROLES
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import CHOSEN_BY, STOP_WORDS, Procedure
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import CHOSEN_BY, REMOVE, STOP_WORDS, Procedure
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.procedure import BUNDLE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.change_endpoint.procedure import CHANGE_ENDPOINT
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.drill.procedure import DRILL
@@ -79,7 +79,7 @@ def refused_words(procedure: Procedure, said: Iterable[str]) -> Iterator[Problem
             yield Problem(f"-e {word}", "is a variable of a role, which gets it from the plan", f"write -e {GIVEN_TO_ROLES[word]}")
         elif word == CHOSEN_BY:
             yield Problem(f"-e {word}", "is set by each playbook", "start the playbook of the one that you want")
-        elif word in ("node", "nodes", "host", "hosts", "limit") and (procedure.walks or procedure.gives_steps) and not procedure.removes_by:
+        elif word in ("node", "nodes", "host", "hosts", "limit") and (procedure.walks or procedure.gives_steps) and REMOVE not in procedure.words:
             # Kubespray's users write node=w1, and would get all of them.
             yield Problem(f"-e {word}", "does not select hosts", "write --limit in its place, such as --limit w1")
         elif word in procedure.words or not owners:

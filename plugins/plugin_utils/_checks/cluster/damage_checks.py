@@ -16,6 +16,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts impor
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.text import headline
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.former_addresses import former
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import REMOVE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 
 
@@ -33,7 +34,7 @@ def diagnosed_addresses(host: Host, situation: Situation) -> list[str]:
 def _causes(situation: Situation) -> list[Cause]:
     """Those that concern this procedure. A removal is a way out of damage, and what a living procedure has changed is none."""
     procedure = situation.request.procedure
-    if "registered" not in procedure.aspects or procedure.removes_by or situation.request.lease_verdict == "alive":
+    if "registered" not in procedure.aspects or REMOVE in procedure.words or situation.request.lease_verdict == "alive":
         return []
     return [cause for cause in diagnose(of_situation(situation)) if cause.refuses and procedure.name not in cause.handled_by]
 

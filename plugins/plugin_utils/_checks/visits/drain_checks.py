@@ -95,7 +95,7 @@ def strict_budgets(situation: Situation, drained: Sequence[Host]) -> list[Budget
 
 def warn_of_budgets(situation: Situation, drained: Sequence[Host]) -> Iterator[str]:
     """Such a budget may allow an eviction by the time that its node is drained. An upgrade, which is not left half done, refuses it."""
-    for budget in strict_budgets(situation, drained) if not situation.request.procedure.can_wait else ():
+    for budget in strict_budgets(situation, drained) if not situation.request.procedure.replaces_packages else ():
         yield (
             f"PodDisruptionBudget {budget['namespace']}/{budget['name']} allows no eviction now ({budget['healthy']} pods are healthy, {budget['required']} "
             "are required). If that persists, the drain of a node with one of its pods fails after cluster_drain_timeout."

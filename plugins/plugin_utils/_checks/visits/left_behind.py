@@ -34,9 +34,8 @@ def limit_without(situation: Situation, hosts: Iterable[str]) -> str:
 
 def _catch_up_command(situation: Situation) -> str:
     procedure = situation.request.procedure
-    playbook = procedure.caught_up_by or procedure.playbook
     options = [f"-e {word}=yes" for word in procedure.repeated_words if situation.said(word)]
-    return " ".join(["ansible-playbook", playbook, *options, "--limit", ",".join(host.host for host in situation.left_behind)])
+    return " ".join(["ansible-playbook", procedure.playbook, *options, "--limit", ",".join(host.host for host in situation.left_behind)])
 
 
 def planned(situation: Situation) -> LeftBehind:

@@ -55,11 +55,11 @@ def _disk_pressure(situation: Situation, host: Host) -> Iterator[Problem]:
 
 def check_disks(situation: Situation, visited: Sequence[Host]) -> Iterator[Problem]:
     """Under disk pressure the kubelet also deletes the images that an upgrade has just pulled."""
-    for host in visited if situation.request.procedure.can_wait else ():
+    for host in visited if situation.request.procedure.replaces_packages else ():
         yield from _disk_pressure(situation, host)
 
 
 def warn_of_disks(situation: Situation, visited: Sequence[Host]) -> Iterator[str]:
     """The same for the other procedures, which need next to no space."""
-    for host in visited if not situation.request.procedure.can_wait else ():
+    for host in visited if not situation.request.procedure.replaces_packages else ():
         yield from (f"{problem}." for problem in _disk_pressure(situation, host) if host not in situation.leaving)

@@ -34,8 +34,14 @@ INDEPENDENT = tuple(row for row in PROCEDURES.values() if row.independent)
 WRITES = {name: row.writes for name, row in PROCEDURES.items() if row.writes}
 HOSTS_WITH_WORK = {name: row.todo for name, row in PROCEDURES.items() if row.todo is not Procedure.todo}
 BY_HAND = {
-    **{name: row.without_stacked_etcd.partition("; ")[0] for name, row in PROCEDURES.items() if row.without_stacked_etcd},
-    RESET.name: RESET.without_containerd,
+    "site": "join the node with `kubeadm join`",
+    "upgrade": "upgrade with `kubeadm upgrade`",
+    "reconfigure": "change the settings with kubeadm",
+    "change_endpoint": "write cluster_endpoint_type: load_balancer or external",
+    "remove_node": "run `kubectl drain`, `kubeadm reset` on the node, and `kubectl delete node`",
+    "etcd_defragment": "run `etcdctl defrag` on its members",
+    "snapshot": "run `etcdctl snapshot save` on one of its members",
+    "reset": "migrate to containerd first, or exclude such nodes with --limit and maintain them with kubeadm",
 }
 
 

@@ -23,7 +23,6 @@ CHANGE_ENDPOINT = Procedure(
     checks=(checks.check_whole_cluster, checks.check_type),
     obstacles=(checks.check_change,),
     needs_stacked_etcd=checks.needs_stacked_etcd,
-    without_stacked_etcd="write cluster_endpoint_type: load_balancer or external",
     questions=lambda _host, _words: {"endpoint_use": True},
     todo=plan.todo,
     planned=plan.planned,

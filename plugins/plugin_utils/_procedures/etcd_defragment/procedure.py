@@ -17,7 +17,6 @@ ETCD_DEFRAGMENT = Procedure(
     numbers=(plan.ABOVE,),
     left_behind_notice=plan.left_behind_notice,
     needs_stacked_etcd=lambda _situation, _visited: "etcd_defragment works on the members on control planes",
-    without_stacked_etcd="run `etcdctl defrag` on its members",
     checks=(plan.check_topology,),
     todo=plan.todo,
     notes=plan.notes,

@@ -22,7 +22,6 @@ RECONFIGURE = Procedure(
     applies_settings=True,
     checks_after=((check_version, checks.check_etcd_tag),),
     needs_stacked_etcd=checks.needs_stacked_etcd,
-    without_stacked_etcd="change the settings with kubeadm",
     needs_containerd=lambda _situation, visited: visited,
     losses=checks.losses,
     planned=lambda situation: {"reconfigure": {"further": token_issuers.needs_another_step(situation)}},

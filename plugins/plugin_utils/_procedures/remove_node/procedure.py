@@ -7,10 +7,16 @@ from __future__ import annotations
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.volume_checks import ABANDON_VOLUMES, check_abandoned, warn_of_abandoned
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.endpoint_checks import check_endpoint, check_statistics_password
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import DRAIN_WORDS, IGNORE_ADMISSION, STOP_WORDS, TAKEOVER, WALKS, Procedure
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import (
+    DRAIN_WORDS,
+    IGNORE_ADMISSION,
+    REMOVE,
+    STOP_WORDS,
+    TAKEOVER,
+    WALKS,
+    Procedure,
+)
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.remove_node import checks, removal, summary
-
-BY_HAND = "run `kubectl drain`, `kubeadm reset` on the node, and `kubectl delete node`"
 
 REMOVE_NODE = Procedure(
     name="remove_node",
@@ -18,11 +24,10 @@ REMOVE_NODE = Procedure(
     aspects=WALKS | {"volumes"},
     walks=True,
     drains=True,
-    words=(TAKEOVER, *DRAIN_WORDS, "remove", "remove_packages", ABANDON_VOLUMES, IGNORE_ADMISSION, *STOP_WORDS),
+    words=(TAKEOVER, *DRAIN_WORDS, REMOVE, "remove_packages", ABANDON_VOLUMES, IGNORE_ADMISSION, *STOP_WORDS),
     switches=("remove_packages", ABANDON_VOLUMES),
-    removes_by="remove",
     # What the others learn when a node is removed (host names, backends, firewall rules) is what `site` writes.
-    caught_up_by="quorum.kubeadm.site",
+    left_behind_notice=lambda situation, notice: notice.replace(situation.request.procedure.playbook, "quorum.kubeadm.site"),
     checks=(
         checks.check_removed_names,
         checks.check_removed_hosts,
@@ -34,7 +39,6 @@ REMOVE_NODE = Procedure(
     checks_after=((check_endpoint, check_statistics_password),),
     obstacles=(checks.check_endpoint_host, checks.check_floating_hosts, check_abandoned),
     needs_stacked_etcd=checks.needs_stacked_etcd,
-    without_stacked_etcd=BY_HAND,
     needs_containerd=lambda situation, _visited: situation.leaving,
     resets=lambda situation: situation.leaving,
     todo=lambda situation: [host.host for host in situation.leaving],

@@ -22,7 +22,6 @@ SITE = Procedure(
     owns_prefix=False,
     obstacles=(check_abandoned, trial.check_joining),
     needs_stacked_etcd=checks.needs_stacked_etcd,
-    without_stacked_etcd="join the node with `kubeadm join`; workers alone can be added with --limit",
     needs_containerd=lambda situation, _visited: [host for host in situation.nodes if host.in_run],
     losses=losses.losses,
     planned=plan.planned,

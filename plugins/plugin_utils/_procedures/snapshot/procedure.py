@@ -20,5 +20,4 @@ SNAPSHOT = Procedure(
     checks=(check_words, checks.check_archiving),
     warnings=checks.warnings,
     needs_stacked_etcd=lambda _situation, _visited: "snapshot reads the member on a control plane",
-    without_stacked_etcd="run `etcdctl snapshot save` on one of its members",
 )

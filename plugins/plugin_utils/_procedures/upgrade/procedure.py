@@ -32,7 +32,6 @@ UPGRADE: Procedure = Procedure(
     switches=(trial.WORD,),
     writes=("/etc", "/usr/bin", "/var/lib"),
     replaces_packages=True,
-    can_wait=True,
     left_behind_notice=plan.left_behind_notice,
     checks=(
         checks.check_upgrade_path,
@@ -57,7 +56,6 @@ UPGRADE: Procedure = Procedure(
     obstacles=(checks.check_skew,),
     refuses_clock=lambda _host, ahead: abs(ahead) > APART,
     needs_stacked_etcd=lambda _situation, visited: "upgrade takes a snapshot of etcd on a control plane" if any(host.control_plane for host in visited) else "",
-    without_stacked_etcd="upgrade with `kubeadm upgrade`",
     needs_containerd=lambda _situation, visited: visited,
     losses=losses.losses,
     questions=lambda _host, _words: {"upgrade": True},
