@@ -14,10 +14,13 @@ author: Quorum contributors (@quorum)
 description:
   - Returns an executable that calls C(main) of a Python module in the collection's C(module_utils), and the modules that it imports. So services share
     their code with Ansible modules.
+  - For a script of a role, returns only the modules that it imports.
   - For the collection's own roles.
 options:
   _terms:
-    description: The dotted name of the module below C(module_utils), and the path of the executable, which needs a directory of its own.
+    description:
+      - The dotted name of the module below C(module_utils), and the path of the executable, which needs a directory of its own.
+      - Or the path of a script on the controller, which ends in C(.py), and the directory on the host from which it imports.
     type: list
     elements: str
     required: true
@@ -60,17 +63,24 @@ def _imported(source: str) -> Iterator[str]:
             yield from [name] if (SOURCES / _file(name)).exists() else (f"{name}.{alias.name}" for alias in statement.names)
 
 
-def program_files(module: str, executable: str) -> list[dict[str, str]]:
+def _module_files(unread: set[str], directory: PurePosixPath) -> list[dict[str, str]]:
     sources: dict[str, str] = {}
-    unread = {module}
     while unread:
         name = unread.pop()
         sources[name] = (SOURCES / _file(name)).read_text(encoding="utf-8")
         unread |= set(_imported(sources[name])) - set(sources)
-    files = [{"path": str(PurePosixPath(executable).parent / _file(PACKAGE + name)), "content": sources[name]} for name in sorted(sources)]
+    return [{"path": str(directory / _file(PACKAGE + name)), "content": sources[name]} for name in sorted(sources)]
+
+
+def script_modules(script: str, directory: str) -> list[dict[str, str]]:
+    return _module_files(set(_imported(Path(script).read_text(encoding="utf-8"))), PurePosixPath(directory))
+
+
+def program_files(module: str, executable: str) -> list[dict[str, str]]:
+    files = _module_files({module}, PurePosixPath(executable).parent)
     return [*files, {"path": executable, "content": EXECUTABLE.format(module=PACKAGE + module), "mode": "0755"}]
 
 
 class LookupModule(LookupBase):  # type: ignore[misc]  # the base class is untyped
     def run(self, terms: list[str], variables: dict[str, Any] | None = None, **kwargs: Any) -> list[dict[str, str]]:
-        return program_files(*terms)
+        return script_modules(*terms) if terms[0].endswith(".py") else program_files(*terms)

@@ -136,7 +136,8 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command impor
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl, read_control_plane
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_output import JoinFacts, redact
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import KubeadmError, kubeadm, own_version
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import LONGEST_PAUSE, Kubectl, KubectlError, may_pass
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError, may_pass
+from ansible_collections.quorum.kubeadm.plugins.module_utils._requests.api_retries import LONGEST_PAUSE
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import PKI, ApiServer, certificates_dir
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import read_external
 

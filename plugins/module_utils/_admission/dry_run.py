@@ -7,31 +7,26 @@ from __future__ import annotations
 
 import json
 import re
-import threading
 from collections.abc import Iterator, Mapping
 from fractions import Fraction
 from pathlib import Path
-from typing import Callable, NamedTuple, Optional
+from typing import NamedTuple
 from urllib.parse import urlencode
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import FAILURES, Answer, connection_to, send
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import Answer
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import administrators_context
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import read_control_plane
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import PAGE, PAGE_ANSWER, RESTART, STARTUP, KubernetesObject
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import PAGE, PAGE_ANSWER, RESTART, KubernetesObject
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.quantities import quantity
-
-Transport = Callable[[str, str, Optional[str], Mapping[str, str]], Answer]
-"""Sends method, path, body and headers."""
+from ansible_collections.quorum.kubeadm.plugins.module_utils._requests.api_client import Client, Transport
+from ansible_collections.quorum.kubeadm.plugins.module_utils._requests.api_retries import AWAY, NO_ANSWER
 
 METHODS = {"CREATE": "POST", "UPDATE": "PATCH", "DELETE": "DELETE"}
 KUBELET = "system:node:"
 METADATA_ONLY = {"Accept": "application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1"}
 METADATA_LIST = {"Accept": "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1"}
-PAUSE = 1.0
-# An API server that is busy or starting, or whose etcd elects a leader.
-_PASSING = re.compile(r"Too many requests, please|etcdserver: |not yet ready to handle|storage is \(re\)initializing|apiserver is shutting down")
 _QUOTA = re.compile(r"exceeded quota: \S+, requested: (\S+), used: (\S+), limited: (\S+)$")
 
 
@@ -80,23 +75,15 @@ def _fits_without_the_old_one(message: str) -> bool:
     return found is not None and all(max(requested, used) <= limit for requested, used, limit in zip(*map(_quantities, found.groups())))
 
 
-def _status(answer: Answer) -> KubernetesObject:
-    try:
-        return {"message": answer.text, **json.loads(answer.text)}
-    except ValueError:
-        return {"message": answer.text}
-
-
 def objection(request: Request, answer: Answer) -> Objection | None:
     """Judge the answer to a dry run, allowing for what will differ in the real request."""
     if answer.status < 300:
         return None
-    status = _status(answer)
-    message = " ".join(status["message"].split())
+    message = " ".join(answer.message.split())
     if re.search("denied (the )?request", message):
         # By 429 a webhook asks to try again, as some do while they move a pod's work elsewhere. Strimzi's says so with 500.
         return Objection(message, certain=answer.status != 429 and "will be rolled by the Strimzi" not in message)
-    causes = {cause.get("reason") for cause in status.get("details", {}).get("causes", [])}
+    causes = {cause.get("reason") for cause in answer.content.get("details", {}).get("causes", [])}
     # 409 comes from the storage, after admission. Budgets have checks of their own. What is being deleted need not come back.
     if answer.status in (404, 409) or causes & {"DisruptionBudget", "NamespaceTerminating"} or (request.replaces and _fits_without_the_old_one(message)):
         return None
@@ -117,7 +104,7 @@ class Api:
     def _read(self, path: str, headers: Mapping[str, str]) -> KubernetesObject | None:
         answer = self._transport("GET", path, None, headers)
         if answer.status not in (200, 404):
-            raise Refused(f"{path} cannot be read: {_status(answer)['message']}")
+            raise Refused(f"{path} cannot be read: {answer.message}")
         found: KubernetesObject | None = json.loads(answer.text) if answer.status == 200 else None
         return found
 
@@ -150,48 +137,15 @@ class Api:
         return objection(request, self._transport(*sent) if answer.status >= 500 else answer)
 
 
-def _may_pass(method: str, path: str, answer: Answer) -> bool:
-    """Tell whether a refusal may come from a server that is starting or busy: until it has read the roles, it even forbids the administrator."""
-    if answer.status < 400 or re.search("webhook|denied (the )?request", answer.text):
-        return False
-    if method == "GET":
-        return answer.status in (401, 403, 429, 500, 502, 503, 504)
-    # For a dry run or an eviction, 500 and 504 can be the verdict of admission, which their callers judge.
-    return answer.status in (401, 502, 503) or (method == "PATCH" and "dryRun" not in path and answer.status in (500, 504))
-
-
-def patient(transport: Transport, deadline: Callable[[float], Deadline] = Deadline, sleep: Callable[[float], None] | None = None) -> Transport:
-    """Repeat a request for STARTUP seconds while its refusal may pass. A path that stays refused, as that of a broken API extension, is waited for once."""
-    lasting: set[str] = set()
-
-    def repeated(method: str, path: str, body: str | None, headers: Mapping[str, str]) -> Answer:
-        for _attempt in attempts(deadline(0 if path in lasting else STARTUP), PAUSE / 2, sleep):
-            answer = transport(method, path, body, headers)
-            if not _may_pass(method, path, answer):
-                lasting.discard(path)
-                return answer
-        lasting.add(path)
-        return answer
-
-    return repeated
-
-
 def local_transport(root: Path = Path("/")) -> Transport:
-    """Connect to this control plane's API server, once for each thread: a kubectl for each of thousands of requests would take minutes."""
-    server, context, own = read_control_plane(root).api_server, administrators_context(root), threading.local()
+    """Ask this control plane's API server as the administrator. A request raises Refused if the server is away for longer than a restart takes."""
+    server = read_control_plane(root).api_server
+    client = Client(server.address, server.port, administrators_context(root), PAGE_ANSWER)
 
     def transport(method: str, path: str, body: str | None, headers: Mapping[str, str]) -> Answer:
-        if not hasattr(own, "connection"):
-            own.connection = connection_to(server.address, server.port, context, PAGE_ANSWER)
-        for _attempt in attempts(Deadline(RESTART), PAUSE):
-            try:
-                answer = send(own.connection, method, path, body, headers)
-                if answer.status < 400 or not _PASSING.search(answer.text):
-                    return answer
-                reason = _status(answer)["message"]
-            except FAILURES as error:
-                reason = str(error)
-                own.connection.close()
-        raise Refused(f"{server.url} has not answered for {RESTART} seconds: {reason}")
+        answer, cause = client.ask(Deadline(RESTART), method, path, body, headers)
+        if cause == AWAY or answer.status == NO_ANSWER:
+            raise Refused(f"{server.url} has not answered{f' for {RESTART} seconds' if cause else ''}: {answer.message}")
+        return answer
 
-    return patient(transport)
+    return transport

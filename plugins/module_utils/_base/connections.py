@@ -7,12 +7,13 @@ from __future__ import annotations
 
 import contextlib
 import http.client
+import json
 import os
 import re
 import socket
 import ssl
 from pathlib import Path
-from typing import Iterator, Mapping, NamedTuple
+from typing import Any, Iterator, Mapping, NamedTuple
 
 # What a request raises when it gets no complete answer.
 FAILURES = (OSError, http.client.HTTPException)
@@ -28,29 +29,59 @@ class Answer(NamedTuple):
     status: int
     text: str
 
+    @property
+    def content(self) -> dict[str, Any]:
+        """Its JSON object; any other text as the `message` of one."""
+        with contextlib.suppress(ValueError):
+            if isinstance(found := json.loads(self.text), dict):
+                return found
+        return {"message": self.text}
+
+    @property
+    def message(self) -> str:
+        """The server's words in an error."""
+        return str(self.content.get("message", self.text)).strip()
+
 
 def was_cut(error: Exception) -> bool:
     """Tell whether a server that listens has closed the connection without a whole answer. By the words, which the errors of our clients repeat."""
     return bool(_CUT.search(str(error)))
 
 
-def client_context(ca: Path, certificate: Path | None = None, key: Path | None = None) -> ssl.SSLContext:
-    """Trust one CA alone. Not create_default_context: its strict X.509 rules refuse CAs made by other tools."""
+def _trusting(file: str | None = None, pem: str | None = None) -> ssl.SSLContext:
+    # Not create_default_context: its strict X.509 rules refuse CAs made by other tools.
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     context.verify_flags |= PARTIAL_CHAIN
-    context.load_verify_locations(cafile=str(ca))
+    context.load_verify_locations(cafile=file, cadata=pem)
+    return context
+
+
+def client_context(ca: Path, certificate: Path | None = None, key: Path | None = None) -> ssl.SSLContext:
+    """Trust one CA alone."""
+    context = _trusting(file=str(ca))
     if certificate and certificate.exists():
         context.load_cert_chain(str(certificate), str(key) if key else None)
     return context
 
 
-def chain_context(authority: str) -> ssl.SSLContext:
-    """Verify by one CA, given as PEM, and accept any name; raise ssl.SSLError or ValueError if that is no certificate."""
-    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-    context.check_hostname = False
-    context.verify_flags |= PARTIAL_CHAIN
-    context.load_verify_locations(cadata=authority)
+def chain_context(authority: str, check_name: bool = False) -> ssl.SSLContext:
+    """Verify by one CA, given as PEM, and by default accept any name; raise ssl.SSLError or ValueError if that is no certificate."""
+    context = _trusting(pem=authority)
+    context.check_hostname = check_name
     return context
+
+
+def system_context(authority: str = "") -> ssl.SSLContext:
+    """Trust the CAs of this machine, and one more that is given as PEM."""
+    context = ssl.create_default_context()
+    if authority:
+        context.load_verify_locations(cadata=authority)
+    return context
+
+
+def server_context(certificate: str) -> ssl.SSLContext:
+    """Serve with a certificate and its key, given as PEM."""
+    return present(ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER), certificate)
 
 
 def present(context: ssl.SSLContext, pair: str) -> ssl.SSLContext:
@@ -86,6 +117,18 @@ def connection_to(address: str, port: int, context: ssl.SSLContext | None, timeo
     return http.client.HTTPSConnection(address, port, timeout=timeout, context=context)
 
 
+class NamedConnection(http.client.HTTPConnection):
+    """A TLS connection to an address, on which the server is verified for a given name."""
+
+    def __init__(self, address: str, port: int, context: ssl.SSLContext, timeout: float, server_name: str) -> None:
+        super().__init__(address, port, timeout)
+        self._tls, self._server_name = context, server_name
+
+    def connect(self) -> None:
+        super().connect()
+        self.sock = self._tls.wrap_socket(self.sock, server_hostname=self._server_name)
+
+
 def send(connection: http.client.HTTPConnection, method: str, path: str, json_body: str | None = None, headers: Mapping[str, str] | None = None) -> Answer:
     """Send a request and read the whole response, whatever its status; raise one of FAILURES."""
     connection.request(method, path, json_body, {**({} if json_body is None else {"Content-Type": "application/json"}), **(headers or {})})
@@ -93,7 +136,7 @@ def send(connection: http.client.HTTPConnection, method: str, path: str, json_bo
     return Answer(response.status, response.read().decode("utf-8", "replace"))
 
 
-def request(address: str, port: int, path: str, context: ssl.SSLContext | None, timeout: float, json_body: str | None = None) -> Answer:
-    """Send one GET, or a POST of JSON, on a connection of its own; raise one of FAILURES."""
+def request(address: str, port: int, path: str, context: ssl.SSLContext | None, timeout: float) -> Answer:
+    """Send one GET on a connection of its own; raise one of FAILURES."""
     with contextlib.closing(connection_to(address, port, context, timeout)) as connection:
-        return send(connection, "GET" if json_body is None else "POST", path, json_body)
+        return send(connection, "GET", path)

@@ -6,19 +6,17 @@
 from __future__ import annotations
 
 import json
-from typing import Callable, Collection, Iterable, Mapping, Optional
+from typing import Collection, Iterable
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import Answer
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import OURS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import KubernetesObject
+from ansible_collections.quorum.kubeadm.plugins.module_utils._requests.api_client import Transport
 
 # A key of our own: operators such as CloudNativePG take the taints of a cordon and of autoscalers as a drain that has begun.
 PENDING = f"{OURS}drain-pending"
 TAINT = {"key": PENDING, "effect": "PreferNoSchedule"}
 CONFLICTS = 10
-
-_Transport = Callable[[str, str, Optional[str], Mapping[str, str]], Answer]
 
 
 def is_pending(node: KubernetesObject) -> bool:
@@ -26,7 +24,7 @@ def is_pending(node: KubernetesObject) -> bool:
     return any(taint["key"] == PENDING for taint in node.get("spec", {}).get("taints") or [])
 
 
-def _set(transport: _Transport, node: KubernetesObject, pending: bool) -> str:
+def _set(transport: Transport, node: KubernetesObject, pending: bool) -> str:
     path = f"/api/v1/nodes/{node['metadata']['name']}"
     for _attempt in range(CONFLICTS):
         if is_pending(node) == pending:
@@ -40,12 +38,12 @@ def _set(transport: _Transport, node: KubernetesObject, pending: bool) -> str:
         if answer.status == 409:
             answer = transport("GET", path, None, {})
         if answer.status != 200:
-            return "" if answer.status == 404 else str(json.loads(answer.text)["message"] if answer.text.startswith("{") else answer)
+            return "" if answer.status == 404 else answer.message or str(answer.status)
         node = json.loads(answer.text)
     return "others keep changing the Node"
 
 
-def set_pending(transport: _Transport, node: KubernetesObject, pending: bool) -> str:
+def set_pending(transport: Transport, node: KubernetesObject, pending: bool) -> str:
     """Add or remove the taint; return why that failed. It is only a preference, and stops no drain."""
     try:
         return _set(transport, node, pending)
@@ -53,7 +51,7 @@ def set_pending(transport: _Transport, node: KubernetesObject, pending: bool) ->
         return str(error)
 
 
-def taint_only(transport: _Transport, nodes: Iterable[KubernetesObject], names: Collection[str]) -> list[str]:
+def taint_only(transport: Transport, nodes: Iterable[KubernetesObject], names: Collection[str]) -> list[str]:
     """Leave the taint on the Nodes of these names and on no other; return warnings. Raises Refused if the API server does not answer."""
     failed: dict[bool, list[str]] = {}
     for node in nodes:

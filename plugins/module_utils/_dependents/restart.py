@@ -10,7 +10,7 @@ from collections.abc import Collection, Hashable, Mapping, Sequence
 from contextlib import suppress
 from typing import Any, Callable
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._admission.dry_run import Api, Transport, path_of
+from ansible_collections.quorum.kubeadm.plugins.module_utils._admission.dry_run import Api, path_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._admission.webhooks import Webhook
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
@@ -19,6 +19,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._dependents.cluster
 from ansible_collections.quorum.kubeadm.plugins.module_utils._dependents.report import counted, section
 from ansible_collections.quorum.kubeadm.plugins.module_utils._dependents.workload_restart import Outcome, Run, Settings, WorkloadRestart
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.pod_networks import POD_NETWORKS
+from ansible_collections.quorum.kubeadm.plugins.module_utils._requests.api_client import Transport
 from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads.model import Owner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads.survey import ACTIVE
 

@@ -12,7 +12,7 @@ import json
 from collections.abc import Collection, Sequence
 from typing import NamedTuple
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._admission.dry_run import Transport, path_of
+from ansible_collections.quorum.kubeadm.plugins.module_utils._admission.dry_run import path_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.node_drain import Pod, blocking, controller, eviction, identity, released
@@ -22,6 +22,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.paced_drain 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.pacer import FOR_ROOM
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.recovery import DEGRADED, Recovery, baseline_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import KubernetesObject
+from ansible_collections.quorum.kubeadm.plugins.module_utils._requests.api_client import Transport
 from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads.model import Owner, serves, tolerance
 
 
@@ -150,7 +151,7 @@ class WorkloadRestart:
             self._refusing.clear()
             return True
         if not self._refusing.setdefault(which, self._deadline.anew(self._deadline.seconds * FOR_ROOM)).left:
-            self._leave([pod], self._why_budgeted(pod) or f"the API server does not evict it: {replace_first.message_of(answer)}")
+            self._leave([pod], self._why_budgeted(pod) or f"the API server does not evict it: {answer.message}")
         return False
 
     def _replace_ready(self, pods: Sequence[KubernetesObject]) -> None:

@@ -12,7 +12,7 @@ from contextlib import suppress
 from typing import Any, Callable, NamedTuple
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._admission.drain_guard import DrainGuard
-from ansible_collections.quorum.kubeadm.plugins.module_utils._admission.dry_run import Api, Transport, path_of
+from ansible_collections.quorum.kubeadm.plugins.module_utils._admission.dry_run import Api, path_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import attempts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import MAINTENANCE, parse_node
@@ -41,6 +41,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.recovery imp
     read_baselines,
 )
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubernetesObject
+from ansible_collections.quorum.kubeadm.plugins.module_utils._requests.api_client import Transport
 from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads.model import Owner, may_replace_first, owner_of, serves
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.placement import Placement, occupies
 
@@ -114,7 +115,7 @@ class PacedDrain(Drain):
                 "cluster_drain_job_timeout gives Jobs more time."
             )
         gone = answer.status < 300 or answer.status == 404 or "Precondition failed" in answer.text
-        return "" if gone else f"the API server does not evict it: {replace_first.message_of(answer)}"
+        return "" if gone else f"the API server does not evict it: {answer.message}"
 
     def _adopt(self, baselines: Mapping[Owner, Baseline]) -> None:
         self._baselines.update({owner: max(one, self._baselines.get(owner, one)) for owner, one in baselines.items()})

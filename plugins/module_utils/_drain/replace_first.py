@@ -11,19 +11,14 @@ from __future__ import annotations
 import json
 from typing import Any
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._admission.dry_run import Api, Request, Transport, path_of
+from ansible_collections.quorum.kubeadm.plugins.module_utils._admission.dry_run import Api, Request, path_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._admission.pods import replacement
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import Answer
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.node_drain import RELEASED, REVISION, controller, identity, released
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import KubernetesObject
+from ansible_collections.quorum.kubeadm.plugins.module_utils._requests.api_client import Transport
 
 WITHOUT = "accept an interruption with `-e cluster_drain_replace_first=false`"
-
-
-def message_of(answer: Answer) -> str:
-    """Return the API server's words in an error."""
-    return str(json.loads(answer.text).get("message", answer.text) if answer.text.startswith("{") else answer.text).strip()
 
 
 def _release(pod: KubernetesObject) -> dict[str, Any]:
@@ -37,7 +32,7 @@ def _patch(transport: Transport, pod: KubernetesObject, metadata: dict[str, Any]
     body = json.dumps({"metadata": {"uid": uid, **metadata}})
     answer = transport("PATCH", path_of("v1", "pods", namespace, name), body, {"Content-Type": "application/strategic-merge-patch+json"})
     if answer.status not in (200, 404):
-        raise Refused(f"{identity(pod)} cannot be {purpose} its ReplicaSet: {message_of(answer)}")
+        raise Refused(f"{identity(pod)} cannot be {purpose} its ReplicaSet: {answer.message}")
 
 
 def check(api: Api, pod: KubernetesObject) -> None:

@@ -34,11 +34,11 @@ import json
 import os
 import signal
 import socket
-import ssl
 import time
 import urllib.parse
 from typing import Any, AsyncIterator, Awaitable, Callable, Iterable, Mapping, Optional, TextIO
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import chain_context
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_answers import FAILURES, Answer, Refused, read_head, refusal, why
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_controls import Controls, KeptConnections, Streams, cancel
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_neighbours import Neighbourhood
@@ -74,9 +74,7 @@ class Client:
         self.stop = asyncio.Event()
         self._file = file
         self._epoch = time.time() - time.monotonic()
-        self._context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-        self._context.load_verify_locations(cadata=job["ca_certificate"])
-        self._context.verify_flags |= 0x80000  # VERIFY_X509_PARTIAL_CHAIN of Python 3.10: the CA may be an intermediate
+        self._context = chain_context(job["ca_certificate"], check_name=True)
         self._objects = f"/api/v1/namespaces/{job['namespace']}/configmaps"
         self._own = "labelSelector=" + urllib.parse.quote(f"{LABEL}={job['object']}", safe="")
         self._number = int(job["after"])

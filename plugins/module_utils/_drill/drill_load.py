@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Put load on API servers, hold watches on them, and record every connection that ends.
 
-The drill runs this on a node, by itself (see drill_background): it is given its job on standard input and imports the standard library alone.
+The drill runs this on a node, by itself (see drill_background): it is given its job on standard input, with the modules that it imports.
 It writes one JSON list a line. `where` is ENDPOINT, or the name of an API server that is asked directly.
 
     ["begun", t]                             the objects exist and all watches are open
@@ -16,15 +16,15 @@ It writes one JSON list a line. `where` is ENDPOINT, or the name of an API serve
 from __future__ import annotations
 
 import contextlib
-import http.client
 import json
 import signal
 import socket
-import ssl
 import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
-from typing import Any, Iterator, Mapping
+from typing import Any, Mapping
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import FAILURES, NamedConnection, chain_context, send
 
 ENDPOINT = ""
 LABEL = "quorum.kubeadm/load"
@@ -32,7 +32,6 @@ LABEL = "quorum.kubeadm/load"
 TIMEOUT = 90.0
 PAUSE = 1.0
 WRITERS = 4
-FAILURES = (OSError, http.client.HTTPException)
 
 
 def why(error: BaseException) -> str:
@@ -47,9 +46,7 @@ class Load:
         self.job = job
         self.stop = threading.Event()
         self._opened = threading.Semaphore(0)
-        self._context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-        self._context.load_verify_locations(cadata=job["ca_certificate"])
-        self._context.verify_flags |= 0x80000  # VERIFY_X509_PARTIAL_CHAIN of Python 3.10: the CA may be an intermediate
+        self._context = chain_context(job["ca_certificate"], check_name=True)
         self._objects = f"/api/v1/namespaces/{job['namespace']}/configmaps"
         self._headers = {"Authorization": f"Bearer {job['token']}", "Content-Type": "application/json"}
 
@@ -57,28 +54,21 @@ class Load:
         with open(self.job["path"], "a", encoding="utf-8") as file:
             file.write(json.dumps([what, round(time.time(), 3), *more]) + "\n")
 
-    @contextlib.contextmanager
-    def connection(self, where: str) -> Iterator[http.client.HTTPConnection]:
+    def connection(self, where: str) -> contextlib.closing[NamedConnection]:
         """A new TLS connection, verified for the endpoint's name, which every API server has in its certificate."""
         address = (self.job["address"], self.job["port"]) if where == ENDPOINT else (self.job["api_servers"][where], self.job["api_server_port"])
-        with contextlib.closing(http.client.HTTPConnection(*address)) as connection:
-            connection.sock = self._context.wrap_socket(socket.create_connection(address, TIMEOUT), server_hostname=self.job["server_name"])
-            yield connection
+        return contextlib.closing(NamedConnection(*address, self._context, TIMEOUT, self.job["server_name"]))
 
     def create(self, numbers: range) -> None:
         """Create the objects that are listed, unless an earlier round has."""
         labels = {**self.job.get("labels", {}), LABEL: "listed"}
         with self.connection(ENDPOINT) as connection:
-            connection.request("GET", f"{self._objects}/load-{numbers[-1]}", headers=self._headers)
-            last = connection.getresponse()
-            last.read()
+            last = send(connection, "GET", f"{self._objects}/load-{numbers[-1]}", headers=self._headers)
             for number in numbers if last.status != 200 else ():
                 body = {"metadata": {"name": f"load-{number}", "labels": labels}, "data": {"text": "x" * self.job["object_size"]}}
-                connection.request("POST", self._objects, json.dumps(body), self._headers)
-                answer = connection.getresponse()
-                said = answer.read()
+                answer = send(connection, "POST", self._objects, json.dumps(body), self._headers)
                 if answer.status not in (201, 409):
-                    raise OSError(f"{answer.status} {said[:100].decode('utf-8', 'replace')}")
+                    raise OSError(f"{answer.status} {answer.text[:100]}")
 
     def watch(self, where: str) -> None:
         """Hold a watch on which nothing happens, and open it again when it ends."""

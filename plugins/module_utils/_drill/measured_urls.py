@@ -10,12 +10,12 @@ import base64
 import contextlib
 import re
 import socket
-import ssl
 import string
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any, NamedTuple
 from urllib.parse import quote, unquote_to_bytes, urlsplit
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import system_context
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_answers import FAILURES, Refused, why
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_controls import Streams
 
@@ -72,7 +72,7 @@ class UrlRequests:
 
     def __init__(self, url: Url, timeout: float) -> None:
         self.url, self._timeout = url, timeout
-        self._context = ssl.create_default_context() if url.scheme == "https" else None
+        self._context = system_context() if url.scheme == "https" else None
         # A lookup cannot be cancelled, and in the loop's own threads slow ones would hold up the requests to the API.
         self._thread = ThreadPoolExecutor(1)
         self._lookup: asyncio.Future[Any] | None = None

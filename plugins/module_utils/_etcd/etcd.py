@@ -5,17 +5,16 @@
 
 from __future__ import annotations
 
-import json
 import re
 import ssl
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any, Callable, Iterable, Mapping, Sequence, TypedDict
-from urllib.parse import urlsplit
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import FAILURES, client_context, request, was_cut
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import client_context, was_cut
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import T, Deadline, attempts, retrying
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl
+from ansible_collections.quorum.kubeadm.plugins.module_utils._requests import etcd_gateway
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import (
     ADMIN_KUBECONFIG,
     API_SERVER_MANIFEST,
@@ -31,19 +30,15 @@ ETCD_PKI = f"{PKI}/etcd"
 CLIENT_CERTIFICATE = f"{ETCD_PKI}/healthcheck-client.crt"
 CLIENT_KEY = f"{ETCD_PKI}/healthcheck-client.key"
 CLIENT_URLS_ANNOTATION = "kubeadm.kubernetes.io/etcd.advertise-client-urls"
-SCHEME_PORTS = {"http": 80, "https": 443}
 # Seconds for which a question is repeated after a restart, an election or a change of the members; and after a closed connection, where etcd may be broken.
 PATIENCE, CUT = 20.0, 3.0
 PAUSE = 0.5
 # By "unhealthy cluster" etcd refuses a change of its members within five seconds after one has connected.
 _PASSING = re.compile(r"timed out|Connection refused|answers 50[234]|leader changed|no leader|unhealthy cluster|too many requests")
 
-# A URL and what to post (None: get), answered by etcd's JSON.
-Ask = Callable[[str, "Mapping[str, Any] | None"], Any]
-
-
-class EtcdError(RuntimeError):
-    """etcd did not answer as it should."""
+Ask = etcd_gateway.Ask
+EtcdError = etcd_gateway.EtcdError
+asker_with = etcd_gateway.asker_with
 
 
 class Status(TypedDict):
@@ -83,26 +78,6 @@ def client(root: Path = Path("/")) -> ssl.SSLContext:
 def asker(root: Path = Path("/"), timeout: float = 3.0) -> Ask:
     """Return what asks etcd."""
     return asker_with(client(root), timeout)
-
-
-def asker_with(context: ssl.SSLContext, timeout: float = 3.0) -> Ask:
-    """Return what asks etcd with these certificates."""
-
-    def ask(url: str, body: Mapping[str, Any] | None) -> Any:
-        try:
-            parts = urlsplit(url)
-            if parts.scheme not in SCHEME_PORTS or not parts.hostname:
-                raise ValueError("it is not an HTTP or HTTPS URL")
-            port, path = parts.port or SCHEME_PORTS[parts.scheme], parts._replace(scheme="", netloc="").geturl()
-            data = None if body is None else json.dumps(body)
-            status, text = request(parts.hostname, port, path, context if parts.scheme == "https" else None, timeout, data)
-            if not 200 <= status < 300:
-                raise EtcdError(f"{url} answers {status}: {text[:500].strip()}")
-            return json.loads(text)
-        except (*FAILURES, ValueError) as error:
-            raise EtcdError(f"{url}: {error}") from None
-
-    return ask
 
 
 def may_pass(error: Exception) -> bool:

@@ -1,27 +1,23 @@
 # Copyright: Quorum contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A snapshot of etcd without etcdctl, and whether it is whole.
-
-It uses nothing but the standard library and grpc_call: the role etcd_snapshots puts both files on control planes, beside the program of its timer.
-"""
+"""A snapshot of etcd without etcdctl, and whether it is whole."""
 
 from __future__ import annotations
 
 import base64
 import hashlib
-import http.client
 import json
 import os
 import socket
 import ssl
 import struct
-import urllib.error
-import urllib.request
 from pathlib import Path
 from typing import Any, BinaryIO, Callable, Iterable, Iterator, NamedTuple
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import grpc_call
+from ansible_collections.quorum.kubeadm.plugins.module_utils._requests.etcd_gateway import EtcdError, connected
 
 PATH = "/v3/maintenance/snapshot"
 # Fields of a SnapshotResponse (api/etcdserverpb/rpc.proto).
@@ -104,9 +100,8 @@ def _parts(endpoint: str, context: ssl.SSLContext, timeout: float, begins: Calla
         yield first[BLOB]
         yield from (message.get(BLOB, b"") for message in messages)
         return
-    opener = urllib.request.build_opener(urllib.request.ProxyHandler({}), urllib.request.HTTPSHandler(context=context))
-    with opener.open(urllib.request.Request(endpoint.rstrip("/") + PATH, b"{}", {"Content-Type": "application/json"}), timeout=timeout) as answer:
-        yield from blobs(answer, begins)
+    with connected(endpoint.rstrip("/") + PATH, context, timeout) as send:
+        yield from blobs(send("POST", {}), begins)
 
 
 def write(parts: Iterable[bytes], target: BinaryIO) -> None:
@@ -208,23 +203,15 @@ def fetch(endpoint: str, path: Path, context: ssl.SSLContext, timeout: float = 6
     database beside this file, itself included. Raises SnapshotError when etcd does not answer, or not with a snapshot, and where there is no room for it.
     """
     path.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
-    partial = path.with_name(f".{path.name}.partial")
-    descriptor = os.open(partial, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600)
-    try:
-        with os.fdopen(descriptor, "wb") as target:
-            try:
-                write(_parts(endpoint, context, timeout, lambda size: require_room(path.parent, size, copies)), target)
-            except urllib.error.HTTPError as error:
-                raise SnapshotError(f"{error.url} answers {error.code}: {error.read(500).decode('utf-8', 'replace').strip()}") from None
-            except (*grpc_call.FAILURES, http.client.HTTPException) as error:
-                raise SnapshotError(f"{endpoint}: {error}") from None
-            target.flush()
-            os.fsync(target.fileno())
-        written = verify(partial)
-        os.replace(partial, path)
-    finally:
-        partial.unlink(missing_ok=True)
-    return written
+    with atomic.writing(path, temporary=atomic.PARTIAL) as target:
+        try:
+            write(_parts(endpoint, context, timeout, lambda size: require_room(path.parent, size, copies)), target)
+        except EtcdError as error:
+            raise SnapshotError(str(error)) from None
+        except grpc_call.FAILURES as error:
+            raise SnapshotError(f"{endpoint}: {error}") from None
+        target.flush()
+        return verify(Path(target.name))
 
 
 def surplus(directory: Path, prefix: str, keep: int, pattern: str = "*") -> list[Path]:

@@ -9,7 +9,7 @@ import ssl
 from pathlib import Path
 from typing import Any, Iterable, Mapping, TypedDict
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import client_context
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import client_context, system_context
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd, etcd_snapshot
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.key_values import Reader
@@ -31,7 +31,7 @@ class ExternalEtcd(TypedDict):
 def client(external: Mapping[str, Any], root: Path) -> ssl.SSLContext:
     """Return what connects with the API server's certificate."""
     ca, certificate, key = (root / external[name].lstrip("/") if external.get(name) else None for name in ("caFile", "certFile", "keyFile"))
-    return client_context(ca, certificate, key) if ca else ssl.create_default_context()
+    return client_context(ca, certificate, key) if ca else system_context()
 
 
 def read(external: Mapping[str, Any], root: Path) -> ExternalEtcd:

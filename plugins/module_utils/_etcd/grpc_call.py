@@ -1,7 +1,7 @@
 # Copyright: Quorum contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""As much of HTTP/2 (RFC 9113) and of protocol buffers as one gRPC call to etcd needs. The role etcd_snapshots installs this file, so it imports no other."""
+"""As much of HTTP/2 (RFC 9113) and of protocol buffers as one gRPC call to etcd needs."""
 
 from __future__ import annotations
 

@@ -12,17 +12,15 @@ from __future__ import annotations
 
 import base64
 import contextlib
-import json
 import re
 import ssl
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
-from urllib.parse import urlsplit
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import FAILURES, connection_to, send
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd
+from ansible_collections.quorum.kubeadm.plugins.module_utils._requests.etcd_gateway import EtcdError, connected
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ETCD_DATA, ETCD_MANIFEST, flag, image
 
 # In protobuf: the method PUT and the start of the path; and before them the entry's index, its length and the request's ID.
@@ -30,7 +28,7 @@ V2_REQUEST = re.compile(rb"\x12\x03PUT\x1a./0/(?:members/|version)", re.DOTALL)
 _VARINT = rb"[\x80-\xff]{0,9}[\x00-\x7f]"
 _ENTRY = re.compile(rb"\x10%s\x18(%s)\x22%s\x08%s\Z" % ((_VARINT,) * 4))
 # A deletion goes through the log also if there is no such key, and then changes nothing.
-NO_CHANGE = json.dumps({"key": base64.b64encode(b"/quorum.kubeadm/no-such-key").decode()})
+NO_CHANGE = {"key": base64.b64encode(b"/quorum.kubeadm/no-such-key").decode()}
 WRITERS = 8
 
 
@@ -53,22 +51,20 @@ def last_snapshot(member: Path) -> int:
 
 def move_past_v2_entries(member: Path, wal: Path, url: str, context: ssl.SSLContext | None, timeout: float = 300) -> bool:
     """Add entries until the member has taken a snapshot after the last request of the v2 API; return whether that was needed."""
-    before, deadline, parts = last_snapshot(member), Deadline(timeout), urlsplit(url)
+    before, deadline = last_snapshot(member), Deadline(timeout)
     if before >= last_v2_entry(wal):
         return False
 
     def write(_writer: int) -> None:
-        with contextlib.closing(connection_to(str(parts.hostname), parts.port or 2379, context, 10)) as connection:
+        with connected(f"{url.rstrip('/')}/v3/kv/deleterange", context, 10) as send:
             while last_snapshot(member) == before and deadline.left > 0:
-                status, text = send(connection, "POST", "/v3/kv/deleterange", NO_CHANGE)
-                if status != 200:
-                    raise OSError(f"it answers {status}: {text[:200].strip()}")
+                send("POST", NO_CHANGE).read()
 
     problem = f"it has taken none within {timeout:g} seconds"
     try:
         with ThreadPoolExecutor(WRITERS) as pool:
             list(pool.map(write, range(WRITERS)))
-    except FAILURES as error:
+    except EtcdError as error:
         problem = str(error)
     if last_snapshot(member) == before:
         raise Refused(f"etcd 3.7 cannot start here before the member has taken a Raft snapshot, and {problem}. Check that etcd is healthy, and run again")

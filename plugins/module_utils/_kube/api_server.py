@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 import hashlib
-import http.client
 import json
 import re
 import ssl
@@ -24,6 +23,8 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections i
     was_cut,
 )
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts, retrying
+from ansible_collections.quorum.kubeadm.plugins.module_utils._requests.api_client import Client, get_once
+from ansible_collections.quorum.kubeadm.plugins.module_utils._requests.api_retries import NO_ANSWER
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import (
     ADMIN_KUBECONFIG,
     CA_CERTIFICATE,
@@ -40,7 +41,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.key_pairs impo
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.tls_answer import subject_alt_names
 
 CLIENT = f"{PKI}/apiserver-kubelet-client"
-# Seconds for which a closed connection is opened again. It is short, because plans also ask servers that are broken.
+# Seconds for which a request is repeated. It is short, because plans also ask servers that are broken.
 CUT = 3.0
 PAUSE = 0.2
 # Of each configuration that it reads anew while it runs, an API server tells the SHA-256 sum (pkg/util/configmetrics of k8s.io/apiserver v0.35.4 and later).
@@ -61,7 +62,7 @@ def why_not_ready(root: Path, server: ApiServer, timeout: float = 2.0) -> str | 
     try:
         # Not anonymously: that may be switched off.
         context = client_context(located(root, CA_CERTIFICATE), located(root, f"{CLIENT}.crt"), located(root, f"{CLIENT}.key"))
-        status, body = request(server.address, server.port, "/readyz", context, timeout)
+        status, body = get_once(server.address, server.port, "/readyz", context, timeout)
     except FAILURES as error:
         return f"{where} does not answer: {error}"
     if status == 200:
@@ -74,9 +75,9 @@ def denial(root: Path, timeout: float = 3.0) -> str:
     """Return the words with which this node's API server forbids admin.conf, although it is ready; nothing after any other outcome."""
     try:
         server, context = read_api_server(root), administrators_context(root)
-        if server is None or request(server.address, server.port, "/readyz", context, timeout).status != 200:
+        if server is None or get_once(server.address, server.port, "/readyz", context, timeout).status != 200:
             return ""
-        status, body = request(server.address, server.port, "/api/v1/namespaces/kube-system/configmaps/kubeadm-config", context, timeout)
+        status, body = get_once(server.address, server.port, "/api/v1/namespaces/kube-system/configmaps/kubeadm-config", context, timeout)
         return str(json.loads(body).get("message", body)) if status == 403 else ""
     except (*FAILURES, ValueError):
         return ""
@@ -84,11 +85,10 @@ def denial(root: Path, timeout: float = 3.0) -> str:
 
 def metrics(root: Path, server: ApiServer, timeout: float = 20.0) -> str:
     """Return what an API server tells of itself, of a busy one tens of megabytes; raise OSError when it does not."""
-    try:
-        # Nobody else that this node can be may read them.
-        status, body = retrying(lambda: request(server.address, server.port, "/metrics", administrators_context(root), timeout), was_cut, Deadline(CUT), PAUSE)
-    except http.client.HTTPException as error:
-        raise OSError(f"{server.url}/metrics does not answer: {error}") from None
+    # Nobody else that this node can be may read them.
+    (status, body), _cause = Client(server.address, server.port, administrators_context(root), timeout).ask(Deadline(CUT), "GET", "/metrics")
+    if status == NO_ANSWER:
+        raise OSError(f"{server.url}/metrics does not answer: {body}")
     if status != 200:
         raise OSError(f"{server.url}/metrics answers {status}: {body.strip()[:200]}")
     return body
@@ -103,7 +103,7 @@ def read_own_node(root: Path, server: ApiServer, name: str, timeout: float = 2.0
     """Return this node's own Node object, asked for as its kubelet, or None when there is none or nobody says so."""
     try:
         context = client_context(located(root, CA_CERTIFICATE), root / KUBELET_CERTIFICATE)
-        status, body = request(server.address, server.port, f"/api/v1/nodes/{name}", context, timeout)
+        status, body = get_once(server.address, server.port, f"/api/v1/nodes/{name}", context, timeout)
         node: dict[str, Any] | None = json.loads(body) if status == 200 else None
     except (*FAILURES, ValueError):
         return None

@@ -16,35 +16,17 @@ from urllib.parse import urlencode
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import TOO_SLOW, Result, run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
+from ansible_collections.quorum.kubeadm.plugins.module_utils._requests import api_retries
+from ansible_collections.quorum.kubeadm.plugins.module_utils._requests.api_retries import PASSING, Retries, cause_in
 
 KubernetesObject = Dict[str, Any]
 
 
 BoundedRunner = Callable[[Sequence[str], Optional[str], float], Result]
 
-# The API server is restarting, the address is moving, or etcd elects a leader: the same request succeeds a moment later.
-PASSING = re.compile(
-    r"connection refused|was refused|connection reset|connection lost|i/o timeout|TLS handshake timeout|no route to host"
-    r"|network is unreachable|unexpected EOF|: EOF\b|context deadline exceeded|Client\.Timeout exceeded"
-    r"|currently unable to handle the request|etcdserver: (?:request timed out|leader changed|no leader)|apiserver not ready"
-    r"|Too ?Many ?Requests|unable to load root certificates: empty|broken pipe|use of closed network connection|GOAWAY|stream error: stream ID"
-    r"|server closed idle connection|client connection force closed|apiserver is shutting down|unable to return a response in the time allotted"
-    r"|from server \((?:ServiceUnavailable|Timeout|ServerTimeout)\)|rpc error: code = Unavailable|storage is \(re\)initializing",
-    re.IGNORECASE,
-)
-# An API server answers before it has read the roles, its authenticators' keys and what admission needs. The same words may also be its last ones.
-STARTING = re.compile(
-    r'User "[^"]*" cannot |\(Forbidden\): unknown|(?:API group list|download openapi): unknown|not yet ready to handle request'
-    r"|\(Unauthorized\)|You must be logged in|asked for the client to provide credentials|\(InternalError\)|an error on the server"
-    r"""|doesn't have a resource type|no matches for kind "\w+" in version "(?:apps/)?v1\""""
-)
-# Seconds for which such an answer is tried again.
-STARTUP = 90
 # Seconds that an API server may take to come back: as long as kubeadm waits for one (controlPlaneComponentHealthCheck).
 RESTART = 240
-PAUSE = 0.3
-# Each call of kubectl takes processor time from the API server that is starting beside it.
-LONGEST_PAUSE = 3.0
+PAUSE = api_retries.PAUSE
 # A request to an address that has just moved away is better asked again than waited for.
 ANSWER = 15
 # Objects in one answer, as kubectl asks for them.
@@ -77,7 +59,7 @@ class KubectlError(Exception):
 
 def may_pass(words: str) -> bool:
     """Whether a client of the API server, kubectl or kubeadm, says what a restart of that server causes."""
-    return bool(PASSING.search(words) or STARTING.search(words))
+    return cause_in(words) is not None
 
 
 def bounded(argv: Sequence[str], stdin: str | None, seconds: float) -> Result:
@@ -116,32 +98,23 @@ class Kubectl:
         return self._runner([*self._base, *arguments], stdin, max(bound, 1.0))
 
     def __call__(self, *arguments: str, stdin: str | None = None, passing: re.Pattern[str] = PASSING) -> str:
-        """What kubectl prints. A lost connection is tried again until the deadline, a starting server's refusal for STARTUP seconds, nothing else.
+        """What kubectl prints. A failure is tried again as api_retries says, so a repeated `create` may find its own object.
 
         The time for which the API server was away is given back, up to the deadline's length in all: nothing that is waited for could happen meanwhile.
         """
         shown = " ".join(argument for argument in arguments if not argument.startswith(("--output", "--request-timeout")))
-        began, away, said = self.deadline.left, 0.0, ""
-        refusing: Deadline | None = None
+        retries, said = Retries(self.deadline, self._sleep), ""
         while True:
             result = self.attempt(*arguments, stdin=stdin)
             if result.rc == 0:
-                self._give_back(away)
+                self._give_back(retries.waited)
                 return result.stdout
             if result.rc == TOO_SLOW:
                 before = f". Before that: {said}" if said else ""
                 raise KubectlError(f"`kubectl {shown}` did not finish within the task's timeout of {self.deadline.seconds:g} seconds{before}")
             said = "\n".join(dict.fromkeys((result.stderr or result.stdout).strip().splitlines()))
-            if passing.search(result.stderr):
-                refusing, again = None, True
-            else:
-                refusing = refusing or self.deadline.anew(STARTUP)
-                again = bool(STARTING.search(result.stderr) and refusing.left)
-            pause = min(max(PAUSE, away / 10), LONGEST_PAUSE)
-            if not again or self.deadline.left <= pause:
+            if not retries.again(cause_in(result.stderr, passing)):
                 raise KubectlError(f"`kubectl {shown}` failed: {said}")
-            self._sleep(pause)
-            away = began - self.deadline.left
 
     def _give_back(self, seconds: float) -> None:
         given = max(0.0, min(seconds, self.deadline.seconds - self.outage))

@@ -16,10 +16,10 @@ from pathlib import Path
 from typing import Any, Callable, Collection, Dict, Iterable, Mapping, Optional, Tuple
 from urllib.parse import quote, urlencode
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import FAILURES, connection_to, send
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import administrators_context
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import STARTUP
+from ansible_collections.quorum.kubeadm.plugins.module_utils._requests import api_retries
+from ansible_collections.quorum.kubeadm.plugins.module_utils._requests.api_client import Client
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ApiServer
 
 Document = Dict[str, Any]
@@ -29,14 +29,13 @@ Ask = Callable[[str, str, Optional[Document]], Tuple[int, Document]]
 # An object has up to 1.5 MiB, and a page of them is in memory.
 PAGE = 50
 ANSWER = 30
-PAUSE = 0.5
+PAUSE = api_retries.PAUSE
 OK, CREATED, NOT_FOUND, CONFLICT, GONE = 200, 201, 404, 409, 410
-# The API server is restarting or busy, or etcd elects a leader.
+# Refusals that the next object would get too.
 PASSING = (429, 500, 502, 503, 504)
 # Seconds for which a webhook may be away, attempts at an object that others keep changing, and refusals after which the rest is not tried.
 WEBHOOK_RESTART, WRITES, SHOWN = 30, 100, 10
 DEAD_WEBHOOK = "failed calling webhook"
-_NO_ROLE = re.compile(r'"Unauthorized"| cannot update resource ')
 
 
 class RewriteError(Exception):
@@ -49,26 +48,20 @@ class NotServed(RewriteError):
 
 def asker(server: ApiServer, root: Path, deadline: Deadline, sleep: Callable[[float], None] = time.sleep) -> Ask:
     """Return what asks an API server over one connection, as the administrator; what may pass is tried again until the deadline."""
-    connection = connection_to(server.address, server.port, administrators_context(root), ANSWER)
+    client = Client(server.address, server.port, administrators_context(root), ANSWER, sleep)
 
     def ask(method: str, path: str, body: Optional[Document]) -> Tuple[int, Document]:
-        patience, starting = deadline.anew(WEBHOOK_RESTART), deadline.anew(STARTUP)
-        for _attempt in attempts(deadline, PAUSE, sleep, margin=PAUSE):
-            try:
-                status, text = send(connection, method, path, json.dumps(body) if body else None)
-                # An unknown API group is answered in plain text.
-                if status == NOT_FOUND and not text.startswith("{"):
-                    return status, {"message": "the server could not find the requested resource"}
-                # An API server that has just started does not know the roles yet. Admission refuses only writes, and in other words.
-                unknown = status in (401, 403) and (method == "GET" or _NO_ROLE.search(text)) and starting.left
-                if (status not in PASSING and not unknown) or (DEAD_WEBHOOK in text and not patience.left):
-                    return status, json.loads(text)
-                reason = f"{status}: {text[:200]}"
-            except (*FAILURES, ValueError) as error:
-                reason = str(error)
-                # The next request opens another one.
-                connection.close()
-        raise RewriteError(f"{server.url}{path} had no answer within {deadline.seconds:g} seconds ({reason})")
+        answer, cause = client.ask(deadline, method, path, json.dumps(body) if body else None, admission=WEBHOOK_RESTART)
+        if cause in (api_retries.AWAY, api_retries.BUSY):
+            reason = f"{answer.status}: {answer.text[:200]}" if answer.status else answer.text
+            raise RewriteError(f"{server.url}{path} had no answer within {deadline.seconds:g} seconds ({reason})")
+        try:
+            return answer.status, json.loads(answer.text)
+        except ValueError:
+            # An unknown API group is answered in plain text.
+            if answer.status == NOT_FOUND:
+                return NOT_FOUND, {"message": "the server could not find the requested resource"}
+            raise RewriteError(f"{server.url}{path} answers {answer.status}, and not in JSON") from None
 
     return ask
 

@@ -15,7 +15,7 @@ from typing import Any, Callable, Iterable, Iterator, Mapping, Sequence
 from urllib.parse import urlsplit
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result, Runner, run
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import FAILURES, request
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import FAILURES
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import BORROWER, FAILED, LEASE, PROCEDURE
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint import haproxy_socket, proxy_status
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd, external, scheduled_snapshots
@@ -24,6 +24,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._metrics.exposition
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.kubelet_serving import SELF_SIGNED
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certificates import read_certificates
 from ansible_collections.quorum.kubeadm.plugins.module_utils._renewal.status import read_renewal
+from ansible_collections.quorum.kubeadm.plugins.module_utils._requests.api_client import get_once
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import read_external
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ADMIN_KUBECONFIG, kubeconfig_server, read_api_server
 from ansible_collections.quorum.kubeadm.plugins.module_utils._uploads import status
@@ -84,7 +85,7 @@ def endpoint(root: Path) -> Iterator[Sample]:
         return
     url = urlsplit(kubeconfig_server((root / ADMIN_KUBECONFIG).read_text(encoding="utf-8")) or "")
     try:
-        request(str(url.hostname), url.port or 443, "/livez/ping", administrators_context(root), ANSWER)
+        get_once(str(url.hostname), url.port or 443, "/livez/ping", administrators_context(root), ANSWER)
     except FAILURES:
         yield Sample("endpoint_up", False)
     else:
@@ -171,7 +172,7 @@ def procedure(root: Path) -> Iterator[Sample]:
     server = read_api_server(root)
     if server:
         path = f"/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/{LEASE}"
-        answer = request(server.address, server.port, path, administrators_context(root), 2 * ANSWER)
+        answer = get_once(server.address, server.port, path, administrators_context(root), 2 * ANSWER)
         if answer.status not in (200, 404):
             raise OSError(f"the API server answers {answer.status}")
         yield from lease_samples(json.loads(answer.text)) if answer.status == 200 else ()

@@ -11,14 +11,14 @@ import functools
 import re
 import ssl
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import present
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import PARTIAL_CHAIN, present, server_context, unverified
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import _element, _to_be_signed, der_certificate, first_certificate, validity
 
 _BLOCK = re.compile(r"-----BEGIN ([A-Z ]+)-----([A-Za-z0-9+/=\s]+)-----END \1-----")
 # The extension subjectKeyIdentifier, RFC 5280, section 4.2.1.2.
 _KEY_IDENTIFIER = re.compile(rb"\x06\x03\x55\x1d\x0e\x04\x16\x04\x14(.{20})", re.DOTALL)
-# Of OpenSSL's x509_vfy.h: the flags PARTIAL_CHAIN and NO_CHECK_TIME, and the errors of an unknown issuer or a wrong signature.
-_ANY_ANCHOR_ANY_TIME = 0x80000 | 0x200000
+# Of OpenSSL's x509_vfy.h: the flag NO_CHECK_TIME, and the errors of an unknown issuer or a wrong signature.
+_ANY_ANCHOR_ANY_TIME = PARTIAL_CHAIN | 0x200000
 _NOT_SIGNED = (2, 7, 18, 19, 20, 21)
 
 
@@ -80,9 +80,8 @@ def is_root(certificate: str) -> bool:
 
 
 def _context(certificate: str, key: str, server: bool) -> ssl.SSLContext:
-    context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER if server else ssl.PROTOCOL_TLS_CLIENT)
-    context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
-    return present(context, certificate if certificate == key else f"{certificate}\n{key}")
+    pair = certificate if certificate == key else f"{certificate}\n{key}"
+    return server_context(pair) if server else present(unverified(), pair)
 
 
 def is_mismatched(certificate: str, key: str) -> bool:

@@ -5,13 +5,13 @@
 
 from __future__ import annotations
 
-import contextlib
 import json
 import ssl
 from collections.abc import Iterator, Mapping
 from typing import Any, NamedTuple, TypedDict
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import FAILURES, chain_context, connection_to, present, send, tls_socket
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import FAILURES, chain_context, present
+from ansible_collections.quorum.kubeadm.plugins.module_utils._requests.api_client import single_attempts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ApiServer
 
 TIMEOUT = 10.0
@@ -62,28 +62,18 @@ class Reply(NamedTuple):
         return message if self.status in (NO_ANSWER, NOT_VERIFIED) else f"{self.status} {message}".strip()
 
 
-def _content(text: str) -> Mapping[str, Any]:
-    with contextlib.suppress(ValueError):
-        if isinstance(found := json.loads(text), dict):
-            return found
-    return {"message": text}
-
-
 def _replies(server: ApiServer, credential: Credential, requests: tuple[Request, ...]) -> Iterator[Reply]:
-    context = chain_context(credential["ca"])
+    context = chain_context(credential["ca"], check_name=True)
     # As in Go, only the alternative names count.
-    context.check_hostname, context.hostname_checks_common_name = True, False
+    context.hostname_checks_common_name = False
     if credential["pair"]:
         present(context, credential["pair"])
     bearer = {"Authorization": f"Bearer {credential['token']}"} if credential["token"] else {}
-    with tls_socket(server.address, server.port, context, TIMEOUT, credential["server_name"]) as tls:
-        connection = connection_to(server.address, server.port, None, TIMEOUT)
-        # It would open the next connection without TLS.
-        connection.sock, connection.auto_open = tls, 0
+    with single_attempts(server.address, server.port, context, TIMEOUT, credential["server_name"]) as transport:
         for path, method, body in requests:
             patch = {"Content-Type": "application/merge-patch+json"} if method == "PATCH" else {}
-            status, text = send(connection, method, path, None if body is None else json.dumps(body), {**bearer, **patch})
-            yield Reply(status, _content(text))
+            answer = transport(method, path, None if body is None else json.dumps(body), {**bearer, **patch})
+            yield Reply(answer.status, answer.content)
 
 
 def ask(server: ApiServer, credential: Credential, *requests: Request) -> list[Reply]:

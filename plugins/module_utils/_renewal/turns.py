@@ -64,7 +64,7 @@ def release_lease(root: Path, failed: str) -> None:
 def among_members(root: Path, prefix: str, patience: float) -> Iterator[None]:
     """A dedicated etcd host has no credentials for the API. It takes a lock in etcd, and sees there whether the Lease exists."""
     endpoints, deadline = etcd.local_endpoints(root), Deadline(patience)
-    with etcd_lock.turn(etcd_lock.asker(etcd.client(root), endpoints[0]), LOCK, patience) as has_lock:
+    with etcd_lock.turn(etcd.client(root), endpoints[0], LOCK, patience) as has_lock:
         if not has_lock:
             raise Refused("etcd gives no lock: it has no quorum, or the member on this host is down")
         reader, key = key_values.Reader(endpoints, functools.partial(etcd.client, root)), str(Path("/", prefix, "leases/kube-system", LEASE))

@@ -86,7 +86,7 @@ def _healthy_member(root: Path) -> tuple[ssl.SSLContext, str]:
 def _write_archive(path: Path, recipients: Sequence[str], ca_hash: str, root: Path) -> archive.Description:
     database = path.with_name("etcd.db")
     context, url = _healthy_member(root)
-    with etcd_lock.turn(etcd_lock.asker(context, url)):
+    with etcd_lock.turn(context, url):
         taken = _now()
         written = etcd.patiently(lambda: etcd_snapshot.fetch(url, database, context, copies=2))
     contents = archive.Contents(files=shared_keys.read(root), cluster=dict(cluster(local_kubectl(Deadline(RESTART), root), root)), key="")
@@ -139,10 +139,10 @@ def upload(settings: Mapping[str, Any], root: Path) -> dict[str, str]:
         raise Refused(problem)
     file = root / status.DIRECTORY / "staging/archive"
     shutil.rmtree(file.parent, ignore_errors=True)
-    ask = etcd_lock.asker(*_healthy_member(root))
-    ids = short_hash(own.ca_hash), short_id(ask("/v3/maintenance/status", {}, ETCD_ANSWER)["header"]["cluster_id"])
+    context, url = _healthy_member(root)
+    ids = short_hash(own.ca_hash), short_id(etcd.asker_with(context, ETCD_ANSWER)(f"{url}/v3/maintenance/status", {})["header"]["cluster_id"])
     former = shared_keys.history(shared_keys.read(root))["certificates"]
-    with etcd_lock.turn(ask, LOCK, etcd_lock.PATIENCE + TRANSFER):
+    with etcd_lock.turn(context, url, LOCK, etcd_lock.PATIENCE + TRANSFER):
         name, problem = store(destination, ids, began, settings["keep"], file, lambda: _write_archive(file, settings["recipients"], own.ca_hash, root), former)
     return {"last": name.taken.strftime(archive.TIME), "url": f"{settings['destination'].rstrip('/')}/{name}", "problem": problem}
 

@@ -8,23 +8,22 @@ read all of its database beside its work. Without a majority etcd gives no lock;
 
 from __future__ import annotations
 
-import http.client
-import os
-import ssl
 import sys
 import time
 from pathlib import Path
 
-# Beside this file; they are in plugins/module_utils/_etcd of the collection.
-from etcd_lock import asker, turn
-from etcd_snapshot import TIME, SnapshotError, fetch, surplus
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import client_context
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd_lock import turn
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd_snapshot import TIME, SnapshotError, fetch, surplus
+from ansible_collections.quorum.kubeadm.plugins.module_utils._requests.etcd_gateway import EtcdError
 
 # kubeadm lets etcd listen on the loopback address of its IP family, too, and makes this certificate for the probes of its pod
 # (cmd/kubeadm/app/phases/etcd/local.go).
 ENDPOINT = "https://127.0.0.1:2379"
 IPV6_ENDPOINT = "https://[::1]:2379"
 MANIFEST = Path("/etc/kubernetes/manifests/etcd.yaml")
-PKI = "/etc/kubernetes/pki/etcd"
+PKI = Path("/etc/kubernetes/pki/etcd")
 # The names of the files begin so; those of procedures have other names, and are kept apart.
 PREFIX = "timer-"
 
@@ -51,20 +50,14 @@ def metrics(now: float, seconds: float, size: int, kept: int) -> str:
 def write(path: Path, text: str) -> None:
     """Write a file that anybody may read, whole or not at all."""
     path.parent.mkdir(parents=True, exist_ok=True)
-    beside = path.with_name(f".{path.name}.new")
-    beside.write_text(text, encoding="utf-8")
-    beside.chmod(0o644)
-    os.replace(beside, path)
+    atomic.write(path, text, 0o644)
 
 
 def main(directory: Path, keep: int, metrics_file: Path) -> None:
     """Take one snapshot."""
-    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-    context.load_verify_locations(f"{PKI}/ca.crt")
-    context.verify_flags |= 0x80000  # VERIFY_X509_PARTIAL_CHAIN of Python 3.10: the CA may be an intermediate
-    context.load_cert_chain(f"{PKI}/healthcheck-client.crt", f"{PKI}/healthcheck-client.key")
+    context = client_context(PKI / "ca.crt", PKI / "healthcheck-client.crt", PKI / "healthcheck-client.key")
     endpoint = endpoint_of(MANIFEST.read_text(encoding="utf-8"))
-    with turn(asker(context, endpoint)):
+    with turn(context, endpoint):
         began = time.time()
         path = directory / f"{PREFIX}{time.strftime('%Y%m%dT%H%M%SZ', time.gmtime(began))}.db"
         size = fetch(endpoint, path, context).size
@@ -78,5 +71,5 @@ def main(directory: Path, keep: int, metrics_file: Path) -> None:
 if __name__ == "__main__":
     try:
         main(Path(sys.argv[1]), int(sys.argv[2]), Path(sys.argv[3]))
-    except (SnapshotError, OSError, http.client.HTTPException) as problem:
+    except (SnapshotError, EtcdError, OSError) as problem:
         sys.exit(f"no snapshot of etcd was taken: {problem}")

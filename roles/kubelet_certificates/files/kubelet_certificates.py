@@ -23,8 +23,11 @@ import urllib.parse
 from pathlib import Path
 from typing import Any, Iterable, Mapping
 
-# Beside this file; it is plugins/module_utils/certificates.py of the collection.
-from certificates import CertificateError, alternative_names, read_request
+# Not the modules beside this file: they are those of the role etcd_snapshots, which may be of another release.
+sys.path.insert(0, str(Path(__file__).with_name("kubelet-certificates")))
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import client_context, connection_to  # noqa: E402
+from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import CertificateError, alternative_names, read_request  # noqa: E402
 
 SIGNER = "kubernetes.io/kubelet-serving"
 REQUESTS = "/apis/certificates.k8s.io/v1/certificatesigningrequests"
@@ -67,8 +70,8 @@ class Api:
         self._headers = {"Authorization": f"Bearer {token}", "Content-Type": kind, "Accept": kind, "Connection": "close"}
 
     def open(self, method: str, path: str, body: Object | None = None, seconds: float = ANSWER) -> http.client.HTTPResponse:
-        """Ask, and return the answer, which may be a refusal."""
-        connection = http.client.HTTPSConnection(self._server.hostname or "", self._server.port, timeout=seconds, context=self._context)
+        """Ask once, and return the answer, which may be a refusal: `work` begins anew after a failure."""
+        connection = connection_to(self._server.hostname or "", self._server.port or 443, self._context, seconds)
         connection.request(method, path, None if body is None else json.dumps(body), self._headers)
         return connection.getresponse()
 
@@ -254,10 +257,7 @@ def main() -> None:
     found = re.search(r"^\s+server:\s*[\"']?(\S+?)[\"']?\s*$", kubeconfig, re.MULTILINE)
     if found is None:
         sys.exit(f"{KUBERNETES / LOCAL_KUBECONFIG} names no API server")
-    # Not create_default_context: its strict X.509 rules refuse CAs made by other tools.
-    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-    context.load_verify_locations(cafile=str(KUBERNETES / "pki/ca.crt"))
-    context.verify_flags |= 0x80000  # VERIFY_X509_PARTIAL_CHAIN of Python 3.10: the CA may be an intermediate
+    context = client_context(KUBERNETES / "pki/ca.crt")
     api_server_names = frozenset(alternative_names((KUBERNETES / "pki/apiserver.crt").read_text(encoding="utf-8")))
     api = Api(found.group(1), token(found.group(1)), context)
     os.setgroups([])

@@ -34,5 +34,5 @@
     path: "{{ item }}"
     state: absent
   # The unit last: by it a host tells that there is something to remove.
-  loop: "{{ __kubelet_certificates_files | map(attribute='path') }}"
+  loop: "{{ [__kubelet_certificates_modules, __kubelet_certificates_old_module] + __kubelet_certificates_files | map(attribute='path') | list }}"
   register: __kubelet_certificates_removed

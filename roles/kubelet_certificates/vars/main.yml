@@ -1,10 +1,10 @@
 ---
 __kubelet_certificates_programs: /usr/local/libexec/quorum-kubeadm
 __kubelet_certificates_unit: quorum-kubelet-certificates.service
+__kubelet_certificates_modules: "{{ __kubelet_certificates_programs }}/kubelet-certificates"
+# Releases before 0.20.0 installed it.
+__kubelet_certificates_old_module: "{{ __kubelet_certificates_programs }}/certificates.py"
 __kubelet_certificates_files:
-  # Modules use the same file; it needs nothing but Python.
-  - path: "{{ __kubelet_certificates_programs }}/certificates.py"
-    content: "{{ lookup('ansible.builtin.file', role_path ~ '/../../plugins/module_utils/_pki/certificates.py', rstrip=false) }}"
   - path: "{{ __kubelet_certificates_programs }}/kubelet_certificates.py"
     content: "{{ lookup('ansible.builtin.file', 'kubelet_certificates.py', rstrip=false) }}"
   - path: "/etc/systemd/system/{{ __kubelet_certificates_unit }}"

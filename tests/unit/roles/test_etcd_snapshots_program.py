@@ -5,46 +5,39 @@
 
 from __future__ import annotations
 
+import contextlib
 import importlib.util
-import re
-import subprocess
-import sys
-import urllib.error
 from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
+from unittest import mock
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd_lock, etcd_snapshot, scheduled_snapshots
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd_lock, scheduled_snapshots
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
 
 SOURCE = Path(__file__).parents[3] / "roles" / "etcd_snapshots" / "files" / "etcd_snapshots.py"
-# On a control plane the files lie side by side.
-sys.modules["etcd_lock"] = etcd_lock
-sys.modules["etcd_snapshot"] = etcd_snapshot
 SPEC = importlib.util.spec_from_file_location("etcd_snapshots_program", SOURCE)
 assert SPEC is not None and SPEC.loader is not None
 program: Any = importlib.util.module_from_spec(SPEC)
 SPEC.loader.exec_module(program)
 
 
-def test_the_installed_files_need_nothing_but_python(tmp_path: Path) -> None:
-    for name in re.findall(r'programs }}/(.*)"', (SOURCE.parents[1] / "vars/main.yml").read_text(encoding="utf-8")):
-        file = tmp_path / name
-        file.parent.mkdir(parents=True, exist_ok=True)
-        file.symlink_to(SOURCE if name == SOURCE.name else Path(etcd_snapshot.__file__).with_name(file.name))
-    subprocess.run([sys.executable, "-BES", "-c", "import etcd_snapshots"], cwd=tmp_path, check=True)
+@contextlib.contextmanager
+def turn(ask: Any) -> Any:
+    with mock.patch.object(etcd_lock, "asker_with", return_value=ask), program.turn(None, "") as locked:
+        yield locked
 
 
 def test_one_after_the_other() -> None:
     asked: list[tuple[str, dict[str, Any]]] = []
 
-    def ask(path: str, body: dict[str, Any], _seconds: float) -> Any:
+    def ask(path: str, body: dict[str, Any]) -> Any:
         asked.append((path, body))
         return {"header": {"cluster_id": "14841639068965178418"}, "ID": "7587"}
 
-    with pytest.raises(OSError, match="disk"), program.turn(ask) as locked:
+    with pytest.raises(OSError, match="disk"), turn(ask) as locked:
         assert locked and [path for path, _body in asked] == ["/v3/lease/grant", "/v3/lock/lock"]
         raise OSError("disk")
     # Whatever has happened, the next one need not wait.
@@ -54,32 +47,32 @@ def test_one_after_the_other() -> None:
 def test_a_lock_that_a_snapshot_has_brought_back_keeps_nobody_waiting() -> None:
     names: list[str] = []
 
-    def ask(path: str, body: dict[str, Any], _seconds: float) -> Any:
+    def ask(path: str, body: dict[str, Any]) -> Any:
         names.extend([body["name"]] if path == "/v3/lock/lock" else [])
         return {"header": {"cluster_id": str(len(names))}, "ID": "7587"}
 
     for _cluster in range(2):
-        with program.turn(ask):
+        with turn(ask):
             pass
     assert names[0] != names[1]
 
 
 def test_a_snapshot_counts_although_its_lock_cannot_be_given_back(capsys: pytest.CaptureFixture[str]) -> None:
-    def ask(path: str, _body: dict[str, Any], _seconds: float) -> Any:
+    def ask(path: str, _body: dict[str, Any]) -> Any:
         if path == "/v3/lease/revoke":
-            raise urllib.error.URLError("timed out")
+            raise program.EtcdError("timed out")
         return {"header": {"cluster_id": "14841639068965178418"}, "ID": "7587"}
 
-    with program.turn(ask) as locked:
+    with turn(ask) as locked:
         assert locked
     assert "after 60 seconds at the latest" in capsys.readouterr().out
 
 
 def test_without_a_majority_nobody_waits(capsys: pytest.CaptureFixture[str]) -> None:
-    def ask(_path: str, _body: dict[str, Any], _seconds: float) -> Any:
-        raise urllib.error.URLError("timed out")
+    def ask(_path: str, _body: dict[str, Any]) -> Any:
+        raise program.EtcdError("timed out")
 
-    with program.turn(ask) as locked:
+    with turn(ask) as locked:
         assert locked is False
     assert "it has no majority" in capsys.readouterr().out
 

@@ -13,7 +13,6 @@ import ipaddress
 import json
 import ssl
 import subprocess
-import sys
 import threading
 from collections.abc import Iterator, Mapping, Sequence
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
@@ -26,14 +25,11 @@ from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
 from cryptography.x509.oid import NameOID
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._pki import certificates
 
 from ..needs import need
 
 ROOT = Path(__file__).parents[3]
 SOURCE = ROOT / "roles" / "kubelet_certificates" / "files" / "kubelet_certificates.py"
-# On a control plane the two files lie side by side.
-sys.modules["certificates"] = certificates
 SPEC = importlib.util.spec_from_file_location("kubelet_certificates_program", SOURCE)
 assert SPEC is not None and SPEC.loader is not None
 program: Any = importlib.util.module_from_spec(SPEC)
@@ -87,11 +83,6 @@ def made(
 def why_not(asked: Mapping[str, Any], *nodes: Mapping[str, Any]) -> str:
     reason: str = program.why_not(asked["spec"], {node["metadata"]["name"]: node for node in nodes or (NODE, OTHER)}, API_SERVER_NAMES)
     return reason
-
-
-def test_what_it_shares_with_modules_needs_nothing_but_python() -> None:
-    text = Path(certificates.__file__).read_text(encoding="utf-8")
-    assert "import ansible" not in text and "from ansible" not in text
 
 
 def test_a_kubelets_request() -> None:

@@ -9,13 +9,13 @@ import contextlib
 import json
 from pathlib import Path
 from typing import NamedTuple
-from urllib.parse import urlsplit
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import yaml_reader
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import FAILURES, client_context, connection_to, send
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import client_context
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.yaml_parser import YamlError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd
+from ansible_collections.quorum.kubeadm.plugins.module_utils._requests.etcd_gateway import connected
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import on_host
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ETCD_MANIFEST, located
 
@@ -84,9 +84,8 @@ def disarm(ask: etcd.Ask, url: str, alarm: str) -> None:
 
 def checksum(root: Path, peer_url: str, revision: int = 0) -> str | None:
     """Return the hash of a member's keys. It is asked as its peers ask: the gateway of etcd 3.5 has one path for two different hashes."""
-    parts = urlsplit(peer_url)
-    with contextlib.suppress(*FAILURES, ValueError, KeyError):
+    with contextlib.suppress(OSError, etcd.EtcdError, KeyError):
         context = client_context(*(located(root, f"{etcd.ETCD_PKI}/{name}") for name in ("ca.crt", "peer.crt", "peer.key")))
-        with contextlib.closing(connection_to(str(parts.hostname), parts.port or 443, context, 60)) as connection:
-            return str(json.loads(send(connection, "GET", "/members/hashkv", json.dumps({"revision": revision})).text)["hash"])
+        with connected(f"{peer_url.rstrip('/')}/members/hashkv", context, 60) as send:
+            return str(json.load(send("GET", {"revision": revision}))["hash"])
     return None

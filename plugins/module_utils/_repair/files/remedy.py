@@ -16,11 +16,11 @@ from tempfile import TemporaryDirectory
 from typing import Any, Mapping, NamedTuple, Sequence, TypedDict, cast
 from urllib.parse import urlsplit
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base import yaml_reader
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic, step_records, yaml_reader
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import FAILURES, request
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import FAILURES
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import replace, text_of
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.facts import recorded_servers
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.machine import parse_version
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import administrators_context
@@ -29,6 +29,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_ru
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import COMPONENTS, ETCD
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki import key_pairs
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import alternative_names
+from ansible_collections.quorum.kubeadm.plugins.module_utils._requests.api_client import get_once
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import on_host
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.constraints import certificates_in, forbidden
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.verification import EARLY
@@ -179,7 +180,7 @@ class Remedy:
             self.written.append(path)
             of_kubelet = path.startswith("/var/lib/kubelet/") or path.endswith((KUBELET_CONF, "/ca.crt"))
             pending.parent.mkdir(exist_ok=True)
-            pending.write_text(" ".join(sorted({*text_of(pending).split(), KUBELET if of_kubelet else "pods"})), encoding="utf-8")
+            step_records.mark(pending, " ".join(sorted({*text_of(pending).split(), KUBELET if of_kubelet else "pods"})))
 
     def _install(self, files: Mapping[Path, str]) -> None:
         changed = {path: text for path, text in files.items() if text_of(path) != text}
@@ -245,14 +246,12 @@ class Remedy:
     def _with_rotation(self, kubeconfig: str) -> str:
         """Store a kubelet's credentials as it does itself (client-go/util/certificate, FileStore), and return the kubeconfig that names them."""
         current = self.root / KUBELET_CERTIFICATE
-        stored, beside = current.with_name(f"kubelet-client-{datetime.now(timezone.utc):%Y-%m-%d-%H-%M-%S}.pem"), current.with_name(".current.quorum")
+        stored = current.with_name(f"kubelet-client-{datetime.now(timezone.utc):%Y-%m-%d-%H-%M-%S}.pem")
         self._note_restart([current])
         if current.is_file():
             backups.keep_copy(current)
         issuing.install({stored: "".join(map(key_pairs.decoded, yaml_reader.values(kubeconfig, CERTIFICATE_DATA, KEY_DATA)))})
-        beside.unlink(missing_ok=True)
-        beside.symlink_to(stored)
-        replace(beside, current)
+        atomic.link(current, stored)
         return re.sub(r"(client-certificate|client-key)-data: .*", rf"\1: /{KUBELET_CERTIFICATE}", kubeconfig)
 
     def _with_settings(self, path: str, rendered: str) -> str:
@@ -333,7 +332,7 @@ class Remedy:
         with contextlib.suppress(*FAILURES, ValueError, KeyError):
             url = urlsplit(node_state.kubeconfig_server(text_of(self.root / node_state.ADMIN_KUBECONFIG)) or "")
             if url.hostname:
-                pod: dict[str, Any] = json.loads(request(url.hostname, url.port or 443, path, administrators_context(self.root), 5).text)
+                pod: dict[str, Any] = json.loads(get_once(url.hostname, url.port or 443, path, administrators_context(self.root), 5).text)
                 # The kubelet also mirrors a manifest that was cut short before its volumes.
                 return pod if "kubernetes.io/config.mirror" in pod["metadata"]["annotations"] and pod["spec"]["volumes"] else None
         return None

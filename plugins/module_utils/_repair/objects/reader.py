@@ -13,12 +13,13 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import yaml_reader
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import FAILURES, connection_to, send
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import FAILURES
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_if_readable
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import CLIENT, administrators_context
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import CertificateError, der_certificate
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.objects import catalogue as known
+from ansible_collections.quorum.kubeadm.plugins.module_utils._requests.api_client import single_attempts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import (
     CA_KEY,
     KUBELET_FILES,
@@ -47,10 +48,10 @@ def _api(root: Path, seconds: float) -> Iterator[Get]:
     server, deadline = read_api_server(root), Deadline(seconds)
     if server is None:
         raise OSError("not a control plane")
-    with contextlib.closing(connection_to(server.address, server.port, administrators_context(root), seconds)) as connection:
+    with single_attempts(server.address, server.port, administrators_context(root), seconds) as transport:
 
         def get(path: str) -> dict[str, Any]:
-            status, text = send(connection, "GET", path)
+            status, text = transport("GET", path, None, {})
             if status == 403:
                 raise Denied(json.loads(text).get("message", text))
             if status not in (200, 404) or not deadline.left:
@@ -58,7 +59,7 @@ def _api(root: Path, seconds: float) -> Iterator[Get]:
             return dict(json.loads(text)) if status == 200 else {}
 
         # One that is starting denies everything.
-        if send(connection, "GET", "/readyz").status != 200:
+        if transport("GET", "/readyz", None, {}).status != 200:
             raise OSError("not ready")
         yield get
 

@@ -21,6 +21,7 @@ from typing import Any
 from urllib.error import HTTPError
 from urllib.parse import unquote, urlsplit
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import system_context
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import plain_pem
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.package_proxy import is_excepted
@@ -142,9 +143,7 @@ class Downloads:
         return public(mirrored(url, self.mirrors))
 
     def _opener(self, ca: str) -> urllib.request.OpenerDirector:
-        context = ssl.create_default_context()
-        if ca:
-            context.load_verify_locations(cadata=plain_pem(ca))
+        context = system_context(ca and plain_pem(ca))
         return urllib.request.build_opener(_Proxies(self.proxy), _Redirects, urllib.request.HTTPSHandler(context=context))
 
     def _open(self, url: str, access: Mapping[str, Any], offset: int = 0) -> Any:

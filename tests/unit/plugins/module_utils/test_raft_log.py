@@ -5,15 +5,18 @@
 
 from __future__ import annotations
 
+import io
 import itertools
 import shutil
 from pathlib import Path
+from unittest.mock import Mock
 
 import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import Answer
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import raft_log
+from ansible_collections.quorum.kubeadm.plugins.module_utils._requests import etcd_gateway
 
 URL = "https://198.18.64.11:2379"
 
@@ -31,30 +34,42 @@ def member(tmp_path):
     return tmp_path
 
 
+def serve(monkeypatch, answer):
+    def connection_to(*_arguments):
+        def getresponse():
+            status, text = answer(connection.request.call_args.args[1])
+            return Mock(status=status, read=io.BytesIO(text.encode()).read)
+
+        connection = Mock(getresponse=getresponse)
+        return connection
+
+    monkeypatch.setattr(etcd_gateway, "connection_to", connection_to)
+
+
 def test_entries_are_added_until_there_is_a_new_snapshot(member, monkeypatch):
     sent = itertools.count(1)
 
-    def send(_connection, _method, path, _body):
+    def send(path):
         assert path == "/v3/kv/deleterange"
         if next(sent) == 100:
             snapshot(member, 10011)
         return Answer(200, "{}")
 
-    monkeypatch.setattr(raft_log, "send", send)
+    serve(monkeypatch, send)
     assert (raft_log.last_v2_entry(member / "wal"), raft_log.last_snapshot(member)) == (11, 8)
     assert raft_log.move_past_v2_entries(member, member / "wal", URL, None)
     assert next(sent) > 100
 
 
 def test_nothing_is_written_after_a_later_snapshot(member, monkeypatch):
-    monkeypatch.setattr(raft_log, "send", lambda *_arguments: pytest.fail("written"))
+    serve(monkeypatch, lambda *_arguments: pytest.fail("written"))
     snapshot(member, 11)
     assert not raft_log.move_past_v2_entries(member, member / "wal", URL, None)
 
 
-@pytest.mark.parametrize(("answer", "said"), [(Answer(200, "{}"), "none within 0.05 seconds"), (Answer(503, "no leader"), "it answers 503: no leader")])
+@pytest.mark.parametrize(("answer", "said"), [(Answer(200, "{}"), "none within 0.05 seconds"), (Answer(503, "no leader"), "range answers 503: no leader")])
 def test_a_member_that_takes_no_snapshot_stops_the_upgrade(member, monkeypatch, answer, said):
-    monkeypatch.setattr(raft_log, "send", lambda *_arguments: answer)
+    serve(monkeypatch, lambda *_arguments: answer)
     with pytest.raises(Refused, match=said):
         raft_log.move_past_v2_entries(member, member / "wal", URL, None, timeout=0.05)
 

@@ -114,7 +114,7 @@ def fixture_make(built, tmp_path, monkeypatch):
         return root
 
     monkeypatch.setattr(kubeadm_render, "render", lambda described, *_rest: rendered(described.init["nodeRegistration"]["name"]))
-    monkeypatch.setattr(remedy, "request", lambda *_arguments: Answer(404, "{}"))
+    monkeypatch.setattr(remedy, "get_once", lambda *_arguments: Answer(404, "{}"))
     monkeypatch.setattr(membership, "read_own_node", lambda *_arguments: None)
     return make
 
@@ -313,7 +313,7 @@ def test_a_manifest_from_a_backup_and_its_mirror_pod(make, monkeypatch):
     container["volumeMounts"].insert(0, {"name": "own", "mountPath": "/own"})
     pod["spec"]["volumes"][0]["hostPath"]["path"] = "/moved"
     pod["spec"]["volumes"].insert(0, {"name": "own", "hostPath": {"path": "/own"}})
-    monkeypatch.setattr(remedy, "request", lambda *_arguments: Answer(200, json.dumps(pod)))
+    monkeypatch.setattr(remedy, "get_once", lambda *_arguments: Answer(200, json.dumps(pod)))
     repair(root)
     assert yaml.safe_load((root / SCHEDULER).read_text())["spec"] == pod["spec"]
 

@@ -23,6 +23,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd, 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube import api_server, object_rewrite
 from ansible_collections.quorum.kubeadm.plugins.module_utils._maintenance import leadership
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import component_restarts, static_pods
+from ansible_collections.quorum.kubeadm.plugins.module_utils._requests import api_client
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state import old_manifests
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ETCD_MANIFEST, ApiServer
 from ansible_collections.quorum.kubeadm.plugins.modules import (
@@ -47,6 +48,7 @@ def fixture_clock(monkeypatch):
     clock.monotonic = lambda: clock.now
     clock.sleep = lambda seconds: setattr(clock, "now", clock.now + seconds)
     monkeypatch.setattr(waiter, "time", clock)
+    monkeypatch.setattr(api_client, "time", clock)
     return clock
 
 
@@ -106,7 +108,7 @@ def fixture_transport(monkeypatch):
     def transport(*answers):
         monkeypatch.setattr(dry_run, "read_control_plane", answering(SimpleNamespace(api_server=SERVER)))
         monkeypatch.setattr(dry_run, "administrators_context", answering(None))
-        monkeypatch.setattr(dry_run, "send", answering(*answers))
+        monkeypatch.setattr(api_client, "send", answering(*answers))
         return dry_run.local_transport()
 
     return transport
@@ -153,7 +155,7 @@ def test_a_write_is_repeated_unless_its_refusal_is_a_verdict(transport, method, 
 )
 def test_a_rewrite_of_secrets(monkeypatch, clock, method, status, message, final):
     monkeypatch.setattr(object_rewrite, "administrators_context", answering(None))
-    monkeypatch.setattr(object_rewrite, "send", answering(Answer(status, json.dumps({"message": message})), FOUND))
+    monkeypatch.setattr(api_client, "send", answering(Answer(status, json.dumps({"message": message})), FOUND))
     assert object_rewrite.asker(SERVER, None, waiter.Deadline(3600), clock.sleep)(method, "/secrets", None)[0] == final
 
 
@@ -161,7 +163,7 @@ def test_the_metrics_and_names_of_an_api_server(tmp_path, monkeypatch):
     tls = SimpleNamespace(getpeercert=lambda: {"subjectAltName": [("DNS", "api")]})
     monkeypatch.setattr(api_server, "administrators_context", answering(None))
     monkeypatch.setattr(api_server, "client_context", answering(SimpleNamespace()))
-    monkeypatch.setattr(api_server, "request", answering(CLOSED, Answer(200, "up 1")))
+    monkeypatch.setattr(api_client, "send", answering(CLOSED, Answer(200, "up 1")))
     monkeypatch.setattr(api_server, "tls_socket", answering(CLOSED, contextlib.nullcontext(tls)))
     assert (api_server.metrics(tmp_path, SERVER), api_server.served_names(tmp_path, SERVER)) == ("up 1", ["api"])
 

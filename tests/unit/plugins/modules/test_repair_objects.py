@@ -22,6 +22,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl impor
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import Described
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.objects import catalogue as known
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.objects import reader, remedy
+from ansible_collections.quorum.kubeadm.plugins.module_utils._requests import api_client
 from ansible_collections.quorum.kubeadm.plugins.modules import cluster_info
 
 FIXTURES = Path(__file__).parents[2] / "fixtures"
@@ -84,9 +85,9 @@ def test_an_older_client_certificate_needs_no_binding(root: Path, monkeypatch: p
 
 @pytest.mark.parametrize(("ready", "status", "denied"), [(200, 403, "no"), (500, 403, ""), (500, 404, ""), (200, 401, ""), (200, 429, ""), (200, 500, "")])
 def test_errors_are_no_evidence(root: Path, monkeypatch: pytest.MonkeyPatch, ready: int, status: int, denied: str) -> None:
-    for module, function in ((reader, "send"), (api_server, "request")):
+    for module in (reader, api_server):
         monkeypatch.setattr(module, "administrators_context", lambda _root: None)
-        monkeypatch.setattr(module, function, lambda *given: Answer(ready if "/readyz" in given else status, '{"message": "no"}'))
+    monkeypatch.setattr(api_client, "send", lambda *given: Answer(ready if "/readyz" in given else status, '{"message": "no"}'))
     assert api_server.denial(root) == denied
     assert reader.read(root, True) == ({"denied": denied, "has_key": True} if denied else {})
 

@@ -170,13 +170,14 @@ def test_errors_of_rclone_are_one_line_without_credentials():
 def test_the_lock_is_renewed_while_it_is_held(monkeypatch):
     renewed = threading.Event()
 
-    def ask(path, _body, _seconds):
+    def ask(path, _body):
         if path == "/v3/lease/keepalive":
             renewed.set()
         return {"header": {"cluster_id": "1"}, "ID": "7"}
 
     monkeypatch.setattr(etcd_lock, "HELD", 0.1)
-    with etcd_lock.turn(ask):
+    monkeypatch.setattr(etcd_lock, "asker_with", lambda *_arguments: ask)
+    with etcd_lock.turn(None, ""):
         assert renewed.wait(120)
 
 
