@@ -6,3 +6,5 @@ bugfixes:
   - remove_node, reset - remove the renewal timer's mark that keeps an API server out of HAProxy, and the lock and pending restarts of a killed ``repair``.
     They still applied to a host that joined again without a reboot.
   - remove_node, reset - remove the collection's settings of systemd-networkd, the time stamps of its timers, and the metrics file of scheduled snapshots.
+security_fixes:
+  - remove_node, reset - remove the temporary copies of root's kubeconfig and of HAProxy's configuration that a killed run has left.

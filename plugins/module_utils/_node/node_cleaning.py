@@ -11,6 +11,7 @@ from pathlib import Path
 from time import gmtime, strftime
 from typing import Any, Callable, Iterable, Sequence
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import packet_filter
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import node_remains
@@ -153,7 +154,7 @@ class Cleaning:
     def _restore(self, argv: Sequence[str], rules: str) -> None:
         # ctr never ends the standard input of a container.
         file = self._root / RULES
-        file.write_text(rules, encoding="utf-8")
+        atomic.write(file, rules)
         self._must([*argv, str(file)])
         file.unlink()
 

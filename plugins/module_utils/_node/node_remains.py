@@ -12,6 +12,7 @@ import re
 from pathlib import Path
 from typing import Any, Iterable, Iterator, Mapping, NamedTuple, Sequence
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.pod_networks import POD_NETWORKS
@@ -74,6 +75,7 @@ STORED = {
         Stored(STATE, "settings and status of services, records of visits and measuring clients", "the last run of each"),
         Stored(f"{STATE}/api-health/client.pem {STATE}/answers-before-visit.json", "credentials for checks of the API server", secret=True),
         Stored(f"{UPLOAD_SETTINGS} {STATE}/snapshot-uploads/staging", "the bucket's login, the archive being uploaded", "one archive", secret=True),
+        Stored("root/.kube/.config.quorum etc/haproxy/.trial-????????", "temporary copies", "one for each killed run", secret=True),
         Stored(STAGED, "keys and data of a restore under way", "one snapshot", secret=True),
         Stored(f"{BEGUN} {RECORD} {ENDPOINT_RECORD}", "records of an unfinished restore or change of the endpoint"),
         Stored("run/quorum.kubeadm.repair run/quorum.kubeadm.repaired", "lock and pending restarts of a repair"),
@@ -231,7 +233,10 @@ def files_of_pod_network(root: Path) -> list[Path]:
 def files(root: Path, given: Iterable[str] = ()) -> list[Path]:
     """Return the files and directories that go, those given among them."""
     of_proxies = [path for unit in own_proxies(root) for path in PROXIES[unit]]
-    return [*files_of_pod_network(root), *_found(root, [*FILES, *(path.lstrip("/") for path in given), *of_proxies])]
+    patterns = [*FILES, *(path.lstrip("/") for path in given), *of_proxies]
+    # What a killed write has left is as secret as its target.
+    temporary = [str(path.parent / atomic.HIDDEN.format(path.name)) for path in map(Path, patterns) if path.name != "**"]
+    return [*files_of_pod_network(root), *_found(root, [*temporary, *patterns])]
 
 
 def backup_directory(root: Path) -> Path:

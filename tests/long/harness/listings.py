@@ -25,6 +25,7 @@ OF_THE_SYSTEM = """
 # What everybody may read among secrets.
 PUBLIC = """
     etc/kubernetes/pki/*.crt etc/kubernetes/pki/etcd/*.crt var/lib/kubelet/pki/*.crt etc/haproxy/kubernetes-ca.crt etc/cni/net.d/*.conflist
+    etc/kubernetes/quorum.kubeadm/patches
 """
 
 

@@ -223,6 +223,13 @@ def test_no_record_stays_that_the_next_cluster_would_read(host: Host) -> None:
     assert host.files & (records | others) == others
 
 
+def test_the_secrets_of_a_killed_write_go(host: Host) -> None:
+    left = {"root/.kube/.config.quorum", "etc/haproxy/.trial-a1b2c3d4", "etc/haproxy/.kubernetes-check.pem.quorum", "etc/audit/.policy.yaml.quorum"}
+    lay_out(host.root, dict.fromkeys([*left, "etc/haproxy/haproxy.cfg.new"], ""))
+    host.clean()
+    assert host.files & left == set() and "etc/haproxy/haproxy.cfg.new" in host.files
+
+
 def test_what_the_table_leaves_to_others_stays(host: Host) -> None:
     patterns = [pattern for remover in ("lines", "software", "boot", "owner") for pattern in node_remains.removed_by(remover)]
     paths = {pattern.replace("*", "x") for pattern in patterns if not (host.root / pattern).exists()}
