@@ -195,7 +195,7 @@ def empty(directory: Path, keep: Sequence[Path] = ()) -> None:
 def member_files(directories: Directories) -> list[Path]:
     """Return what a member and its repairs have written there, and nothing else: other directories than the usual one may be shared."""
     log = [] if directories.wal.is_relative_to(directories.data / "member") else sorted(directories.wal.glob("*.wal"))
-    return [*(path for name in ("member", "quorum.kubeadm.*", "before-repair-*") for path in directories.data.glob(name)), *log]
+    return [*(path for name in ("member", "quorum.kubeadm.*", ".quorum.kubeadm.*", "before-repair-*") for path in directories.data.glob(name)), *log]
 
 
 def clear_member(directories: Directories, kept: Path | None) -> None:

@@ -8,6 +8,7 @@ from __future__ import annotations
 import time
 from pathlib import Path
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import step_records
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import run
@@ -71,7 +72,7 @@ def _compare_answers() -> None:
     except comparison.Harmful as error:
         raise Refused(f"{error}\nCorrect its settings or files. If the difference is intended, delete /{comparison.RECORD} on that node") from None
     comparison.forget(ROOT)
-    (ROOT / OUT_OF_SERVICE).unlink(missing_ok=True)
+    step_records.clear(ROOT / OUT_OF_SERVICE)
 
 
 def wait_until_back(node: str, control_plane: bool, timeout: float, version: str = "") -> float:

@@ -13,7 +13,7 @@ import shutil
 from pathlib import Path
 from typing import Any, Mapping, TypedDict
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base import yaml_reader
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic, step_records, yaml_reader
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, wait_until
@@ -26,7 +26,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._node.certificate_r
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.kubelet_serving import SIGNED_BY_CLUSTER
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.replaced_node import KEPT
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.key_pairs import blocks, decoded
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import kept_files, kubeconfig_copies
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state import kubeconfig_copies
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.shared_keys import CAS, PUBLIC_KEY, RETIRED, ROTATION, by_hash, without
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import (
     API_SERVER_MANIFEST,
@@ -65,7 +65,7 @@ def note_stale_data(kubectl: Kubectl, root: Path) -> None:
         named = _authorities(found.get("data", {}).get("kubeconfig", ""))
         others = named - set(by_hash(text_of(root / CA_CERTIFICATE)))
         if others and (others == named or others & set(by_hash(text_of(root / PKI / RETIRED)))):
-            (root / STALE_DATA).touch()
+            step_records.mark(root / STALE_DATA)
 
 
 def read(known: str, root: Path) -> Trust:
@@ -110,7 +110,7 @@ def record(trust: Trust, root: Path) -> bool:
     """Write the retired CAs, and update copies of an admin.conf that has one of them; return whether anything changed."""
     changed = text_of(root / PKI / RETIRED) != trust["retired"]
     if changed:
-        kept_files.write(root / PKI / RETIRED, trust["retired"].encode(), 0o644)
+        atomic.write(root / PKI / RETIRED, trust["retired"], 0o644, atomic.ROOT)
     for former in map(text_of, (root / KEPT.lstrip("/")).glob("*/kubernetes/admin.conf")):
         if _authorities(former) & set(by_hash(trust["retired"])):
             changed |= bool(kubeconfig_copies.replace_copies_of(former, root))
@@ -118,7 +118,7 @@ def record(trust: Trust, root: Path) -> bool:
 
 
 def _switch(ca: str, client: str, root: Path) -> None:
-    (root / SWITCHING).touch()
+    step_records.mark(root / SWITCHING)
     store_kubelet_client(client, root)
     kubeconfig, data = text_of(root / KUBELET_KUBECONFIG), base64.b64encode(ca.encode()).decode()
     changes = [(entry.node.start, entry.node.end, data) for entry in yaml_reader.scalars(kubeconfig) if entry.name == AUTHORITY_DATA]
@@ -152,7 +152,7 @@ def follow(trust: Trust, client: str | None, runner: Runner, root: Path) -> dict
     if (root / PKI / ROTATION).exists():
         shutil.rmtree(root / PKI / ROTATION)
         changed = True
-    (root / SWITCHING).unlink(missing_ok=True)
+    step_records.clear(root / SWITCHING)
     return {"changed": bool(changed or client or pods), "restarted": len(pods)}
 
 
@@ -163,5 +163,5 @@ def distrust(trust: Trust, kubectl: Kubectl, root: Path) -> bool:
     data = {key: without(text, retired) or None for key, text in found if retired & set(by_hash(text))}
     if data:
         kubectl("patch", *AUTHENTICATION, "--type=merge", "--patch", json.dumps({"data": data}))
-    (root / STALE_DATA).unlink(missing_ok=True)
+    step_records.clear(root / STALE_DATA)
     return bool(data)

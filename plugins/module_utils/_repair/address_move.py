@@ -8,13 +8,12 @@ from __future__ import annotations
 import contextlib
 import ipaddress
 import json
-import os
 import re
 from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base import processes
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic, processes, step_records
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
@@ -30,7 +29,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import iss
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet_serving, static_pods
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.address import CERTIFICATES, KUBELET_FLAGS, RECORD, names_in
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.etcd.pods import require_startable, stopped
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import backups, kept_files
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state import backups
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.kubeconfig_copies import find_copies
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import KUBELET_FILES, PATCHES, located
 
@@ -87,7 +86,7 @@ def _issued(names: Mapping[str, list[str]], cluster: Mapping[str, Any], init: Ma
 
 
 def _record(moves: Moves, restarted: bool, root: Path) -> None:
-    kept_files.write(root / RECORD, json.dumps({"former": list(moves), "restarted": restarted}).encode(), 0o600, (os.geteuid(), os.getegid()))
+    step_records.store(root / RECORD, {"former": list(moves), "restarted": restarted})
 
 
 def move_files(moves: Moves, components: Sequence[str], cluster: Mapping[str, Any], init: Mapping[str, Any], runner: Runner, root: Path) -> None:
@@ -104,8 +103,7 @@ def move_files(moves: Moves, components: Sequence[str], cluster: Mapping[str, An
         with backups.recording(files):
             for path, content in files.items():
                 backups.keep_copy(path)
-                status = path.stat()
-                kept_files.write(path, content, status.st_mode & 0o777, (status.st_uid, status.st_gid))
+                atomic.rewrite(path, content)
         runner(["systemctl", "daemon-reload"])
     _record(moves, True, root)
 

@@ -14,16 +14,16 @@ import uuid
 from pathlib import Path
 from typing import Sequence
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base import yaml_reader
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic, step_records, yaml_reader
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import replace, text_of
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts, wait_until
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd, etcd_snapshot, etcdutl, joining
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet, static_pods
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import ETCD, KUBE_APISERVER
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.etcd import database, member, pods, reader
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import backups, kept_files
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state import backups
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import API_SERVER_MANIFEST, ETCD_MANIFEST, flag, image
 
 PAUSE = 0.3
@@ -48,14 +48,7 @@ def as_joining(manifest: str, members: str) -> str:
 def _write_manifest(members: str, root: Path) -> None:
     path = root / ETCD_MANIFEST
     with backups.recording([path]):
-        status = path.stat()
-        kept_files.write(path, as_joining(text_of(path), members).encode(), status.st_mode & 0o777, (status.st_uid, status.st_gid))
-
-
-def _mark(own: member.Local, remedy: str) -> None:
-    beside = own.mark.with_suffix(".new")
-    beside.write_text(remedy, encoding="utf-8")
-    replace(beside, own.mark)
+        atomic.rewrite(path, as_joining(text_of(path), members))
 
 
 def _move_aside(own: member.Local) -> list[str]:
@@ -86,7 +79,7 @@ def _finish(own: member.Local, deadline: Deadline, runner: Runner, root: Path) -
     # No API server starts under an alarm, which the next remedy clears.
     problem = pods.resume_api_server(runner, root) if etcd.is_healthy(etcd.asker(root, 10), [own.client_url]) else None
     shutil.rmtree(own.staged, ignore_errors=True)
-    own.mark.unlink(missing_ok=True)
+    step_records.clear(own.mark)
     return problem
 
 
@@ -160,7 +153,7 @@ def rebuild(
         pods.require_startable(restarting, runner, root)
         if pods.running(ETCD, root):
             _require_place_for_learner(ask, peers, [*damaged, *listed], root)
-        _mark(own, "rebuild")
+        step_records.mark(own.mark, "rebuild")
         # A member that has lost its log must never vote again under its old ID.
         _remove(ask, peers, [*damaged, *listed])
         try:
@@ -209,7 +202,7 @@ def continue_alone(own: member.Local, cluster: str, gone: Sequence[str], deadlin
         if alive := reader.answering(gone):
             raise Refused(f"a machine answers at {', '.join(alive)}, so it is not gone: nothing was changed")
         # From here on, the mark says that the staged data is complete.
-        own.mark.unlink(missing_ok=True)
+        step_records.clear(own.mark)
         before = database.contents(own.database)
         _stage(own, runner, root)
         if member.agreed_members(etcd.asker(root, 2), own.client_url):
@@ -220,7 +213,7 @@ def continue_alone(own: member.Local, cluster: str, gone: Sequence[str], deadlin
         with pods.stopped([ETCD, *pods.CLIENTS], runner, root):
             _require_unwritten(own, before)
             _write_manifest(f"{own.name}={own.peer_url}", root)
-            _mark(own, "continue")
+            step_records.mark(own.mark, "continue")
             kept = _move_aside(own)
             if own.wal != own.data / "member/wal":
                 shutil.copytree(own.staged / "member/wal", own.wal)

@@ -8,6 +8,7 @@ from __future__ import annotations
 from pathlib import Path
 from typing import Sequence
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import step_records
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, wait_until
@@ -52,7 +53,7 @@ def start_stopped(runner: Runner, root: Path) -> list[str]:
     if down or KUBELET in text_of(root / PENDING).split():
         _restart_kubelet(runner, root)
     if (root / PENDING).exists():
-        (root / PENDING).write_text("pods", encoding="utf-8")
+        step_records.mark(root / PENDING, "pods")
     try:
         if ETCD in down:
             with kubelet_server.elsewhere(runner, root, when=bool(static_pods.processes(KUBE_APISERVER, root)) and not static_pods.processes(ETCD, root)):
@@ -112,5 +113,5 @@ def restart_running(api_servers: Sequence[str], members: Sequence[str], runner: 
                 static_pods.wait_up(KUBE_APISERVER, [], READY, root)
             restarted.append(component)
     if not left:
-        (root / PENDING).unlink(missing_ok=True)
+        step_records.clear(root / PENDING)
     return restarted, left

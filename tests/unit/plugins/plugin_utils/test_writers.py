@@ -42,6 +42,7 @@ def host(tmp_path, monkeypatch):
     (tmp_path / SOURCE).write_text(TEXT)
     (tmp_path / "other").write_text("untouched")
     monkeypatch.setattr(backups, "DIRECTORY", tmp_path)
+    monkeypatch.setattr(atomic, "unique", lambda: atomic.HIDDEN)
     return tmp_path
 
 
