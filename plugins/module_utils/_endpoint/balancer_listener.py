@@ -16,6 +16,7 @@ from pathlib import Path
 from types import FrameType
 from typing import Any, NamedTuple, NoReturn, Optional
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import connections
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import processes
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.balancer import USER_AGENT
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.machine import parse_listeners
@@ -95,16 +96,8 @@ def answer(connection: socket.socket, context: ssl.SSLContext, page: str) -> str
     return kind
 
 
-def server_context(certificate: str) -> ssl.SSLContext:
-    """Return a server's context for a key and its certificate, PEM. OpenSSL reads files alone, so they are one in memory."""
-    context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
-    descriptor = os.memfd_create("certificate")
-    try:
-        os.write(descriptor, certificate.encode())
-        context.load_cert_chain(f"/proc/self/fd/{descriptor}")
-    finally:
-        os.close(descriptor)
-    return context
+# A released name.
+server_context = connections.server_context
 
 
 def bind(port: int) -> socket.socket:
