@@ -179,10 +179,10 @@ def test_half_a_backup_is_not_put_back(root):
     assert not kept_files.put_back(root)
 
 
-def test_half_a_mark_leaves_a_machine_clean(root):
+def test_half_a_mark_is_no_certificate(root):
     mark = root / node_state.UNFINISHED_MARK
     mark.with_name(atomic.HIDDEN.format(mark.name)).touch()
-    assert node_state.classify(node_state.read_traces(root)) == "clean"
+    assert not node_state.read_traces(root).certificates
 
 
 @pytest.mark.parametrize("text", ['{"a":', "[1]"])
