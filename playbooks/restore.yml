@@ -1,10 +1,57 @@
 ---
-# Brings a cluster back from a snapshot: docs/operations/backup.md.
-# It is built as `site` builds one, but that the first control plane begins with what the snapshot has. The procedure that is named here counts there, too.
-- name: Rebuild the cluster from the snapshot
-  ansible.builtin.import_playbook: site.yml
+# Brings a cluster back from a snapshot: docs/operations/backup.md. It takes the steps of site.yml, and starts the first control plane with the snapshot's data.
+- name: Check the inventory, the hosts and the snapshot, and plan the run
+  ansible.builtin.import_playbook: site_plan.yml
   vars:
     procedure: restore
+
+- name: Prepare the machines
+  ansible.builtin.import_playbook: site_prepare.yml
+
+- name: Set up the endpoint
+  ansible.builtin.import_playbook: site_endpoint.yml
+
+- name: Restore the snapshot
+  hosts: "{{ hostvars | default({}) | quorum.kubeadm.hosts_in_scope('initialise') }}"
+  gather_facts: false
+  any_errors_fatal: true
+  vars:
+    plan: "{{ planned.plan }}"
+    node: "{{ plan.nodes[inventory_hostname] | default(plan.etcd_hosts[inventory_hostname]) }}"
+  tasks:
+    - name: Restore the control planes from the snapshot
+      ansible.builtin.include_tasks: tasks/restore/control_planes.yml
+      when: plan.restore is not none
+
+    # The interrupted run may have ended the exemption already, or an operator may have undone it.
+    - name: Exempt a continued restore from admission rules
+      quorum.kubeadm.recovery_exemptions:
+      when: plan.restore is none and inventory_hostname == plan.primary
+
+- name: Complete the first control plane
+  ansible.builtin.import_playbook: site_init.yml
+
+- name: Connect the workers to the restored control plane
+  hosts: "{{ hostvars | default({}) | quorum.kubeadm.planned_hosts('restore_staying') }}"
+  gather_facts: false
+  any_errors_fatal: true
+  vars:
+    plan: "{{ planned.plan }}"
+  tasks:
+    - name: Give nodes and pods the restored CA and keys
+      ansible.builtin.include_tasks: tasks/restore/trust.yml
+      when: not ansible_check_mode
+
+- name: Join the other nodes
+  ansible.builtin.import_playbook: site_join.yml
+
+- name: Install the pod network
+  ansible.builtin.import_playbook: site_pod_network.yml
+
+- name: Wait until the cluster works, and print the summary
+  ansible.builtin.import_playbook: site_finish.yml
+  vars:
+    __site_keeps_lease: true
 
 - name: Finish the restore
   hosts: control_planes
@@ -12,55 +59,5 @@
   vars:
     plan: "{{ planned.plan }}"
   tasks:
-    # A run that was killed right after it took the Lease has left them, and the next one has nothing to restore.
-    - name: Delete the temporary copies of the snapshot and the keys
-      ansible.builtin.file:
-        path: /var/lib/quorum.kubeadm/restoring
-        state: absent
-      when: plan.restore is none
-
-    - name: Record the retired CAs on the control planes that have joined
-      quorum.kubeadm.restored_trust:
-        step: record
-        trust: "{{ hostvars[plan.primary].__restore_read.trust }}"
-      when: hostvars[plan.primary].__restore_read.trust.retired | default('') | length > 0
-
-    - name: Check that every API server serves the snapshot's data
-      quorum.kubeadm.kubeadm_restore:
-        phase: verified
-        cluster_configuration: "{{ plan.kubeadm.cluster_configuration }}"
-        init_configuration: "{{ plan.nodes[inventory_hostname].init_configuration }}"
-        run: "{{ plan.lease.run }}"
-      any_errors_fatal: true
-      register: __restore_verified
-
-    - name: Put back what was set aside, and release the Lease
-      quorum.kubeadm.recovery_exemptions:
-        state: absent
-        run: "{{ plan.lease.run }}"
-        takes_over: "{{ plan.lease.takes_over }}"
-      delegate_to: "{{ plan.primary }}"
-      run_once: true
-      # A check has nobody who could hold one.
-      when: not ansible_check_mode
-      register: __recovery_ended
-
-    - name: Delete the record of the restore
-      ansible.builtin.file:
-        path: /var/lib/quorum.kubeadm/unfinished-restore.json
-        state: absent
-
-    - name: Report the API servers that serve the snapshot's data
-      ansible.builtin.debug:
-        msg: "The snapshot's data is served by {{ __restore_serving | join(', ') }}."
-      vars:
-        __restore_serving: >-
-          {{ ansible_play_hosts | map('extract', hostvars) | selectattr('__restore_verified.revision') | map(attribute='inventory_hostname') | list }}
-      run_once: true
-      when: __restore_serving | length > 0
-
-    - name: List what was put back
-      ansible.builtin.debug:
-        msg: "{{ __recovery_ended.report | join('\n') }}"
-      run_once: true
-      when: __recovery_ended.report | default([]) | length > 0
+    - name: Check the restored data, and release the Lease
+      ansible.builtin.import_tasks: tasks/restore/finish.yml

@@ -27,7 +27,7 @@ options:
     default: __site_compared
     version_added: 0.10.0
   defer_workers:
-    description: Whether the workers of a new cluster are prepared in later plays than the control planes.
+    description: Whether the workers of a new cluster are prepared in later plays than the control planes. The collection's playbooks do not set it.
     type: bool
     default: false
     version_added: 0.11.0

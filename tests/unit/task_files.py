@@ -30,6 +30,12 @@ def read(path: Path) -> list[dict[str, Any]]:
     return yaml.load(path.read_text(encoding="utf-8"), yaml.CSafeLoader)
 
 
+def plays_of(playbook: str) -> list[dict[str, Any]]:
+    """The plays of a file in playbooks/, with those of the playbooks that it imports."""
+    entries = read(ROOT / "playbooks" / playbook)
+    return [play for entry in entries for play in ([entry] if "hosts" in entry else plays_of(arguments(entry, "import_playbook")))]
+
+
 def tasks(entries: list[dict[str, Any]]) -> Iterator[dict[str, Any]]:
     """All entries, also those within plays and blocks."""
     for entry in entries:

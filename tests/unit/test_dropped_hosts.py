@@ -12,6 +12,7 @@ import pytest
 import yaml
 
 from .ansible_programs import CONFIGURATION, run_in
+from .task_files import plays_of
 
 ROOT = Path(__file__).parents[2]
 PLAN = {
@@ -33,7 +34,7 @@ VARIABLES = {
     "ansible_python_interpreter": "python3",
     "ansible_pipelining": True,
     "planned": {"plan": PLAN},
-    "__site_scope": {"hosts": dict.fromkeys(["finish", "building"], ["cp1", "w1", "w2"])},
+    "__site_scope": {"hosts": dict.fromkeys(["finish", "initialise"], ["cp1", "w1", "w2"])},
     "procedure": "remove_node",
     "walk": {"visits": {"nodes": ["cp1"]}},
     "visit_began": 1,
@@ -48,8 +49,8 @@ FAILED = {"tasks": [{"ansible.builtin.fail": {}, "when": "inventory_hostname == 
 STOPPED = "The run cannot continue without w1, w2."
 # What happens to the workers, the play that follows, and what that says.
 CASES = {
-    "control planes": (UNREACHABLE, "site.yml", "Check that the control planes are prepared", STOPPED),
     "prepared": (UNREACHABLE, "site.yml", "Check that every host is prepared", STOPPED),
+    "restored": (UNREACHABLE, "restore.yml", "Initialise or check the cluster", STOPPED),
     "initialised": (FAILED, "site.yml", "Check that every host can continue", "The run cannot continue without w1."),
     "joined": (UNREACHABLE, "site.yml", "Finish", STOPPED),
     "begin": (UNREACHABLE, "begin.yml", "Start the procedure", STOPPED),
@@ -60,7 +61,7 @@ CASES = {
 
 @pytest.mark.parametrize(("before", "playbook", "name", "said"), CASES.values(), ids=CASES)
 def test_the_run_fails_for_all(tmp_path: Path, before: dict[str, Any], playbook: str, name: str, said: str) -> None:
-    (play,) = [play for play in yaml.safe_load((ROOT / "playbooks" / playbook).read_text(encoding="utf-8")) if play["name"] == name]
+    (play,) = [play for play in plays_of(playbook) if play["name"] == name]
     after = {"hosts": "all", "tasks": [{"name": "Go on", "ansible.builtin.debug": {}}]}
     files = {
         "play.yml": yaml.safe_dump([{"hosts": "workers", **before}, play, after]),

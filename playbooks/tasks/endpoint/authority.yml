@@ -11,4 +11,3 @@
   when:
     - plan.initialise and plan.ca_certificate | length == 0 and plan.proxies | length > 0
     - inventory_hostname == plan.primary
-    - kubeadm_init_authority.ca_certificate is not defined

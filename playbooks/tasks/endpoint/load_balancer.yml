@@ -1,5 +1,5 @@
 ---
 # A cloud's load balancer, which may be unable to bring a backend's packets back to it. The first control plane is its own endpoint, one that joins
-# has the first one's until it serves itself (see site.yml), and workers have the load balancer.
+# has the first one's until it serves itself (see ../join/control_plane.yml), and workers have the load balancer.
 - name: Set the endpoint's name in /etc/hosts
   ansible.builtin.import_tasks: name.yml

@@ -1,5 +1,5 @@
 ---
-- name: Create the cluster CA, unless an earlier play has
+- name: Create the cluster CA
   ansible.builtin.import_tasks: authority.yml
 
 - name: Set up the API server health reporters

@@ -1,4 +1,7 @@
 ---
+- name: Wait for the load balancer
+  ansible.builtin.import_tasks: wait_for_balancer.yml
+
 - name: Join as a control plane
   ansible.builtin.include_role:
     name: quorum.kubeadm.control_plane_join

@@ -1,4 +1,7 @@
 ---
+- name: Wait for the load balancer
+  ansible.builtin.import_tasks: wait_for_balancer.yml
+
 - name: Join as a worker
   ansible.builtin.include_role:
     name: quorum.kubeadm.worker_join

@@ -23,6 +23,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.drift import Seen
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.preservation import judge
 
+from ...task_files import plays_of
 from .test_cluster_plan import CLUSTER, INPUTS, SIX, living, plan
 
 ROOT = Path(__file__).parents[4]
@@ -200,9 +201,9 @@ def test_only_members_wait_for_their_restart_and_workers_go_first() -> None:
 
 
 def test_site_restarts_containerd_on_one_member_at_a_time() -> None:
-    plays = yaml.safe_load((ROOT / "playbooks/site.yml").read_text())
+    plays = plays_of("site.yml")
     prepare = yaml.safe_load((ROOT / "playbooks/tasks/site/prepare.yml").read_text())
     every = [(play, task) for play in plays for one in play.get("tasks", []) for task in (prepare if "tasks/site/prepare.yml" in one.values() else [one])]
     running = [(play, task) for play, task in every if any(str(value).endswith("/nodes/containerd.yml") for value in task.values())]
-    assert [(play.get("serial"), task.get("vars")) for play, task in running] == [(None, {"defer_restart": True}), (1, None), (None, {"defer_restart": True})]
+    assert [(play.get("serial"), task.get("vars")) for play, task in running] == [(None, {"defer_restart": True}), (1, None)]
     assert running[1][0]["tasks"][-1]["ansible.builtin.import_tasks"] == "tasks/nodes/containerd_serves.yml"

@@ -8,12 +8,12 @@ from __future__ import annotations
 import re
 
 import pytest
-import yaml
 
 from ansible_collections.quorum.kubeadm.plugins.lookup.host_program import program_files
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_summary import summary
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.site import corrections
 
+from ...task_files import plays_of
 from ...test_layout import PLUGINS
 from ..callback.test_terminal_runs import run
 from .test_cluster_plan import CLUSTER, living, plan
@@ -50,7 +50,7 @@ def test_building_and_joining_are_no_corrections():
 
 
 def test_the_variables_are_registered():
-    files = [PLUGINS.parent / "playbooks/site.yml", *PLUGINS.parent.glob("roles/*/tasks/*.yml")]
+    files = [*PLUGINS.parent.glob("playbooks/site_*.yml"), *PLUGINS.parent.glob("roles/*/tasks/*.yml")]
     registered = {name for file in files for name in re.findall(r"register: (\w+)", file.read_text(encoding="utf-8"))}
     assert {corrections.FETCHED, corrections.REVOKED}.union(corrections.POD_NETWORK, *corrections.ON_HOSTS.values()) <= registered
 
@@ -65,7 +65,7 @@ def test_every_summary_ends_with_them(joining, check_mode, is_as_described, head
 
 
 def test_the_tasks_of_site_bring_them_to_the_terminal_and_the_result(tmp_path):
-    plays = yaml.safe_load((PLUGINS.parent / "playbooks/site.yml").read_text(encoding="utf-8"))
+    plays = plays_of("site.yml")
     tasks = [task for play in plays for task in play.get("tasks", []) if {"quorum.kubeadm.cluster_scope", "quorum.kubeadm.cluster_summary"} & set(task)]
     releases = [{"namespace": "shop", "name": "web", "action": "upgrade", "reason": "other values"}, {"name": "same", "action": "none", "reason": ""}]
     results = {

@@ -24,7 +24,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.
 
 ROOT = Path(__file__).parents[4]
 # Those that no user starts are left out: what the others begin and end with, and what they include.
-PARTS = ("look.yml", "begin.yml", "visits.yml", "kubeconfig.yml", "end.yml")
+PARTS = ("look.yml", "begin.yml", "visits.yml", "kubeconfig.yml", "end.yml", *(path.name for path in ROOT.glob("playbooks/site_*.yml")))
 # It writes the inventory that a procedure plans from.
 WITHOUT_INVENTORY = "adopt.yml"
 PLAYBOOKS = sorted(path for path in (ROOT / "playbooks").glob("*.yml") if path.name not in (*PARTS, WITHOUT_INVENTORY)) + [ROOT / "lab/guide.yml"]
@@ -54,10 +54,9 @@ def test_every_playbook_begins_with_the_look(path: Path) -> None:
         # It contacts no host.
         assert not others and [set(task) for task in first["tasks"]] == [{"name", "quorum.kubeadm.cluster_bundle", "run_once"}]
         return
-    if path.stem == "restore":
-        # What is restored is built as `site` builds it; what a playbook is imported with counts for all that it imports.
-        assert first["ansible.builtin.import_playbook"] == "site.yml" and first["vars"] == {"procedure": "restore"}
-        return
+    if first["ansible.builtin.import_playbook"] == "site_plan.yml":
+        # What a playbook is imported with counts for all that it imports.
+        first |= read(ROOT / "playbooks/site_plan.yml")[0]
     assert (path.parent / first["ansible.builtin.import_playbook"]).resolve() == ROOT / "playbooks/look.yml"
     assert first["vars"] == {"procedure": path.stem, **({"__hosts_read_only": True} if path.stem in ("verify", "repair") else {})}
     assert others

@@ -10,7 +10,7 @@ import re
 from ansible_collections.quorum.kubeadm.plugins.filter.hostvars import hosts_in_scope
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.site.scope import not_compared, scope, summary
 
-from ...task_files import ROOT, included, read, tasks
+from ...task_files import ROOT, included, plays_of, read, tasks
 from .test_cluster_plan import CLUSTER, CONTROL_PLANES, SIX, WORKERS, living, plan
 
 UNCHANGED = {host: [] for host in SIX}
@@ -78,11 +78,11 @@ def test_every_task_that_unchanged_hosts_leave_out_is_compared():
     site, compared = ROOT / "playbooks/site.yml", ROOT / "playbooks/tasks/site/compared.yml"
     known = {file for task in tasks(read(compared)) for file in included(compared, task)}
     # Nothing is compared in a new cluster, and the primary always takes part in the other two.
-    scoped = re.compile(r"hosts_in_scope\('(?!initialise|finish|building|new_primary|primary_and_deferred)")
-    plays = [play for play in read(site) if scoped.search(play.get("hosts", ""))]
+    scoped = re.compile(r"hosts_in_scope\('(?!initialise|finish|new_primary)")
+    plays = [play for play in plays_of("site.yml") if scoped.search(play.get("hosts", ""))]
     others = [task["name"] for play in plays for task in play["tasks"] if not (included(site, task) and set(included(site, task)) <= known)]
-    # The plan names the hosts that test, whether or not they differ. Only a new cluster lacks its CA.
-    assert others == ["Test the ports and VRRP", "Test the load balancer", "Create the cluster CA"]
+    # The plan names the hosts that test, whether or not they differ.
+    assert others == ["Test the ports and VRRP", "Test the load balancer"]
 
 
 def test_workers_are_deferred_only_on_request():

@@ -15,7 +15,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_end
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import cluster_bundle
 
 from ...ansible_programs import PRELOAD, run_in
-from ...task_files import ROOT, read
+from ...task_files import ROOT, plays_of
 from ..action.test_host_differences import EL, member
 from ..action.test_worker_expectations import COMPARED, MIRRORS, NODE_LOCAL
 from .test_cluster_plan import CLUSTER, INPUTS, living, plan
@@ -122,7 +122,7 @@ def calls_of_site(tmp_path_factory):
         patch.setattr(cluster_bundle, "faults", lambda *_given, **_named: [])
         patch.setattr(cluster_bundle, "containerd_version", lambda _path: "2.3.7")
         hosts = {host: variables for endpoint_type in ENDPOINT_TYPES for host, variables in hosts_of(endpoint_type).items()}
-    shipped = {play["name"]: {**play, "hosts": "all"} for play in read(ROOT / "playbooks/site.yml")}
+    shipped = {play["name"]: {**play, "hosts": "all"} for play in plays_of("site.yml")}
     network = shipped["Configure and test network access"]
     plays = [
         {**shipped["Compare the hosts with the plan"], "tasks": [{"walk": {"file": str(COMPARED)}}]},

@@ -1,5 +1,4 @@
 ---
-# One node joins: as what it is planned to be, with the credentials that were minted for this run.
 - name: Wait until the load balancer forwards connections to an API server
   quorum.kubeadm.tls_probe:
     host: "{{ plan.inputs.endpoint_name }}"
@@ -8,6 +7,3 @@
     wait: "{{ plan.inputs.balancer_wait }}"
   # A check of a cluster that is not there yet has nobody to wait for.
   when: plan.endpoint.balanced and not ansible_check_mode
-
-- name: Join as a control plane or a worker
-  ansible.builtin.include_tasks: "{{ node.control_plane | ternary('control_plane', 'worker') }}.yml"

@@ -1,0 +1,113 @@
+---
+# A building block of site.yml and restore.yml, to be imported and not run by itself.
+# Revokes the join credentials, waits until the nodes and DNS work, installs cluster_charts, and prints the summary. Its only role is kubelet_certificates.
+- name: Finish
+  hosts: "{{ hostvars | default({}) | quorum.kubeadm.hosts_in_scope('finish') }}"
+  gather_facts: false
+  any_errors_fatal: true
+  vars:
+    plan: "{{ planned.plan }}"
+  tasks:
+    # In this order, since credentials that are left tell the next run that labels may be missing.
+    - name: Complete the joins
+      block:
+        - name: Set the labels and taints of new nodes
+          ansible.builtin.import_tasks: tasks/site/marks.yml
+          when: trouble is not defined
+      always:
+        - name: Revoke the join credentials
+          quorum.kubeadm.join_credentials:
+            state: absent
+          when: plan.revoke
+          delegate_to: "{{ plan.primary }}"
+          run_once: true
+          register: __site_revoked
+
+    - name: Copy etcd's CA to the control planes
+      ansible.builtin.include_tasks: tasks/etcd/control_planes.yml
+      when: plan.etcd.needing_authority | length > 0 and not ansible_check_mode
+
+    - name: Check that every node has joined
+      ansible.builtin.assert:
+        that: trouble is not defined
+        fail_msg: "{{ trouble | default('') }}"
+        quiet: true
+
+    - name: Check that no host has failed
+      ansible.builtin.import_tasks: tasks/nodes/none_failed.yml
+
+    - name: Configure approval of kubelet serving certificates on every control plane
+      ansible.builtin.include_role:
+        name: quorum.kubeadm.kubelet_certificates
+        rolespec_validate: false
+      vars:
+        kubelet_certificates_state: "{{ plan.kubelet_certificates.requested | ternary('present', 'absent') }}"
+      when: >-
+        inventory_hostname in plan.nodes and plan.nodes[inventory_hostname].control_plane
+        and (plan.kubelet_certificates.requested or plan.kubelet_certificates.approver_goes)
+
+    - name: Wait for the serving certificates of new kubelets
+      ansible.builtin.wait_for:
+        path: /var/lib/kubelet/pki/kubelet-server-current.pem
+        timeout: 120
+        msg: >-
+          The kubelet has no serving certificate: `kubectl get csr` shows its request, and `journalctl -u quorum-kubelet-certificates` on a control
+          plane why it was not approved.
+      when: plan.kubelet_certificates.required and inventory_hostname in plan.nodes and (plan.initialise or inventory_hostname in plan.joining)
+
+    - name: Wait until every node is Ready
+      quorum.kubeadm.wait_for_cluster:
+        nodes: "{{ plan.awaited }}"
+        timeout: "{{ plan.inputs.pod_network_timeout }}"
+      # The role of the pod network has waited for the nodes that were there.
+      when: plan.inputs.pod_network != 'none' and (plan.initialise or (plan.joining + plan.registering) | length > 0)
+      delegate_to: "{{ plan.primary }}"
+      run_once: true
+
+    - name: Wait for kube-proxy and CoreDNS
+      quorum.kubeadm.wait_for_addons:
+        nodes: "{{ plan.awaited }}"
+        pod_network: "{{ plan.inputs.pod_network != 'none' }}"
+        new_nodes: "{{ plan.initialise or (plan.joining + plan.registering) | length > 0 }}"
+        timeout: "{{ plan.inputs.pod_network_timeout }}"
+      when: not ansible_check_mode
+      delegate_to: "{{ plan.primary }}"
+      run_once: true
+
+    - name: Spread CoreDNS over two nodes
+      quorum.kubeadm.dns_spread:
+        new_nodes: "{{ plan.initialise or plan.joining | length > 0 }}"
+      # kubeadm leaves both replicas on the first node, and the first run on an adopted cluster changes nothing.
+      when: plan.nodes | length > 1 and (plan.joining | length > 0 or not plan.inputs.kubeadm_defaults)
+      delegate_to: "{{ plan.primary }}"
+      run_once: true
+      register: __site_spread
+
+    - name: Install the charts
+      ansible.builtin.import_tasks: tasks/charts/releases.yml
+      vars:
+        charts_stage: apply
+        charts_parts: [late]
+      run_once: true
+
+    - name: Detect drift in kubeadm's files
+      ansible.builtin.include_tasks: tasks/drift/files.yml
+      when: inventory_hostname not in __site_scope.hosts.unchanged
+
+    - name: Detect drift in the control plane files
+      ansible.builtin.import_tasks: tasks/drift/own_files.yml
+
+    - name: Release the Lease
+      quorum.kubeadm.procedure_lease:
+        state: returned
+        run: "{{ plan.lease.run }}"
+        procedure: site
+      when: not __site_keeps_lease | default(false) and not ansible_check_mode
+      delegate_to: "{{ plan.primary }}"
+      run_once: true
+
+    - name: Print the summary
+      quorum.kubeadm.cluster_summary:
+        cluster: "{{ living.cluster | default(omit) }}"
+        corrections: "{{ __site_scope.corrections }}"
+      run_once: true

@@ -1,0 +1,29 @@
+---
+# A building block of site.yml and restore.yml, to be imported and not run by itself.
+# Installs the pod network from the primary, which is one of control_planes. cluster_pod_network chooses a file in tasks/pod_network/:
+#
+#   calico.yml      role calico
+#   manifests.yml   role manifests
+#   chart.yml       the Helm chart of Cilium or Flannel
+#   none.yml        nothing
+- name: Install the pod network
+  hosts: "{{ hostvars | default({}) | quorum.kubeadm.planned_hosts('primary') }}"
+  gather_facts: false
+  vars:
+    plan: "{{ planned.plan }}"
+  tasks:
+    - name: Install the pod network and what it needs
+      block:
+        - name: Install the charts that the pod network needs
+          ansible.builtin.import_tasks: tasks/charts/releases.yml
+          vars:
+            charts_stage: apply
+            charts_parts: [early]
+
+        - name: Install the pod network
+          ansible.builtin.include_tasks: tasks/pod_network/{{ plan.charts.pod_network | ternary('chart', plan.inputs.pod_network) }}.yml
+      rescue:
+        # site_finish.yml reports it, after it has revoked the join credentials.
+        - name: Record the failure
+          ansible.builtin.set_fact:
+            trouble: "{{ ansible_failed_result.msg }}"
