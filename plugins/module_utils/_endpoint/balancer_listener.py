@@ -16,7 +16,7 @@ from pathlib import Path
 from types import FrameType
 from typing import Any, NamedTuple, NoReturn, Optional
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base import connections
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic, connections
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import processes
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.balancer import USER_AGENT
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.machine import parse_listeners
@@ -120,7 +120,7 @@ def launch(listener: socket.socket, context: ssl.SSLContext, page: str, lifetime
                 # The kernel's own alarm ends the process even where Python hangs.
                 signal.signal(signal.SIGALRM, signal.SIG_DFL)
                 signal.alarm(lifetime)
-                files.pid.write_text(f"{os.getpid()}\n", encoding="ascii")
+                atomic.write(files.pid, f"{os.getpid()}\n", mode=None)
                 os.write(writer, str(os.getpid()).encode())
                 os.close(writer)
                 _serve(listener, context, page, files)
@@ -152,9 +152,7 @@ def _serve(listener: socket.socket, context: ssl.SSLContext, page: str, files: F
     traffic = Traffic()
 
     def finish(_signal: int, _frame: Optional[FrameType]) -> None:
-        beside = files.report.with_suffix(".writing")
-        beside.write_text(json.dumps(traffic.report()), encoding="utf-8")
-        beside.replace(files.report)
+        atomic.write(files.report, json.dumps(traffic.report()), mode=None)
         os._exit(0)
 
     def attend(connection: socket.socket, source: str) -> None:
