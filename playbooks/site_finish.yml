@@ -1,6 +1,7 @@
 ---
 # A building block of site.yml and restore.yml, to be imported and not run by itself.
-# Revokes the join credentials, waits until the nodes and DNS work, installs cluster_charts, and prints the summary. Its only role is kubelet_certificates.
+# Revokes the join credentials, waits until the nodes and DNS work, installs cluster_charts, and prints the summary.
+# It runs the role kubelet_certificates, and control_plane_files in check mode, to report drift.
 - name: Finish
   hosts: "{{ hostvars | default({}) | quorum.kubeadm.hosts_in_scope('finish') }}"
   gather_facts: false
