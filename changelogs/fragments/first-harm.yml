@@ -6,3 +6,5 @@ minor_changes:
   - reconfigure - a new ``service-account-issuer`` is introduced in two steps, and removing the issuer that signs is refused.
 bugfixes:
   - A row of the report with failed requests no longer has the mark of a success, and a run that has lost a write fails.
+  - When a procedure moves the VIP, idle connections are reset. Watches stalled for up to 30 seconds, during which kube-proxy sent pods to the API server that
+    was being restarted.

@@ -14,6 +14,7 @@ author: Quorum contributors (@quorum)
 description:
   - For hosts with the roles P(quorum.kubeadm.haproxy#role) and P(quorum.kubeadm.keepalived#role). If this host has the virtual IP, the module asks the other
     hosts to take it, through the file that keepalived tracks, and waits until one of them has, so that the address is always assigned.
+  - It resets the connections that this host still has on the address, so that idle clients reconnect at once.
   - It then stops keepalived, so that the address does not return during maintenance. If no other host takes the address within a few seconds, it stays on
     this host and the module fails.
   - Does nothing if keepalived is not installed or not running.
@@ -51,22 +52,34 @@ had_address:
   type: bool
 """
 
+import ipaddress
 import os
 
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import run
-from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.proxy_status import holds
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.state_file import PATH
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.machine import parse_addresses
 
 UNIT = "keepalived.service"
 # What systemd runs when HAProxy stops, of the role haproxy: it asks for the move, waits for it, and keeps the address meanwhile.
 LEAVES = "/usr/local/libexec/quorum-kubeadm/proxy-leaves"
 
 
-def has(address: str) -> bool:
-    """Tell whether this host has the address, but for the second one on the loopback by which it answers until the move is done."""
-    return holds(run(["ip", "-json", "address", "show", "scope", "global"]).stdout, address)
+def addresses() -> set[str]:
+    """Return those of this host, but for the second one on the loopback by which it answers until the move is done."""
+    interfaces = parse_addresses(run(["ip", "-json", "address", "show", "scope", "global"]).stdout)
+    return {one["address"] for interface in interfaces for one in interface["addresses"]}
+
+
+def reset_connections(address: str) -> None:
+    """End the connections of an address that has just left. A watch, such as kube-proxy's, would otherwise get no events until its next keepalive."""
+    own = f"[{address}]" if ":" in address else address
+    # The kernel sends a reset only from an address that it has. Clients on this host come last, or they would connect to this host again.
+    run(["ip", "address", "add", address, "dev", "lo", "scope", "host", "valid_lft", "2", "preferred_lft", "2"])
+    run(["ss", "--kill", "--tcp", "--numeric", f"src {own} and not dst {own}"])
+    run(["ip", "address", "flush", "dev", "lo", "to", address])
+    run(["ss", "--kill", "--tcp", "--numeric", f"src {own}"])
 
 
 def main() -> None:
@@ -82,14 +95,19 @@ def main() -> None:
     given = module.params
     there = run(["systemctl", "is-enabled", "--quiet", UNIT]).rc == 0
     active = run(["systemctl", "is-active", "--quiet", UNIT]).rc == 0
-    had, away = has(given["address"]), given["state"] == "away"
+    address, before = str(ipaddress.ip_address(given["address"])), addresses()
+    had, away = address in before, given["state"] == "away"
     changed = active if away else there and not active
     if not changed or module.check_mode:
         module.exit_json(changed=changed, had_address=had)
     if away and had and os.path.exists(LEAVES):
         run([LEAVES, given["state_file"], given["address"]], extra_environment={"SERVICE_RESULT": "success"})
-        if has(given["address"]):
+        # The virtual IP of the other family moves with it.
+        moved = before - addresses()
+        if address not in moved:
             module.fail_json(msg=f"no other host takes {given['address']}: see `journalctl -u keepalived` on the other proxies")
+        for one in sorted(moved):
+            reset_connections(one)
     done = run(["systemctl", "stop" if away else "start", UNIT])
     if done.rc:
         module.fail_json(msg=f"{UNIT} does not {'stop' if away else 'start'}: {done.stderr.strip()}")

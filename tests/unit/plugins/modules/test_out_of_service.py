@@ -52,6 +52,7 @@ def handing(monkeypatch: pytest.MonkeyPatch, run_module: RunModule) -> Callable[
 
     def hand(host: Host, state: str, check_mode: bool = False, leaves: bool = True) -> dict[str, Any]:
         monkeypatch.setattr(address_handover, "run", host.run)
+        monkeypatch.setattr(address_handover, "reset_connections", lambda address: host.did.append(f"resets {address}"))
         monkeypatch.setattr("os.path.exists", lambda path: leaves and path == address_handover.LEAVES)
         return run_module("address_handover", check_mode, address=VIP, state=state)
 
@@ -61,7 +62,7 @@ def handing(monkeypatch: pytest.MonkeyPatch, run_module: RunModule) -> Callable[
 @pytest.mark.parametrize(
     ("host", "did"),
     [
-        (Host(has=True), ["asks the others", "stop"]),
+        (Host(has=True), ["asks the others", f"resets {VIP}", "stop"]),
         (Host(has=False), ["stop"]),
         (Host(has=False, active=False), []),
         (Host(has=False, active=False, enabled=False), []),
