@@ -15,6 +15,7 @@ PREFIX = "ansible_collections.quorum.kubeadm.plugins."
 # A package imports from those before it, and from no other.
 LAYERS = [
     "module_utils._base",
+    "module_utils._requests",
     "module_utils._host",
     "module_utils._endpoint",
     "module_utils._pki",

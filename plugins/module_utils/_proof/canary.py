@@ -17,7 +17,7 @@ from typing import Any, Callable
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import yaml_reader
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import running
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import FAILURES, present, request, unverified
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import FAILURES, present, unverified
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_if_readable
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import loopback
@@ -25,6 +25,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._node import static
 from ansible_collections.quorum.kubeadm.plugins.module_utils._proof import comparison
 from ansible_collections.quorum.kubeadm.plugins.module_utils._proof.client import Credential, Reply, Request, ask
 from ansible_collections.quorum.kubeadm.plugins.module_utils._proof.credentials import ADMINISTRATOR
+from ansible_collections.quorum.kubeadm.plugins.module_utils._requests.api_client import get_once
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ApiServer, read_api_server
 
 # Seconds. A large cluster's API server needs a minute to read the roles and nodes.
@@ -85,7 +86,7 @@ def _readiness(server: ApiServer, pair: str) -> Iterator[int]:
     """Yield the status of /readyz for nobody and for the administrator: the settings may lock out either."""
     for context in (unverified(), present(unverified(), pair)):
         with contextlib.suppress(*FAILURES):
-            yield request(server.address, server.port, "/readyz", context, 5).status
+            yield get_once(server.address, server.port, "/readyz", context, 5).status
 
 
 def _serves(server: ApiServer, pair: str, is_running: Callable[[], bool]) -> bool:
@@ -98,27 +99,35 @@ def _serves(server: ApiServer, pair: str, is_running: Callable[[], bool]) -> boo
     return 200 in statuses or (bool(statuses) and statuses <= {401, 403})
 
 
+def _registered(reply: Reply) -> dict[str, Any]:
+    return {one["metadata"]["name"]: one for one in reply.content.get("items", [])}
+
+
+def _undo(server: ApiServer, administrator: Credential, services: Reply, authorities: Reply) -> list[Reply]:
+    """Try once to put back what was read, and return the failures."""
+    later, published = ask(server, administrator, BUILT_IN_APIS, Request(CLIENT_CAS))
+    before, after = _registered(services), _registered(later if later.succeeded else services)
+    lost = [{"metadata": {"name": name, "labels": one["metadata"]["labels"]}, "spec": one["spec"]} for name, one in before.items() if name not in after]
+    repairs = [*(Request(APIS, "POST", one) for one in lost), *(Request(f"{APIS}/{name}", "DELETE") for name in after if name not in before)]
+    if published.content.get("data") != authorities.content["data"]:
+        repairs.append(Request(CLIENT_CAS, "PATCH", {"data": authorities.content["data"]}))
+    return [reply for reply in (later, *ask(server, administrator, *repairs)) if not reply.succeeded]
+
+
 @contextlib.contextmanager
-def undoing_its_writes(server: ApiServer, administrator: Credential) -> Iterator[None]:
+def undoing_its_writes(server: ApiServer, administrator: Credential, services: Reply, authorities: Reply) -> Iterator[None]:
     """A server that starts registers exactly the APIs that it has, and publishes its client CAs. The running servers would not correct either."""
-
-    def registered(reply: Reply) -> dict[str, Any]:
-        return {one["metadata"]["name"]: one for one in reply.content.get("items", [])}
-
-    services, authorities = ask(server, administrator, BUILT_IN_APIS, Request(CLIENT_CAS))
     try:
         yield
     finally:
-        (later,) = ask(server, administrator, BUILT_IN_APIS)
-        before, after = (registered(services), registered(later)) if services.succeeded and later.succeeded else ({}, {})
-        lost = [{"metadata": {"name": name, "labels": one["metadata"]["labels"]}, "spec": one["spec"]} for name, one in before.items() if name not in after]
-        ask(
-            server,
-            administrator,
-            *(Request(APIS, "POST", one) for one in lost),
-            *(Request(f"{APIS}/{name}", "DELETE") for name in after if name not in before),
-            *([Request(CLIENT_CAS, "PATCH", {"data": authorities.content["data"]})] if authorities.succeeded else []),
-        )
+        for _attempt in attempts(Deadline(comparison.PASSING), comparison.PAUSE):
+            if not (failures := _undo(server, administrator, services, authorities)):
+                break
+        else:
+            raise comparison.Harmful(
+                f"The new settings were tried in a second API server, and what it writes at its start could not be undone: {failures[0]}. "
+                "Check `kubectl get apiservices` and the ConfigMap extension-apiserver-authentication. A restarted API server registers missing APIs again."
+            )
 
 
 def check(manifest: str, root: Path) -> str:
@@ -127,14 +136,22 @@ def check(manifest: str, root: Path) -> str:
     It runs the program of the present one, outside a container. If it does not start that way, or the node lacks the memory, the real one has to show it.
     """
     baseline, own, processes = comparison.recorded(root), read_api_server(root), static_pods.processes(static_pods.KUBE_APISERVER, root)
-    if not (baseline and own and processes):
+    if not baseline:
         return ""
+    if not (own and processes):
+        return "no API server runs on the node"
     process = root / f"proc/{processes[0].pid}"
     if _kibibytes(root / "proc/meminfo", "MemAvailable") < _kibibytes(process / "status", "RssAnon"):
         return "the node lacks the memory"
     server, administrator = _free_place(own), baseline["credentials"][ADMINISTRATOR]
     command = [str(process / "exe"), *arguments(manifest, server)]
-    with undoing_its_writes(own, administrator), running(command, environment(manifest), STARTING + 2 * comparison.PASSING) as is_running:
+    for _attempt in attempts(Deadline(comparison.PASSING / 4), comparison.PAUSE):
+        before = ask(own, administrator, BUILT_IN_APIS, Request(CLIENT_CAS))
+        if all(reply.succeeded for reply in before):
+            break
+    else:
+        return "the node's API server does not show the objects that a second one would overwrite"
+    with undoing_its_writes(own, administrator, *before), running(command, environment(manifest), STARTING + 2 * comparison.PASSING) as is_running:
         if not _serves(server, administrator["pair"], is_running):
             return "it did not start outside a container"
         found = comparison.lasting(lambda: comparison.differences(server, baseline, own.port))

@@ -5,20 +5,18 @@
 
 from __future__ import annotations
 
-import json
 from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Callable, NamedTuple, TypedDict
 from urllib.parse import quote
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_of
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import step_records
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import CONTROL_PLANE_LABEL, parse_node
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import NotUp
 from ansible_collections.quorum.kubeadm.plugins.module_utils._proof import credentials
 from ansible_collections.quorum.kubeadm.plugins.module_utils._proof.client import Credential, Reply, Request, ask
 from ansible_collections.quorum.kubeadm.plugins.module_utils._proof.credentials import ADMINISTRATOR, OLDER_TOKEN, TOKEN_REQUEST
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import kept_files
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ApiServer, read_api_server, read_node_name
 
 # It has the private keys of admin.conf and of the kubelet, and has to outlast a reboot and a killed run.
@@ -107,12 +105,12 @@ def _take(server: ApiServer, node: str, clients: dict[str, Credential], root: Pa
     return Baseline(node=node, credentials=clients, answers=answers, peers=[one["addresses"][0] for one in others])
 
 
-def take(root: Path, addresses: Sequence[str] = (), seconds: float = PASSING / 4) -> Baseline | None:
+def take(root: Path, addresses: Sequence[str] = ()) -> Baseline | None:
     """Ask the first API server that answers, of these and this node's own."""
     own, node, clients = read_api_server(root), read_node_name(root), credentials.of_kubeconfigs(root)
     if not (own and node and ADMINISTRATOR in clients and credentials.is_in_use(clients[ADMINISTRATOR])):
         return None
-    for _attempt in attempts(Deadline(seconds), PAUSE):
+    for _attempt in attempts(Deadline(PASSING / 4), PAUSE):
         for address in (*addresses, own.address):
             if baseline := _take(ApiServer(address, own.port), node, dict(clients), root):
                 return baseline
@@ -121,10 +119,7 @@ def take(root: Path, addresses: Sequence[str] = (), seconds: float = PASSING / 4
 
 def recorded(root: Path) -> Baseline | None:
     """Return what was recorded for this node's visit."""
-    try:
-        baseline: Baseline = json.loads(text_of(root / RECORD))
-    except ValueError:
-        return None
+    baseline: Baseline | None = step_records.load(root / RECORD)
     return baseline
 
 
@@ -138,13 +133,13 @@ def record(root: Path) -> bool:
         return True
     if baseline := take(root, earlier["peers"] if earlier else ()):
         (root / RECORD).parent.mkdir(mode=0o755, parents=True, exist_ok=True)
-        kept_files.write(root / RECORD, json.dumps(baseline).encode(), 0o600)
+        step_records.store(root / RECORD, baseline)
     return bool(baseline or earlier)
 
 
 def forget(root: Path) -> None:
     """Delete the record, after the visit has passed."""
-    (root / RECORD).unlink(missing_ok=True)
+    step_records.clear(root / RECORD)
 
 
 def _compared(server: ApiServer, baseline: Baseline) -> Iterator[Difference]:

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import base64
+import contextlib
 import hashlib
 import json
 import time
@@ -136,6 +137,25 @@ def test_the_canary_finds_a_file_where_the_host_has_it():
     text = manifest("--token-auth-file=/etc/kubernetes/enc/tokens", "--cert-dir=/etc/kubernetes/encore", volume=True)
     flags = canary.arguments(text.replace("      path: /etc/kubernetes/enc\n", "      path: /srv/keys\n"), OWN)
     assert {"--token-auth-file=/srv/keys/tokens", "--cert-dir=/etc/kubernetes/encore", "--client-ca-file=/etc/kubernetes/pki/ca.crt"} <= set(flags)
+
+
+@pytest.mark.parametrize("failures", [1, 3])
+def test_the_canarys_writes_are_undone_or_the_run_stops(monkeypatch, failures):
+    def listed(*names):
+        return Reply(200, {"items": [{"metadata": {"name": name, "labels": {}}, "spec": {}} for name in names]})
+
+    def answer(request):
+        if request.method == "POST":
+            created.append(request.body["metadata"]["name"])
+        return WEBHOOK if request.method == "POST" and len(created) <= failures else listed("v1.")
+
+    created = []
+    monkeypatch.setattr(canary, "ask", lambda server, asking, *requests: list(map(answer, requests)))
+    monkeypatch.setattr(canary, "attempts", lambda *_limits: range(3))
+    with pytest.raises(comparison.Harmful, match="could not be undone: 500") if failures == 3 else contextlib.nullcontext():
+        with canary.undoing_its_writes(OWN, credential(), listed("v1.", "v1.apps"), Reply(200, {"data": {}})):
+            pass
+    assert created == ["v1.apps"] * min(failures + 1, 3)
 
 
 @pytest.mark.needs("linux", "choom")
