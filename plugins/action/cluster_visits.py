@@ -8,13 +8,12 @@ from __future__ import annotations
 from typing import Any
 
 from ansible.utils.display import Display
-
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import MAINTENANCE
 from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads.survey import ZONE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.network.endpoint_hosts import IS_ENDPOINT
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.registry import PROCEDURES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.visits import Visits, all_hosts, lines, visits, wave_groups
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.registry import PROCEDURES
 
 OUTAGE = "the API is unavailable whenever its etcd or API server is. A restart of etcd can take a minute or more."
 NO_ENDPOINT = "nodes and clients lose the API while it does not serve. quorum.kubeadm.change_endpoint gives the cluster an endpoint that fails over."
@@ -50,7 +49,7 @@ class ActionModule(ControllerAction):
         procedure = PROCEDURES[arguments["procedure"]]
         said = lines(made, procedure.name, drained, plan["notes"], in_turn=procedure.walks) if all_hosts(made) or not arguments["has_other_work"] else []
         # A change of the endpoint has its downtime in its own plan.
-        if procedure.walks and not procedure.changes_endpoint:
+        if procedure.walks and "new endpoint" not in procedure.aspects:
             only = made["control_planes"] if len(plan["order"]["control_planes"]) == 1 else []
             said += [f"Downtime: {host} is the only control plane, so {OUTAGE}" for host in only]
             endpoints = [host for host in all_hosts(made) if host not in only and IS_ENDPOINT in plan["notes"].get(host, "")]

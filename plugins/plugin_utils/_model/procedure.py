@@ -32,12 +32,19 @@ Aspect = Literal[
     "encrypting",
     "volumes",
     "diagnosing",
+    "new settings",
+    "new endpoint",
+    "new certificates",
+    "restoring",
 ]
 """What a check is about: whether the inventory describes a cluster that can be; whether every host of the run answers; whether machines can become nodes;
 whether the hosts belong to one cluster; whether that has lost none of them; whether the inventory's cluster can be made of what is there; whether an API
 server of a cluster that is there is ready; whether there is one; whether what can never change of it is as it was; whether no other procedure is at work;
 whether its nodes can be worked on one after the other; whether its API servers can go on reading what they have encrypted; and which local volumes it loses.
-With `diagnosing`, the checks pass over what damage explains, since the procedure reports its cause."""
+With `diagnosing`, the checks pass over what damage explains, since the procedure reports its cause.
+With `new settings`, members get the inventory's settings. Which ones differ is found after the plan, so every node of the run counts as visited.
+With `new endpoint`, the inventory's endpoint may be another one than the cluster has. With `new certificates`, expired ones are its work, and so no obstacle.
+With `restoring`, no Helm release is applied: they are in the snapshot, and the inventory may be what has destroyed one."""
 Check = Callable[["Situation"], Iterator[Problem]]
 
 # The variable by which a playbook tells look.yml its procedure.
@@ -64,7 +71,7 @@ class Procedure:
     playbook: str
     """How the user starts it."""
     aspects: frozenset[Aspect]
-    """What is checked, and refused, before it begins."""
+    """What is checked, and refused, before it begins, and which shared behaviour it selects."""
     needs_hosts: bool = True
     """Whether it works on the hosts of the run; one that tells of hosts takes those that do not answer for what they are."""
     gives_steps: bool = False
@@ -86,20 +93,10 @@ class Procedure:
     # What it does to members of the cluster.
     writes: tuple[str, ...] = ()
     """The directories that must be writable on the nodes that it visits."""
-    replaces_packages: bool = False
-    """Whether members get other versions of Kubernetes and containerd. That can wait, so disk pressure is refused, where urgent work is only warned."""
-    updates_system: bool = False
-    """Whether it can install the updates of the operating system."""
-    applies_settings: bool = False
-    """Whether members get the inventory's settings. Which ones differ is found after the plan, so every node of the run counts as visited."""
-    renews_certificates: bool = False
-    """Whether expired certificates are its work, and so no obstacle."""
     stops_proxy: bool = True
     """Whether a visit may stop a node's HAProxy, so that the virtual IP has to leave it first."""
     stops_api_server: Callable[[Situation, Host], bool] = lambda _situation, _host: True
     """Whether the visit of a control plane may stop its API server, so that proxies have to turn away from it first."""
-    changes_endpoint: bool = False
-    """Whether the inventory's endpoint may be another one than the cluster has."""
     tests_all_ports: bool = False
     """Whether the ports between all hosts are tried, and not only those of hosts that join."""
 
@@ -152,8 +149,10 @@ class Procedure:
     closing: Callable[[Situation], Iterable[str]] = lambda _situation: ()
     """The lines at the end, in place of the usual ones."""
 
-    manages_charts: bool = True
-    """Whether the plays that it shares with others apply Helm releases."""
+    @property
+    def replaces_packages(self) -> bool:
+        """Whether members get other versions of Kubernetes and containerd. That can wait, so disk pressure is refused, where urgent work is only warned."""
+        return self.next_upgrade is not Procedure.next_upgrade
 
     def is_switch(self, word: str) -> bool:
         """Whether a word is switched on or off, as Ansible understands that."""
@@ -170,5 +169,7 @@ DISCARD_SETTINGS = "discard_settings"
 IGNORE_ADMISSION = "ignore_admission"
 # Names the nodes that leave the cluster.
 REMOVE = "remove"
+# Installs the updates of the operating system.
+UPDATE_SYSTEM = "reboot_update"
 
 YES, NO = (True, "yes", "true"), (False, "no", "false", "")

@@ -285,7 +285,7 @@ def warnings_of(situation: Situation) -> list[str]:
     warnings += new_nodes.warn_of_addresses(situation)
     warnings += endpoint_checks.warn_of_clouds(situation)
     warnings += endpoint_checks.warn_of_proxies(situation)
-    warnings += _eviction_warnings(situation) if situation.request.procedure.applies_settings else []
+    warnings += _eviction_warnings(situation) if "new settings" in situation.request.procedure.aspects else []
     warnings += warn_of_firewalls(situation) if situation.request.procedure.gives_steps else []
     warnings += warn_of_metrics(situation) if situation.request.procedure.gives_steps else []
     warnings += package_checks.warn_of_upload_packages(situation) if situation.request.procedure.gives_steps else []

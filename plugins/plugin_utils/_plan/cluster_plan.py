@@ -357,7 +357,7 @@ def _plan(request: Request) -> Plan:
         calico_manifest=situation.calico_manifest,
         calico_installed=situation.calico_installed,
         charts=Charts(
-            managed=request.procedure.manages_charts and has_primary and (bool(inputs.charts) or pod_network_chart.is_chart(inputs)),
+            managed="restoring" not in request.procedure.aspects and has_primary and (bool(inputs.charts) or pod_network_chart.is_chart(inputs)),
             daemon_set=POD_NETWORKS[inputs.pod_network].daemon_set if pod_network_chart.is_chart(inputs) else "",
             bundle=pod_network_chart.chart_bundle(situation),
             pod_network=pod_network_chart.release(situation),

@@ -39,6 +39,7 @@ def questions(variables: Mapping[str, Any], procedure: str, host: str = "", word
     row = PROCEDURES.get(procedure) or Procedure(procedure, "", frozenset())
     joins = row.gives_steps
     named = {*(file.path for file in named_files(inputs, read.hosts[""])), *external_etcd_files(inputs).values()}
+    needs_address = joins or "new endpoint" in row.aspects
     files = sorted(named) if "building" in row.aspects or row.replaces_packages else []
     return {
         **({"sysctls": sorted(sysctls)} if sysctls else {}),
@@ -50,8 +51,8 @@ def questions(variables: Mapping[str, Any], procedure: str, host: str = "", word
         "reboot_hint": False,
         "upgrade": False,
         "kernel_modules": wanted_modules(inputs, read.hosts[""]) if joins else [],
-        "unused_address": ((joins or row.changes_endpoint) and ENDPOINT_TYPES[inputs.endpoint_type].floating and inputs.endpoint_address) or None,
-        **({"unused_second_address": inputs.endpoint_second_address} if inputs.endpoint_second_address and (joins or row.changes_endpoint) else {}),
+        "unused_address": (needs_address and ENDPOINT_TYPES[inputs.endpoint_type].floating and inputs.endpoint_address) or None,
+        **({"unused_second_address": inputs.endpoint_second_address} if inputs.endpoint_second_address and needs_address else {}),
         "snapshot": None,
         "etcd_revision": False,
         **row.questions(host, words or {}),

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import UPDATE_SYSTEM
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 
 
@@ -23,7 +24,7 @@ def _daemons(situation: Situation, host: Host) -> list[str]:
 def package_managers(situation: Situation) -> dict[str, list[str]]:
     """The hosts on which a daemon is not exempt from automatic restarts or a repository's key is due, each with its daemons."""
     procedure = situation.request.procedure
-    if not (procedure.gives_steps or procedure.changes_endpoint or procedure.replaces_packages or procedure.updates_system):
+    if not (procedure.gives_steps or "new endpoint" in procedure.aspects or procedure.replaces_packages or UPDATE_SYSTEM in procedure.words):
         return {}
     hosts = [(host.host, host.found, _daemons(situation, host)) for host in situation.hosts.values() if host.in_run and host.found]
     return {name: daemons for name, found, daemons in hosts if found.get("expiring_keys") or not set(daemons) <= set(found.get("exempt_daemons", []))}

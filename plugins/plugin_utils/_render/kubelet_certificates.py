@@ -56,7 +56,7 @@ def kubelet_certificates(situation: Situation) -> KubeletCertificates:
     missing = [name for name in dict.fromkeys([*known, *(host.name for host in members)]) if name not in having]
     required = wanted and (required_now or not missing)
     requested = wanted or required_now
-    changes = situation.request.procedure.applies_settings
+    changes = "new settings" in situation.request.procedure.aspects
     needed = any(host.found is None or (host.found["kubelet_serving"]["requested"] and not (changes and host.in_run)) for host in members)
     return KubeletCertificates(
         requested=requested,

@@ -20,7 +20,7 @@ def in_this_step(api_server: dict[str, Any], situation: Situation) -> dict[str, 
     flags = api_server.get("extraArgs") or []
     issuers = [flag for flag in flags if flag.get("name") == ISSUER_FLAG]
     new = [flag for flag in issuers if any(flag.get("value") not in one for one in running)]
-    if not situation.request.procedure.applies_settings or len(running) < 2 or new == issuers or issuers[0] not in new:
+    if "new settings" not in situation.request.procedure.aspects or len(running) < 2 or new == issuers or issuers[0] not in new:
         return api_server
     return {**api_server, "extraArgs": [*(flag for flag in flags if flag not in new), *new]}
 

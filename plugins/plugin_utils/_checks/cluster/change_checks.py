@@ -9,7 +9,6 @@ import ipaddress
 from collections.abc import Iterable, Iterator
 
 import yaml
-
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import Documents, scalar
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import MEMBER_STATES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_REPAIR, listed
@@ -57,7 +56,7 @@ def _networks(texts: Iterable[str]) -> str:
 
 def _changed_endpoint(situation: Situation, endpoint: str | None) -> Iterator[Problem]:
     refused = {"cluster_endpoint_name", "cluster_endpoint_type"} & situation.refused_inputs
-    if situation.has_endpoint_already or situation.request.procedure.changes_endpoint or refused:
+    if situation.has_endpoint_already or "new endpoint" in situation.request.procedure.aspects or refused:
         return
     there, change = split_endpoint(endpoint), "run `ansible-playbook quorum.kubeadm.change_endpoint`"
     if there is None:

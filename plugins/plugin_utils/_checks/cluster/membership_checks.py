@@ -74,7 +74,7 @@ def check_registered(situation: Situation) -> Iterator[Problem]:
     for host in situation.nodes:
         lost = what_is_lost(host, situation.request.cluster) if host.in_run and host not in situation.outside_etcd else ""
         expired = KUBELET_CLIENT in host.expired(situation.request.now)
-        if lost and expired and not procedure.renews_certificates:
+        if lost and expired and "new certificates" not in procedure.aspects:
             yield Problem(host.host, f"{lost}, and {KUBELET_CLIENT} has expired there", "run `ansible-playbook quorum.kubeadm.renew_certificates`")
         elif lost and not expired and not procedure.gives_steps:
             yield Problem(host.host, lost, "run `ansible-playbook quorum.kubeadm.site`, which lets it register again")
@@ -87,8 +87,7 @@ def check_outside_etcd(situation: Situation) -> Iterator[Problem]:
         yield Problem(
             listed(hosts),
             f"etcd on {situation.course.primary} has no member for this host: the cluster was restored, or the member was removed, while the machine was down",
-            f"if its remaining data is not needed, run `{remove_command(hosts)}`, and then `ansible-playbook quorum.kubeadm.site`, "
-            "which joins it again",
+            f"if its remaining data is not needed, run `{remove_command(hosts)}`, and then `ansible-playbook quorum.kubeadm.site`, which joins it again",
         )
 
 

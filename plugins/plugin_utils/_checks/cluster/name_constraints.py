@@ -9,7 +9,6 @@ from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
 
 import yaml
-
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.constraints import forbidden, has_constraints, with_issuers
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.authorities import AUTHORITIES, CLUSTER, ETCD
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_REPAIR, listed
@@ -86,7 +85,7 @@ def _to_be_signed(situation: Situation, authority: str) -> list[str]:
     if procedure.gives_steps:
         joining = [host for host in in_run if situation.course.steps.get(host.host) in ("init", "join", "rejoin")]
         return [*_described(situation, authority, [*joining, *dedicated.joining(situation)]), *(_stored(situation) if authority == CLUSTER else ())]
-    if procedure.applies_settings or (procedure.changes_endpoint and authority == CLUSTER):
+    if "new settings" in procedure.aspects or ("new endpoint" in procedure.aspects and authority == CLUSTER):
         return _described(situation, authority, in_run)
     return []
 
@@ -108,7 +107,7 @@ def check_name_constraints(situation: Situation) -> Iterator[Problem]:
 def check_renewed_names(situation: Situation) -> Iterator[Problem]:
     """A renewal and an upgrade keep the names of each certificate."""
     procedure = situation.request.procedure
-    hosts = [host for host in situation.hosts.values() if host.in_run] if procedure.renews_certificates or procedure.replaces_packages else []
+    hosts = [host for host in situation.hosts.values() if host.in_run] if "new certificates" in procedure.aspects or procedure.replaces_packages else []
     for host in hosts:
         for authority in SERVING:
             if outside := forbidden(signer(host.found, authority)[:1], _present(authority, [host])):

@@ -124,7 +124,7 @@ def _described_files(situation: Situation) -> Iterator[tuple[str, Layout]]:
 
 def check_own_keys(situation: Situation) -> Iterator[Problem]:
     """An EncryptionConfiguration in cluster_files without the key that API servers encrypt with: the key was rotated on the nodes alone."""
-    if situation.request.restoration or not (situation.request.procedure.applies_settings or situation.joining_as(control_plane=True)):
+    if situation.request.restoration or not ("new settings" in situation.request.procedure.aspects or situation.joining_as(control_plane=True)):
         return
     for path, described in _described_files(situation):
         lost = {

@@ -28,7 +28,7 @@ def _problem(subject: str, error: RefusedValue) -> Problem:
 
 
 def check_charts(situation: Situation) -> Iterator[Problem]:
-    if not situation.request.procedure.manages_charts:
+    if "restoring" in situation.request.procedure.aspects:
         return
     bundle, network = pod_network_chart.chart_bundle(situation), pod_network_chart.release(situation)
     items = [(f"{item['name']} in cluster_charts", item) for item in situation.inputs.charts]

@@ -102,7 +102,7 @@ def problems(situation: Situation, visited: Sequence[Host]) -> Iterator[Problem]
     for host in visited if procedure.replaces_packages else new:
         for advice in (*_programs(situation, host), *_runtime(situation, host)):
             found.setdefault(advice, []).append(host.host)
-    for host in visited if procedure.replaces_packages or procedure.applies_settings else ():
+    for host in visited if procedure.replaces_packages or "new settings" in procedure.aspects else ():
         for advice in _kubelet_files(host):
             found.setdefault(advice, []).append(host.host)
     yield from (Problem(listed(hosts), *advice) for advice, hosts in found.items())

@@ -24,10 +24,10 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state i
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import Network
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.machine import APART
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.node_files import NamedFile, named_files
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines import virtual_ips
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import HostInputs
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.machine import APART
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model import host_needs, upgrade
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.etcd import dedicated
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import OTHER_KUBERNETES, Host, grouped
@@ -472,7 +472,7 @@ def check_named_files(situation: Situation) -> Iterator[Problem]:
     inputs, new = situation.inputs, [host for host, _found in _newcomers(situation)]
     written = {file["path"] for file in inputs.files}
     lacking: dict[NamedFile, list[str]] = {}
-    for host in situation.nodes if situation.request.procedure.applies_settings else new:
+    for host in situation.nodes if "new settings" in situation.request.procedure.aspects else new:
         absent = set(host.found.get("absent_files", ()) if host.found else ()) - (written if host.control_plane else set())
         for file in named_files(inputs, host.inputs):
             if file.path in absent and (host.control_plane or not file.of_control_planes):

@@ -39,7 +39,8 @@ def _lacks(host: Host, package: str) -> bool:
 def plan_vrrp(situation: Situation) -> dict[str, VrrpTest]:
     """The pairs of proxies in the run of which at least one is about to get keepalived."""
     procedure = situation.request.procedure
-    if situation.inputs.port_test == "skip" or not (procedure.gives_steps or procedure.changes_endpoint) or situation.endpoint_type.mover != "keepalived":
+    sets_up = procedure.gives_steps or "new endpoint" in procedure.aspects
+    if situation.inputs.port_test == "skip" or not sets_up or situation.endpoint_type.mover != "keepalived":
         return {}
     proxies = [(host, str(carrier[1])) for host in situation.proxies if host.in_run and (carrier := situation.carrier(host))]
     tests = {
@@ -53,7 +54,7 @@ def plan_vrrp(situation: Situation) -> dict[str, VrrpTest]:
 
 
 def _distribution_packages(situation: Situation, host: Host) -> list[str]:
-    sets_up = situation.request.procedure.gives_steps or situation.request.procedure.changes_endpoint
+    sets_up = situation.request.procedure.gives_steps or "new endpoint" in situation.request.procedure.aspects
     proxy = sets_up and situation.is_proxy(host)
     without_runtime = (host.node or host.etcd_only) and not host.has_own_runtime and host.found is not None and not host.found["containerd"]["version"]
     needed = {
@@ -69,7 +70,7 @@ def _distribution_packages(situation: Situation, host: Host) -> list[str]:
 def plan_repositories(situation: Situation) -> dict[str, RepositoryTest]:
     """The hosts on which this run installs packages. A run that installs nothing tests nothing."""
     installs_nodes = "machines" in situation.request.procedure.aspects
-    if situation.inputs.port_test == "skip" or not (installs_nodes or situation.request.procedure.changes_endpoint):
+    if situation.inputs.port_test == "skip" or not (installs_nodes or "new endpoint" in situation.request.procedure.aspects):
         return {}
     tests = {
         host.host: RepositoryTest(

@@ -29,7 +29,7 @@ def _problem(host: Host, files: list[str]) -> Problem:
 def check_hidden_manifests(situation: Situation) -> Iterator[Problem]:
     """A procedure that rewrites kubeadm's manifests would wait in vain for the new pod."""
     procedure = situation.request.procedure
-    for host in situation.with_kubelet if procedure.replaces_packages or procedure.applies_settings else ():
+    for host in situation.with_kubelet if procedure.replaces_packages or "new settings" in procedure.aspects else ():
         yield from (_problem(host, files) for files in _duplicates(host) if host.in_run and KUBEADMS & set(files[:-1]))
 
 

@@ -10,7 +10,7 @@ from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads.interruptions import Interruption
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import abridged
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import Procedure
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import UPDATE_SYSTEM, Procedure
 
 SHOWN = 5
 SHOWN_NODES = 3
@@ -22,7 +22,7 @@ DNS = "Deployment kube-system/coredns"
 def questions(plan: Mapping[str, Any], procedure: Procedure, hosts: Collection[str]) -> dict[str, Any] | None:
     """The arguments of the module workload_info; None if no pod stops. Containers outlive a restart of the kubelet or of containerd, but not of the system."""
     nodes = [plan["visits"][host]["name"] for host in hosts if plan["visits"][host]["enters"]]
-    if not nodes or not (plan["drains"] or plan["leaving"] or procedure.updates_system):
+    if not nodes or not (plan["drains"] or plan["leaving"] or UPDATE_SYSTEM in procedure.words):
         return None
     return {"nodes": nodes, "drain": plan["drains"], "remove": bool(plan["leaving"]), "replace_first": plan["inputs"]["drain_replace_first"]}
 

@@ -18,7 +18,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation im
 
 def _visited(situation: Situation, todo: Collection[str]) -> list[Host]:
     """`reconfigure` finds its nodes only after the plan, so all of the run count."""
-    every = situation.request.procedure.applies_settings
+    every = "new settings" in situation.request.procedure.aspects
     return [host for host in [*situation.leaving, *situation.with_kubelet] if host.host in todo or (every and host.in_run)]
 
 

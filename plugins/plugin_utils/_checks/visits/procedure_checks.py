@@ -56,12 +56,12 @@ def check_nodes_serve(situation: Situation) -> Iterator[Problem]:
     workers = [in_run[name].host for name in others if name in in_run and not in_run[name].control_plane]
     if others:
         # No node may miss a change of the endpoint.
-        may_skip = workers and not situation.request.procedure.changes_endpoint
+        may_skip = workers and "new endpoint" not in situation.request.procedure.aspects
         without = f"; to go on without {listed(workers)}, use {limit_without(situation, workers)}" if may_skip else ""
         yield Problem(
             listed(others),
             "is not Ready" if len(others) == 1 else "are not Ready",
             f"{RUN_REPAIR}; if the machine is gone, run `{remove_command([*leaving, *others])}`{without}",
         )
-    for name, certificates in expired.items() if not situation.request.procedure.renews_certificates else ():
+    for name, certificates in expired.items() if "new certificates" not in situation.request.procedure.aspects else ():
         yield Problem(name, f"is not Ready, since {listed(certificates)} has expired", "run `ansible-playbook quorum.kubeadm.renew_certificates`")

@@ -12,7 +12,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation im
 
 def kept_on(host: Host, situation: Situation) -> OldEndpoint | None:
     """None for `change_endpoint`, which decides that for each of its stages."""
-    return host.found.get("old_endpoint") if host.found and not situation.request.procedure.changes_endpoint else None
+    return host.found.get("old_endpoint") if host.found and "new endpoint" not in situation.request.procedure.aspects else None
 
 
 def kept_binds(host: Host, situation: Situation, own: str) -> list[str]:

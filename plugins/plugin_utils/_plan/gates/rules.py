@@ -57,7 +57,7 @@ def _annotated(request: Request, plan: Mapping[str, Any], annotation: str) -> li
 
 def _is_recovery(request: Request, plan: Mapping[str, Any]) -> bool:
     """Whether the run mends what keeps applications from being healthy, so that it must not depend on them."""
-    has_expired = request.procedure.renews_certificates and any(plan["expired"].values())
+    has_expired = "new certificates" in request.procedure.aspects and any(plan["expired"].values())
     return has_expired or (bool(plan["leaving"]) and all(one["dead"] for one in plan["leaving"].values()))
 
 

@@ -12,12 +12,11 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.change_
 CHANGE_ENDPOINT = Procedure(
     name="change_endpoint",
     playbook="quorum.kubeadm.change_endpoint",
-    aspects=WALKS | {"building"},
+    aspects=WALKS | {"building", "new endpoint"},
     walks=True,
     words=(TAKEOVER, KEEP_OLD, DISCARD_SETTINGS, IGNORE_ADMISSION),
     switches=(KEEP_OLD,),
     writes=("/etc", "/var/lib"),
-    changes_endpoint=True,
     stops_proxy=False,
     stops_api_server=plan.stops_api_server,
     checks=(checks.check_whole_cluster, checks.check_type),

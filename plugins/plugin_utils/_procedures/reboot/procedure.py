@@ -17,7 +17,6 @@ REBOOT = Procedure(
     words=(TAKEOVER, *DRAIN_WORDS, "reboot_all", "reboot_update", "reboot_command", "reboot_boot_id_command", "reboot_timeout", IGNORE_ADMISSION, *STOP_WORDS),
     switches=("reboot_all", "reboot_update"),
     numbers=("reboot_timeout",),
-    updates_system=True,
     independent=True,
     repeated_words=("reboot_all", "reboot_update"),
     obstacles=(plan.check_controller,),

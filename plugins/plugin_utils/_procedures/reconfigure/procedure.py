@@ -14,12 +14,11 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render import toke
 RECONFIGURE = Procedure(
     name="reconfigure",
     playbook="quorum.kubeadm.reconfigure",
-    aspects=WALKS | {"building", "encrypting"},
+    aspects=WALKS | {"building", "encrypting", "new settings"},
     walks=True,
     words=(TAKEOVER, DISCARD_SETTINGS, IGNORE_ADMISSION, IGNORE_CHANGED_ANSWERS, *STOP_WORDS),
     switches=(IGNORE_CHANGED_ANSWERS,),
     writes=("/etc", "/var/lib"),
-    applies_settings=True,
     checks_after=((check_version, checks.check_etcd_tag),),
     needs_stacked_etcd=checks.needs_stacked_etcd,
     needs_containerd=lambda _situation, visited: visited,

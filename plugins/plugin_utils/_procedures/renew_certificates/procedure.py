@@ -12,12 +12,11 @@ RENEW_CERTIFICATES = Procedure(
     name="renew_certificates",
     playbook="quorum.kubeadm.renew_certificates",
     # It helps where no API server serves because of its certificates.
-    aspects=WALKS - {"serving"},
+    aspects=WALKS - {"serving"} | {"new certificates"},
     walks=True,
     words=(TAKEOVER, "renew_all", *STOP_WORDS),
     switches=("renew_all",),
     writes=("/etc", "/var/lib"),
-    renews_certificates=True,
     independent=True,
     repeated_words=("renew_all",),
     checks=(checks.check_authorities,),

@@ -14,7 +14,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore
 RESTORE = Procedure(
     name=plan.NAME,
     playbook="quorum.kubeadm.restore",
-    aspects=frozenset({"description", "reached", "machines", "one cluster", "building", "unchanged", "alone", "encrypting"}),
+    aspects=frozenset({"description", "reached", "machines", "one cluster", "building", "unchanged", "alone", "encrypting", "restoring"}),
     gives_steps=True,
     words=("restore", "restore_over", plan.AGAIN, download.IDENTITY, TAKEOVER, DISCARD_SETTINGS),
     switches=(plan.AGAIN,),
@@ -25,6 +25,4 @@ RESTORE = Procedure(
     planned=plan.planned,
     warnings=summary.warnings,
     summary=summary.summary,
-    # They are in the snapshot, and the inventory may be what has destroyed one.
-    manages_charts=False,
 )

@@ -31,7 +31,6 @@ UPGRADE: Procedure = Procedure(
     words=(TAKEOVER, DESPITE_BUDGETS, *DRAIN_WORDS, DISCARD_SETTINGS, IGNORE_ADMISSION, *STOP_WORDS, trial.WORD),
     switches=(trial.WORD,),
     writes=("/etc", "/usr/bin", "/var/lib"),
-    replaces_packages=True,
     left_behind_notice=plan.left_behind_notice,
     checks=(
         checks.check_upgrade_path,
