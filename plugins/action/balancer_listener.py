@@ -10,7 +10,6 @@ from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.host_action import HostAction
 
-
 MODULE = "quorum.kubeadm.balancer_listener"
 
 
@@ -43,9 +42,6 @@ def throwaway_certificate(name: str) -> str:
 
 class ActionModule(HostAction):
     """Add the certificate and run the module."""
-
-    _supports_check_mode = True
-    TRANSFERS_FILES = False
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """Listening needs a certificate, closing does not."""

@@ -7,11 +7,9 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible import constants
-from ansible.utils.display import Display
-
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.node_drain import CORDONED_BY
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.ansible_values import plain
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import print_lines, refuse
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.host_action import HostAction
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.visits import interruptions
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import IGNORE_ADMISSION
@@ -24,8 +22,6 @@ NAMES = {"type": "list", "elements": "str", "default": []}
 
 class ActionModule(HostAction):
     """Changes nothing, so check mode is no different."""
-
-    TRANSFERS_FILES = False
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         result: dict[str, Any] = {**super().run(tmp, task_vars), "changed": False}
@@ -43,8 +39,7 @@ class ActionModule(HostAction):
         continues = any(CORDONED_BY in node["annotations"] and node["name"] in asked["nodes"] for node in nodes)
         problems, warnings = admission.verdict(told["obstacles"], bool(plan["words"].get(IGNORE_ADMISSION)), continues)
         if problems:
-            Display().display(f"{RefusedPlan(problems, procedure)}\n{admission.WAY_OUT}", color=constants.COLOR_ERROR)
-            return {**result, "failed": True, "msg": f"{len(problems)} problem{'s' if len(problems) > 1 else ''}; see the messages above"}
+            return {**result, **refuse(f"{RefusedPlan(problems, procedure)}\n{admission.WAY_OUT}", len(problems))}
         result.update(obstacles=told["obstacles"], warnings=warnings)
         visits = interruptions.questions(plan, procedure, given["hosts"])
         if visits is None:
@@ -53,6 +48,5 @@ class ActionModule(HostAction):
         if told.get("failed"):
             return {**result, **told}
         found = told["interruptions"]
-        for line in interruptions.lines(found, plan):
-            Display().display(line)
+        print_lines(interruptions.lines(found, plan))
         return {**result, "interruptions": found, "down": sorted({one["workload"] for one in found if one["down"]})}

@@ -12,13 +12,13 @@ from dataclasses import asdict
 from functools import partial
 from typing import Any
 
-from ansible import constants, context
+from ansible import context
 from ansible.utils.display import Display
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import unreachable
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import inventory_encoding, vault
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.ansible_values import plain, resolved
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction, registered
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction, refuse, registered
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.guards import interfaces
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.secret_modules import always_hidden
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
@@ -115,9 +115,7 @@ class ActionModule(ControllerAction):
         try:
             result: dict[str, Any] = getattr(self, f"_{arguments['step']}")(plain(arguments["dest"]), task_vars)
         except RefusedAdoption as refused:
-            # Printed, since Ansible would show a failure's message as one line of JSON.
-            Display().display("\n".join(summary.printable(str(refused).splitlines())), color=constants.COLOR_ERROR)
-            return {"failed": True, "msg": "the cluster was not adopted; see the messages above"}
+            return refuse("\n".join(summary.printable(str(refused).splitlines())), "the cluster was not adopted")
         return {"changed": False, **result}
 
     def _check(self, dest: Any, task_vars: dict[str, Any]) -> dict[str, Any]:

@@ -16,6 +16,7 @@ from ansible.utils.display import Display
 
 from ansible_collections.quorum.kubeadm.plugins.action import cluster_plan
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import refuse
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.check_order import problems_of
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import RefusedPlan, _situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.checks import matters
@@ -46,6 +47,4 @@ class ActionModule(cluster_plan.ActionModule):
                     for warning in maker.store.warnings:
                         display.warning(warning)
         except Refused as error:
-            display.display(str(error), color=constants.COLOR_ERROR)
-            count = str(error).count("\n- ")
-            return {"failed": True, "msg": f"{count} problem{'s' if count > 1 else ''}; see the messages above"}
+            return refuse(str(error), str(error).count("\n- "))

@@ -30,10 +30,6 @@ forks.prepare()
 class ActionModule(HostAction):
     """Changes nothing, so check mode is no different."""
 
-    _supports_check_mode = True
-    _requires_connection = True
-    TRANSFERS_FILES = False
-
     def _ask(self, asked: Mapping[str, Any], task_vars: dict[str, Any] | None) -> dict[str, Any]:
         """Run node_info; a host that does not answer is no failure, which Ansible would print for each: the plan says it, of all of them at once."""
         try:

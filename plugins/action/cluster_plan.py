@@ -13,22 +13,21 @@ from typing import Any
 
 from ansible import constants, context
 from ansible.errors import AnsibleError
-from ansible.utils.display import Display
 from ansible.utils.vars import load_extra_vars
 from ansible.vars.hostvars import HostVarsVars
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._compat import plan_keys
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import inventory_groups, vault
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.ansible_values import plain, resolved
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction, print_lines, refuse
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.secret_modules import hidden
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.stored_results import stored
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_conversion import to_bool, to_int
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._compat import plan_keys
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.own_authorities import with_files
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import Groups
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import read_inputs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import PREFIX
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.other_variables import unread
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.own_authorities import with_files
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.etcd.topology import ETCD_TOPOLOGIES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import TAKEOVER, ControllerFiles, Procedure
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure_run import judge, this_run
@@ -126,20 +125,16 @@ class ActionModule(ControllerAction):
         except RefusedPlan as refused:
             if not arguments["must_pass"]:
                 return {"changed": False, "refusal": [str(problem) for problem in refused.problems]}
-            # Printed, since Ansible shows the message of a failure twice, the second time as one line of JSON.
             text = str(refused)
             if task_vars.get("__round", {}).get("history", {}).get("applied"):
                 text = text.replace("cannot begin; nothing on any host was changed", "cannot continue", 1)
-            Display().display(text, color=constants.COLOR_ERROR)
-            count = len(refused.problems)
-            failure = {"failed": True, "msg": f"{count} problem{'s' if count > 1 else ''}; see the messages above"}
+            failure = refuse(text, len(refused.problems))
             return plan_keys.failed(self._task.args, failure, refused.problems)
         if procedure.gives_steps:
             plan["summary"] += inventory_groups.outside(task_vars["groups"], set(hosts))
         plan["summary"] += rule_lines(rules, request, plan, time.time())
         plan["warnings"] += rule_warnings(rules, request, plan)
-        for line in plan["summary"]:
-            Display().display(line)
+        print_lines(plan["summary"])
         result = {"changed": False, "plan": plan_keys.planned(self._task.args, plan, request.found), "warnings": plan["warnings"]}
         if TAKEOVER in procedure.words:
             result["options"] = options_of(request, context.CLIARGS.get("subset") or "")

@@ -7,15 +7,14 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible import constants
 from ansible.utils.display import Display
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import drift_action
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.ansible_values import plain
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction, refuse
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.secret_modules import hidden
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.drift import Seen
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.preservation import CHECKS, STOPS, judge
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.secret_modules import hidden
 
 
 class ActionModule(ControllerAction):
@@ -29,10 +28,8 @@ class ActionModule(ControllerAction):
             seen = seen._replace(files={**seen.files, seen.plan["primary"]: plain(arguments["primary_files"])})
         verdict = judge(arguments["before"], seen)
         if verdict.refusal:
-            # Printed, since Ansible would show a failure's message as one line of JSON.
-            Display().display("\n".join(verdict.refusal), color=constants.COLOR_ERROR)
             why = "CoreDNS cannot be migrated" if verdict.refusal[0] == STOPS else "settings would be lost"
-            return {"failed": True, "msg": f"{why}; see the messages above"}
+            return refuse("\n".join(verdict.refusal), why)
         if verdict.kept:
             Display().display("\n  ".join(["Plan: keep these edits in kube-system.", *verdict.kept]))
         return hidden({"changed": False, "documents": verdict.documents})

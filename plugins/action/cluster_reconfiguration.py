@@ -7,10 +7,8 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible.utils.display import Display
-
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import drift_action
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction, print_lines
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.reconfigure.steps import obstacles, reconfiguration
 
 
@@ -21,8 +19,7 @@ class ActionModule(ControllerAction):
 
     def work(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         drift = drift_action.compared(arguments, task_vars)
-        for line in drift.rows:
-            Display().display(line)
+        print_lines(drift.rows)
         in_the_way = obstacles(drift)
         if in_the_way:
             return {"failed": True, "msg": "\n".join(in_the_way)}

@@ -14,7 +14,7 @@ from ansible import constants
 from ansible.utils.display import Display
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.ansible_values import plain
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction, print_lines
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.stored_results import stored
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.activity import KILLED_REPAIR
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.diagnoses import diagnose
@@ -38,8 +38,7 @@ class ActionModule(ControllerAction):
         is_confirmed = rounds.CONFIRM in facts.words and not self._task.check_mode
         for host in last.get("step", {}).get("hosts", ()):
             results = [value for name, value in hostvars.raw_get(host).items() if name.startswith("__repair_") and isinstance(value, Mapping)]
-            for line in (line for result in results if result.get("note") for line in history.once([f"{host}: {result['note']}"])):
-                Display().display(line)
+            print_lines(line for result in results if result.get("note") for line in history.once([f"{host}: {result['note']}"]))
         decision = rounds.decide(facts, causes, history, now) if is_confirmed else rounds.preview(facts, causes)
         if decision.lines:
             Display().display("\n".join(decision.lines), color=constants.COLOR_ERROR if decision.next == "fail" else None)

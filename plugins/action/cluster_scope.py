@@ -7,9 +7,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible.utils.display import Display
-
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction, registered
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction, print_lines, registered
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.site.corrections import of_hosts, of_releases
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.site.scope import scope, summary
 
@@ -28,7 +26,6 @@ class ActionModule(ControllerAction):
         run = [str(host) for host in task_vars["ansible_play_hosts_all"]]
         compared = registered(task_vars, run, arguments["differences_variable"], "differences")
         differences = {host: list(result["differences"]) for host, result in compared.items()}
-        for line in summary(differences):
-            Display().display(line)
+        print_lines(summary(differences))
         hosts = scope(arguments["plan"], run, differences, arguments["defer_workers"])
         return {"changed": False, "hosts": hosts, "corrections": [*of_hosts(differences), *of_releases(arguments["releases"])]}

@@ -10,11 +10,10 @@ from pathlib import Path
 from typing import Any
 
 from ansible import constants, context
-from ansible.utils.display import Display
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import drift_action
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction, print_lines, registered
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_summary import summary, verify_command
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction, registered
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.site import corrections
 
 COLLECTION = str(Path(__file__).resolve().parents[2])
@@ -47,7 +46,6 @@ class ActionModule(ControllerAction):
         differing = drift_action.compared(arguments, task_vars).lines if not plan["closing"] else []
         corrected = [] if arguments["corrections"] is None else corrections.completed(arguments["corrections"], plan, has_changed)
         done = summary(plan, check_mode, verify_as_this_run_was_started(), is_as_described=not differing, corrected=corrections.rows(corrected))
-        for lines, color in ((done, constants.COLOR_OK), (differing, constants.COLOR_WARN)):
-            for line in lines:
-                Display().display(line, color=color)
+        print_lines(done, constants.COLOR_OK)
+        print_lines(differing, constants.COLOR_WARN)
         return {"changed": False, "summary": [*done, *differing], "corrections": corrected}

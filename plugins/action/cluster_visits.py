@@ -7,10 +7,9 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible.utils.display import Display
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import MAINTENANCE
 from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads.survey import ZONE
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction, print_lines
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.network.endpoint_hosts import IS_ENDPOINT
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.visits import Visits, all_hosts, lines, visits, wave_groups
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.registry import PROCEDURES
@@ -56,8 +55,7 @@ class ActionModule(ControllerAction):
             said += [f"Downtime: {host} {IS_ENDPOINT}, so {NO_ENDPOINT}" for host in endpoints]
         if 0 < len(plan.get("etcd_hosts", ())) < 3 and made.get("etcd") and procedure.walks and not plan["leaving"]:
             said.append("Downtime: etcd has fewer than three members, so the API is unavailable whenever one of them is.")
-        for line in said:
-            Display().display(line)
+        print_lines(said)
         pending = [plan["visits"][host]["name"] for host in all_hosts(made) if host in drained]
         # The pods of a single node have none to avoid.
         waves["pending"] = pending if len(pending) > 1 else []

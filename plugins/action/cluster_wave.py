@@ -23,8 +23,6 @@ OPTIONS = {
 class ActionModule(HostAction):
     """Changes nothing, so check mode is no different."""
 
-    TRANSFERS_FILES = False
-
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         result: dict[str, Any] = {**super().run(tmp, task_vars), "changed": False}
         _validation, given = self.validate_argument_spec(argument_spec=OPTIONS)

@@ -13,8 +13,6 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.secret_mod
 class ActionModule(SecretAction):
     """Passes the module's arguments on."""
 
-    _supports_check_mode = True
-
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         result: dict[str, Any] = super().run(tmp, task_vars)
         return always_hidden({**result, **self.secretly("etcd_authority", self._task.args, task_vars)})

@@ -19,9 +19,6 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.kubeconfig
 class ActionModule(HostAction):
     """Neither fetch nor slurp with copy: fetch leaves the file for a moment with the mode of any file, and two tasks cost twice."""
 
-    _supports_check_mode = True
-    TRANSFERS_FILES = False
-
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """Read, compare, write what differs. Nothing of the content is returned."""
         result: dict[str, Any] = super().run(tmp, task_vars)

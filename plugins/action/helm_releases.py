@@ -9,13 +9,13 @@ import json
 import os
 from typing import Any
 
-from ansible import constants
 from ansible.errors import AnsibleActionFail
 from ansible.utils.display import Display
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._helm.options import OPTIONS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.ansible_values import plain
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import refuse
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.secret_modules import SecretAction
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import aligned
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.chart_checks import POD_NETWORK_KEYS, release_faults
@@ -54,8 +54,7 @@ class ActionModule(SecretAction):
         if problems:
             done = "".join(f" Done before it: {one['action']} {one['name']}." for one in releases if one["done"])
             title = "The Helm releases cannot be applied; nothing on any host was changed." if stage == "check" else f"A Helm release has failed.{done}"
-            Display().display("\n".join([title, *(f"- {problem}" for problem in problems)]), color=constants.COLOR_ERROR)
-            return {**result, "releases": [], "failed": True, "msg": f"{len(problems)} problem{'s' if problems[1:] else ''}; see the messages above"}
+            return {**result, "releases": [], **refuse("\n".join([title, *(f"- {problem}" for problem in problems)]), len(problems))}
         planned = aligned(([f"{one['namespace']}/{one['name']}"], one["reason"]) for one in releases if one["reason"])
         if stage == "check" and planned:
             Display().display("\n".join(["Plan: change Helm releases.", *planned]))

@@ -32,8 +32,6 @@ def _hang_up_after(playbook: int) -> None:
 class ActionModule(HostAction):
     """Ansible runs no task after a failed play or a kill, and the controller may vanish with it. The host sees a closed connection in all these cases."""
 
-    _supports_check_mode = True
-
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         result: dict[str, Any] = super().run(tmp, task_vars)
         if boolean(self._task.args.get("until_exit", False)) and self._task.args.get("state") == "borrowed" and not self._task.check_mode:

@@ -12,7 +12,7 @@ from typing import Any
 from ansible import constants
 from ansible.utils.display import Display
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction, print_lines
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_analysis import Record
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure_report import Visit, costs, failure_reasons, lines, shifted
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._report.applications import applications, of_the_api
@@ -70,7 +70,6 @@ class ActionModule(ControllerAction):
         Display().display(shown[-1], color=constants.COLOR_ERROR if bad else constants.COLOR_OK)
         if effects:
             Display().display("Effect on applications:")
-        for line in effects:
-            Display().display(line, color=constants.COLOR_WARN if found["total"]["interrupted"] else None)
+        print_lines(effects, constants.COLOR_WARN if found["total"]["interrupted"] else None)
         warnings = [*found["doubts"], *(f"{client} was to measure, and did not" for client in found["silent"])]
         return {"changed": False, "msg": shown[-1], "lines": shown, "application_lines": effects, "cost": {**found, **served._asdict()}, "warnings": warnings}

@@ -14,8 +14,6 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.secret_mod
 class ActionModule(SecretAction):
     """The owner's keys go past the plan, which holds no secret."""
 
-    _supports_check_mode = True
-
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         result: dict[str, Any] = super().run(tmp, task_vars)
         names = self._task.args.get("names")

@@ -12,13 +12,13 @@ from typing import Any
 
 from ansible import constants
 from ansible.errors import AnsibleActionFail
-from ansible.utils.display import Display
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.file_parts import PART
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.archive import Contents, describe, part_count, taken_at
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.shared_keys import history
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import vault
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.ansible_values import plain
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import print_lines
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.secret_modules import SecretAction
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import RefusedValue
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import snapshot_archive as archive
@@ -26,8 +26,6 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import sna
 
 class ActionModule(SecretAction):
     """Neither fetch nor slurp: they would hold the whole database in memory, and fetch leaves it on the controller as it is."""
-
-    _supports_check_mode = True
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """Write the archive, and remove the oldest ones. Nothing secret is returned."""
@@ -64,6 +62,5 @@ class ActionModule(SecretAction):
         except (RefusedValue, OSError) as error:
             raise AnsibleActionFail(f"{path} cannot be written on the controller: {error}") from error
         size = path.stat().st_size
-        for line in archive.written(path, description, size, removed):
-            Display().display(line, color=constants.COLOR_OK)
+        print_lines(archive.written(path, description, size, removed), constants.COLOR_OK)
         return {**result, "changed": True, "path": str(path), "size": size, "removed": [str(old) for old in removed]}

@@ -23,7 +23,7 @@ from ansible.utils.vars import load_extra_vars
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._support.parts import Part
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.ansible_values import plain, resolved
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction, refuse
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.secret_modules import always_hidden
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.stored_results import stored
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import abridged
@@ -88,8 +88,7 @@ class ActionModule(ControllerAction):
         procedure = PROCEDURES[task_vars[CHOSEN_BY]]
         words = resolved(task_vars, (word for word in procedure.words if word in task_vars), self._templar.template)
         if problems := [*refused_words(procedure, load_extra_vars(self._loader)), *archive.problems(words)]:
-            Display().display(str(RefusedPlan(problems, procedure)), color=constants.COLOR_ERROR)
-            return {"failed": True, "msg": f"{len(problems)} problem{'s' if len(problems) > 1 else ''}; see the messages above"}
+            return refuse(str(RefusedPlan(problems, procedure)), len(problems))
         cleaner = Cleaner()
         cleaner.drop(list(self._vault_files(task_vars)))
         for part in _of_cluster(task_vars):

@@ -1,7 +1,7 @@
 # Copyright: Quorum contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the actions share that work on the controller alone, and how they read what hosts have registered."""
+"""What the actions share that work on the controller alone, and how actions print, and read what hosts have registered."""
 
 from __future__ import annotations
 
@@ -9,8 +9,10 @@ from abc import abstractmethod
 from collections.abc import Iterable, Mapping
 from typing import Any, ClassVar
 
+from ansible import constants
 from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
+from ansible.utils.display import Display
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.stored_results import stored
 
@@ -20,7 +22,6 @@ class ControllerAction(ActionBase):  # type: ignore[misc]  # the base class is u
 
     OPTIONS: ClassVar[Mapping[str, Any]] = {}
     _requires_connection = False
-    TRANSFERS_FILES = False
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         result: dict[str, Any] = super().run(tmp, task_vars)
@@ -42,3 +43,17 @@ def registered(task_vars: Mapping[str, Any], hosts: Iterable[str], variable: str
     hostvars = task_vars["hostvars"]
     results = {host: stored(hostvars, host, variable) for host in hosts if host in hostvars}
     return {host: value for host, value in results.items() if isinstance(value, Mapping) and value.get(proof) is not None}
+
+
+def print_lines(lines: Iterable[str], color: str | None = None) -> None:
+    for line in lines:
+        Display().display(line, color=color)
+
+
+def refuse(text: str, reason: str | int) -> dict[str, Any]:
+    """Print a refusal, and return the failure that points to it. reason: a few words, or the number of problems."""
+    # Printed, since Ansible shows the message of a failure twice, the second time as one line of JSON.
+    Display().display(text, color=constants.COLOR_ERROR)
+    if isinstance(reason, int):
+        reason = f"{reason} problem{'s' if reason > 1 else ''}"
+    return {"failed": True, "msg": f"{reason}; see the messages above"}

@@ -39,8 +39,6 @@ def unlogged(connection: Any) -> Iterator[None]:
 class SecretAction(HostAction):
     """An action whose modules nobody sees at work, and whose own errors are shown."""
 
-    TRANSFERS_FILES = False
-
     def secretly(self, module: str, arguments: Mapping[str, Any], task_vars: dict[str, Any] | None) -> dict[str, Any]:
         """Run a module and return what it returns; raise AnsibleActionFail with its message when it fails.
 

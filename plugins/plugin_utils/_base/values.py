@@ -26,6 +26,19 @@ def as_address(text: str) -> Address | None:
         return None
 
 
+def as_network(text: str, strict: bool = True) -> Network | None:
+    """Unless strict, also the network that an address with a prefix length is in."""
+    try:
+        return ipaddress.ip_network(text, strict)
+    except ValueError:
+        return None
+
+
+def contains(network: Network | None, other: Network) -> bool:
+    """Whether there is a network, and the other one is a part of it."""
+    return network is not None and network.version == other.version and other.subnet_of(network)  # type: ignore[arg-type]
+
+
 def is_dns_name(text: str) -> bool:
     """Whether the text is a DNS-1123 subdomain, which names of nodes and endpoints must be."""
     return len(text) <= 253 and _DNS_NAME.fullmatch(text) is not None

@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 import difflib
-import ipaddress
 import json
 import os
 import re
@@ -15,13 +14,12 @@ from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import FILE, KEY_SIZES, decoded
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_kinds import PORT_TEXT, Fault, field_advice, shown
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import _LABEL, is_dns_name, is_numeric_name
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import _LABEL, as_network, is_dns_name, is_numeric_name
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import PREFIX, Check
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.value_checks import (
     _certificate_and_key,
     _controller_path,
     _names_or_addresses,
-    _network_around,
     _url,
 )
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas import api_server_fields
@@ -168,7 +166,7 @@ def _http_proxy(value: str) -> Iterator[Fault]:
 def _no_proxy(value: list[str]) -> Iterator[Fault]:
     for text in value:
         # Python also reads netmasks, which containerd does not.
-        is_network = _network_around(text) is not None and re.fullmatch("[^/]+(/[0-9]+)?", text)
+        is_network = as_network(text, strict=False) is not None and re.fullmatch("[^/]+(/[0-9]+)?", text)
         if not is_network and (not is_dns_name(re.sub(r"^\*?\.", "", text).lower()) or is_numeric_name(text.lower())):
             yield (
                 f"{text!r} is not a host name, domain, address or network",
@@ -230,7 +228,7 @@ def _firewall_ports(value: list[dict[str, Any]]) -> Iterator[Fault]:
             continue
         for source in sources:
             if source not in FIREWALL_PEERS and not _is_network(source):
-                around = _network_around(source) if isinstance(source, str) else None
+                around = as_network(source, strict=False) if isinstance(source, str) else None
                 write = f"write {around}" if around else f"write an address, a network, or one of {', '.join(FIREWALL_PEERS)}"
                 yield f"its entry {number} has {source!r} in from", write
             elif source.endswith("/0"):
@@ -244,7 +242,7 @@ def _firewall_ports(value: list[dict[str, Any]]) -> Iterator[Fault]:
 def _metrics_networks(value: list[str]) -> Iterator[Fault]:
     for source in value:
         if source not in FIREWALL_PEERS and not _is_network(source):
-            around = _network_around(source)
+            around = as_network(source, strict=False)
             write = f"write {around}" if around else f"write the IP address of Prometheus without a port, a CIDR, or one of {', '.join(FIREWALL_PEERS)}"
             yield f"{source!r} is not a network", write
         elif source.endswith("/0"):
@@ -252,10 +250,7 @@ def _metrics_networks(value: list[str]) -> Iterator[Fault]:
 
 
 def _is_network(value: Any) -> bool:
-    try:
-        return isinstance(value, str) and bool(ipaddress.ip_network(value))
-    except ValueError:
-        return False
+    return isinstance(value, str) and as_network(value) is not None
 
 
 NEW_SECRET = "generate one with `head -c 32 /dev/urandom | base64`"

@@ -13,7 +13,7 @@ from collections.abc import Iterator, Mapping
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._helm.program import ARCHITECTURES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_kinds import PORT_TEXT, Fault
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import Network, as_address, is_dns_name, is_numeric_name, release
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import Network, as_address, as_network, is_dns_name, is_numeric_name, release
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.calico_manifest import TESTED as CALICO_RELEASES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import Check
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.kubeadm_fields import PREFLIGHT_CHECKS, slips
@@ -151,21 +151,13 @@ def _calico_version(value: str) -> Iterator[Fault]:
         yield f"Calico {value} is not supported", f"write a release from {oldest[0]}.{oldest[1]} to {newest[0]}.{newest[1]}"
 
 
-def _network_around(text: str) -> Network | None:
-    """The network that an address with a prefix length is in."""
-    try:
-        return ipaddress.ip_network(text, strict=False)
-    except ValueError:
-        return None
-
-
 def _subnets(smallest: Mapping[int, int], largest: Mapping[int, int]) -> Check:
     """One network, or one of each family; `smallest` and `largest` are prefix lengths by IP version."""
 
     def check(value: list[str]) -> Iterator[Fault]:
         networks: list[Network] = []
         for text in value:
-            around = _network_around(text)
+            around = as_network(text, strict=False)
             try:
                 network = ipaddress.ip_network(text)
             except ValueError as error:

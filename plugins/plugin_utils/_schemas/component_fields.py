@@ -16,9 +16,10 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_kinds import PORT_TEXT, Fault
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import as_address, as_network
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas import tables
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.component_flags import CIPHER_SUITES
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_kinds import PORT_TEXT, Fault
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.go_types import document
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.kubeadm_fields import (
     DURATION,
@@ -132,18 +133,8 @@ SINCE = tables.LazyDict(
 )
 
 
-def _is_address(text: str) -> bool:
-    try:
-        return bool(ipaddress.ip_address(text))
-    except ValueError:
-        return False
-
-
 def _is_network(text: str) -> bool:
-    try:
-        return "/" in text and bool(ipaddress.ip_network(text, strict=False))
-    except ValueError:
-        return False
+    return "/" in text and as_network(text, strict=False) is not None
 
 
 # With these values a kubelet never becomes a node, or kubeadm waits for its health in vain.
@@ -212,12 +203,12 @@ def kubelet_faults(fields: Mapping[str, Any]) -> Iterator[Fault]:
     for suite in fields.get("tlsCipherSuites", []):
         yield from unknown_name("cipher suite", suite, CIPHER_SUITES, "tlsCipherSuites")
     for name in ("address", "healthzBindAddress"):
-        if fields.get(name) and not _is_address(fields[name]):
+        if fields.get(name) and not as_address(fields[name]):
             yield f"has {name} {fields[name]}, which is no address", ADDRESS.wording
-    if _is_address(fields.get("address", "0.0.0.0")) and ipaddress.ip_address(fields.get("address", "0.0.0.0")).is_loopback:
+    if as_address(fields.get("address", "0.0.0.0")) and ipaddress.ip_address(fields.get("address", "0.0.0.0")).is_loopback:
         yield f"has address {fields['address']}, where no API server reaches the kubelet", "leave it out"
     for address in fields.get("clusterDNS", []):
-        if not _is_address(address):
+        if not as_address(address):
             yield f"has clusterDNS with {address!r}, which is not an IP address", "leave it out for the cluster's own DNS"
 
 
@@ -230,7 +221,7 @@ def kube_proxy_faults(fields: Mapping[str, Any]) -> Iterator[Fault]:
     for text in fields.get("ipvs", {}).get("excludeCIDRs", []):
         if not _is_network(text):
             yield f"has ipvs.excludeCIDRs with {text!r}", "write a network, such as 192.0.2.0/24"
-    if not _is_address(fields.get("bindAddress", "0.0.0.0")):
+    if not as_address(fields.get("bindAddress", "0.0.0.0")):
         yield f"has bindAddress {fields['bindAddress']}, which is no address", ADDRESS.wording
     for mode in ("iptables", "ipvs", "nftables"):
         least, most = (fields.get(mode, {}).get(name, "") for name in ("minSyncPeriod", "syncPeriod"))

@@ -87,7 +87,8 @@ def check_outside_etcd(situation: Situation) -> Iterator[Problem]:
         yield Problem(
             listed(hosts),
             f"etcd on {situation.course.primary} has no member for this host: the cluster was restored, or the member was removed, while the machine was down",
-            f"if its remaining data is not needed, run `{remove_command(hosts)}`, and then `ansible-playbook quorum.kubeadm.site`, which joins it again",
+            f"if its remaining data is not needed, run `{remove_command(hosts)}`, and then `ansible-playbook quorum.kubeadm.site`, "
+            "which joins it again",
         )
 
 

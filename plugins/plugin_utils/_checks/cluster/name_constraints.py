@@ -9,12 +9,12 @@ from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
 
 import yaml
+
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.constraints import forbidden, has_constraints, with_issuers
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.authorities import AUTHORITIES, CLUSTER, ETCD
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_REPAIR, listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.own_authorities import INPUT
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.authorities.chain import creates_authorities
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.authorities.lineage import authorities_of, signer
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.authorities.rotation import COMMAND, ROTATE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.etcd import dedicated
@@ -61,7 +61,7 @@ def _stored(situation: Situation) -> list[str]:
 def all_names(situation: Situation, authority: str) -> list[str]:
     """What a CA has to allow that signs for the whole cluster. A rotation keeps the names that were added by hand, and those of an old endpoint."""
     hosts = list(situation.hosts.values())
-    kept = [] if creates_authorities(situation) else hosts
+    kept = [] if situation.is_new else hosts
     return [*_described(situation, authority, hosts), *_present(authority, kept)] if authority in SERVING else []
 
 
@@ -70,7 +70,7 @@ def _chain(situation: Situation, authority: str) -> list[str]:
     restoration = situation.request.restoration
     snapshot = restoration.snapshot if restoration else None
     if restoration is None or snapshot is None:
-        is_given = creates_authorities(situation) and authority in situation.inputs.certificate_authorities
+        is_given = situation.is_new and authority in situation.inputs.certificate_authorities
         return [] if is_given else signer(situation.hosts[situation.course.primary].found, authority)
     keeper = snapshot.get("keys_host", snapshot["host"])
     own = authorities_of(situation.request.found.get(keeper))

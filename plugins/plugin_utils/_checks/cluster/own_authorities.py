@@ -16,7 +16,6 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems impo
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.name_constraints import all_names
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.authority import REISSUE, forbidden, strict_faults
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.own_authorities import INPUT, PURPOSES, own_authorities, problems
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.authorities.chain import creates_authorities
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.authorities.lineage import authorities_of
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.authorities.rotation import ROTATE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.etcd import dedicated
@@ -39,7 +38,7 @@ def unusable(situation: Situation, names: Collection[str] = tuple(PURPOSES)) -> 
 
 def check_own_authorities(situation: Situation) -> Iterator[Problem]:
     """An existing cluster has its CAs, so nothing about the input's can stop a run on it."""
-    if not creates_authorities(situation):
+    if not situation.is_new:
         return
     yield from unusable(situation)
     # What the repetition of an unfinished run keeps.
@@ -94,9 +93,9 @@ def warn_of_siblings(trusted: Mapping[str, str]) -> Iterator[str]:
 def warn_of_authorities(situation: Situation) -> Iterator[str]:
     found = authorities_of(situation.hosts[situation.course.primary].found)
     procedure = situation.request.procedure
-    if creates_authorities(situation) or ROTATE in procedure.words:
+    if situation.is_new or ROTATE in procedure.words:
         yield from _of_strict_clients(situation)
-    if creates_authorities(situation):
+    if situation.is_new:
         yield from _of_new_cluster(situation)
     elif "one cluster" in procedure.aspects and not (found["rotation"] or situation.course.initialise or ROTATE in procedure.words):
         yield from _differences(situation, found["trusted"])

@@ -142,12 +142,3 @@ def check_room(situation: Situation) -> Iterator[Problem]:
             yield Problem("cluster_kubeadm_config", wrong, "write a larger number, or leave it out")
         elif room < len(situation.nodes):
             yield Problem("cluster_pod_subnets", f"{network} has room for {room} nodes, and there are {len(situation.nodes)}", "write a larger network")
-
-
-def _contains(text: str, network: Network) -> bool:
-    """Whether a text is a network that another one is a part of."""
-    try:
-        outer = ipaddress.ip_network(text)
-    except ValueError:
-        return False
-    return outer.version == network.version and network.subnet_of(outer)  # type: ignore[arg-type]

@@ -11,7 +11,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._node.kubelet_servi
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.machine_condition import KERNEL_DEFAULTS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.address_checks import _contains
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import as_network, contains
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import node_marks
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model import upgrade
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import grouped
@@ -39,7 +39,7 @@ def check_component_configs(situation: Situation) -> Iterator[Problem]:
         yield Problem(f"cluster_kubelet_config of {listed(swapping)}", "has failSwapOn true, and cluster_swap is keep", "leave failSwapOn out")
     told = str(inputs.kube_proxy_config.get("clusterCIDR") or "")
     for name, network in situation.subnets if told else ():
-        if name == "cluster_pod_subnets" and not any(_contains(part, network) for part in told.split(",")):
+        if name == "cluster_pod_subnets" and not any(contains(as_network(part), network) for part in told.split(",")):
             wrong = f"has clusterCIDR {told}, but the pod network is {network}"
             yield Problem("cluster_kube_proxy_config", wrong, "delete it, and write cluster_pod_subnets")
 

@@ -14,7 +14,7 @@ from typing import Any
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.pod_networks import POD_NETWORKS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.manifests import ManifestError
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem, RefusedValue
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.address_checks import _contains
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import as_network, contains
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.release_checks import STAYS, configurations
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines import bundle_checks
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import calico_manifest
@@ -37,7 +37,7 @@ def _check_flannel(situation: Situation, name: str, source: str, documents: Iter
     configuration = next((str(one["net-conf.json"]) for one in data if "net-conf.json" in one), "")
     told = re.search(r'"Network"\s*:\s*"([^"]*)"', configuration)
     pods = next((network for one, network in situation.subnets if one == "cluster_pod_subnets" and network.version == 4), None)
-    if told and pods and not _contains(told[1], pods):
+    if told and pods and not contains(as_network(told[1]), pods):
         wrong = f"{source} is for the pod network {told[1]}, and cluster_pod_subnets is {pods}"
         yield Problem(name, wrong, f"write {pods} into net-conf.json of a copy, or {told[1]} into cluster_pod_subnets")
 

@@ -23,7 +23,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.machine_cond
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ETCD_DATA, MANIFESTS, MEMBER_STATES, STATIC_PODS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import Network
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import contains
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.machine import APART
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.node_files import NamedFile, named_files
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines import virtual_ips
@@ -257,10 +257,6 @@ def check_own_names(situation: Situation) -> Iterator[Problem]:
 check_unused_address = virtual_ips.check_unused_address
 
 
-def _contains(network: Network, other: Network) -> bool:
-    return network.version == other.version and other.subnet_of(network)  # type: ignore[arg-type]
-
-
 def check_routes(situation: Situation) -> Iterator[Problem]:
     """Routes that would take packets away from pods and Services."""
     addresses = {str(address) for host in situation.hosts.values() for _name, address, _network in host.networks()}
@@ -274,7 +270,7 @@ def check_routes(situation: Situation) -> Iterator[Problem]:
             if name == "cluster_pod_subnets" and route["gateway"] in nodes:
                 continue
             # Where there is no default route, one for all Services is what they need.
-            if network not in own and _contains(subnet, network) and (network != subnet or name == "cluster_pod_subnets"):
+            if network not in own and contains(subnet, network) and (network != subnet or name == "cluster_pod_subnets"):
                 wrong = f"{subnet} contains {network}, to which {host.host} has a route by {route['interface']}"
                 yield Problem(name, wrong, "write a network that nothing else uses")
 
@@ -289,7 +285,7 @@ def check_way_to_services(situation: Situation) -> Iterator[Problem]:
         has_default = found["default_address"] is not None and ipaddress.ip_address(found["default_address"]).version == services.version
         # Of an address of another family, check_families says that.
         counts = host.node and (host.address is None or host.address.version == services.version)
-        if counts and not has_default and not any(_contains(ipaddress.ip_network(route["network"]), services) for route in found["routes"]):
+        if counts and not has_default and not any(contains(ipaddress.ip_network(route["network"]), services) for route in found["routes"]):
             without.setdefault(host.interface or "INTERFACE", []).append(host.host)
     for interface, hosts in without.items():
         yield Problem(

@@ -13,15 +13,10 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.authorities.
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 
 
-def creates_authorities(situation: Situation) -> bool:
-    """Whether this run gives the cluster its first CAs."""
-    return situation.course.initialise and situation.request.procedure.gives_steps and situation.request.restoration is None
-
-
 def root_ca_file(situation: Situation) -> str | None:
     """The controller manager's flag; None for kubeadm's default. An existing cluster decides by what it has, so that the input may be removed."""
     path = f"{situation.certificates_dir}/{PurePosixPath(CHAIN).name}"
-    if creates_authorities(situation):
+    if situation.is_new:
         own = own_authorities(situation.inputs.certificate_authorities).get(CLUSTER)
         return path if own and own.issuers else None
     found = [authorities_of(host.found) for host in situation.control_planes if host.state == "control_plane" or situation.request.restoration]

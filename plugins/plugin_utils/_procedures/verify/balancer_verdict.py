@@ -10,7 +10,7 @@ from typing import Any, NamedTuple, Optional
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.balancer import Backend
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import abridged
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import BELOW, Check, _listed
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import Check, _listed, _several
 
 
 class Evidence(NamedTuple):
@@ -105,10 +105,6 @@ def judge(evidence: Evidence) -> Verdict:
         else ""
     )
     return Verdict(checks, failure, warning, backed)
-
-
-def _several(problems: Sequence[str]) -> str:
-    return problems[0] if len(problems) == 1 else "".join(f"{BELOW}{problem}" for problem in problems)
 
 
 def _label(host: str, probe: Mapping[str, Any]) -> str:

@@ -18,7 +18,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certific
     time_left,
 )
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.authorities import rotation
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import BELOW, Check, Evidence, _is_member, _listed, _together
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import Check, Evidence, _is_member, _listed, _rows, _together
 
 # In place of the days that a certificate is still valid.
 UNREADABLE, EXPIRED = -2, -1
@@ -44,7 +44,7 @@ def _kubelets(evidence: Evidence) -> Iterator[Check]:
     open_ = [f"API servers accept any certificate until {_listed(missing)} {'has' if len(missing) == 1 else 'have'} one of the cluster"] if missing else []
     rows = [*refused, *late, *advice, *open_, *_time_left(served, evidence.now)]
     passed = not refused and not (idle and evidence.kubelets)
-    name, detail = "Kubelets serve with certificates of the cluster", "".join(f"{BELOW}{row}" for row in rows)
+    name, detail = "Kubelets serve with certificates of the cluster", _rows(*rows)
     if evidence.kubelets:
         yield Check(name, passed, detail, warning=passed and bool(late or open_))
     else:
@@ -60,7 +60,7 @@ def _certificates(evidence: Evidence) -> Iterator[Check]:
     rest = [one for one in every if one not in urgent and one not in due]
     rows = [*_time_left(urgent, evidence.now, advise=True), *_time_left(due, evidence.now, advise=True), *_time_left(rest, evidence.now)]
     warning = bool(due) and not urgent
-    detail = ("but some are due for renewal" if warning else "") + "".join(f"{BELOW}{row}" for row in rows)
+    detail = ("but some are due for renewal" if warning else "") + _rows(*rows)
     yield Check(f"No certificate expires within {URGENT.days} days", not urgent, detail, warning=warning)
 
 
@@ -69,7 +69,7 @@ def _rotation(evidence: Evidence) -> Iterator[Check]:
     rows = [f"{_listed(late)} missed one: run `{rotation.catch_up_command(late)}`"] if late else []
     rows += [": ".join(rotation.describe(record, evidence.found))] if record else []
     if rows:
-        yield Check("No rotation of CAs is unfinished", not late, "".join(f"{BELOW}{row}" for row in rows), warning=not late)
+        yield Check("No rotation of CAs is unfinished", not late, _rows(*rows), warning=not late)
 
 
 def _time_left(certificates: Iterable[tuple[str, Certificate]], now: datetime, advise: bool = False) -> Iterator[str]:

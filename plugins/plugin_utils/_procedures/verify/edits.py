@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift import addon_settings
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import BELOW, Check, Evidence
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import Check, Evidence, _rows
 
 NAME = "Edits in the cluster survive an upgrade"
 
@@ -25,4 +25,4 @@ def _edits(evidence: Evidence) -> Iterator[Check]:
         lost.append(manifest["problem"])
     rows = [*lost, *(f"kept: {line}" for line in [*addon_settings.kept(report), *manifest.get("kept", ())])]
     if rows:
-        yield Check(NAME, True, "".join(f"{BELOW}{row}" for row in rows), warning=bool(lost))
+        yield Check(NAME, True, _rows(*rows), warning=bool(lost))

@@ -87,12 +87,19 @@ class Evidence(NamedTuple):
             yield host, planned["name"], self.nodes.get(planned["name"]), self.found.get(host)
 
 
+def _rows(*rows: str) -> str:
+    return "".join(f"{BELOW}{row}" for row in rows)
+
+
+def _several(problems: Sequence[str]) -> str:
+    return problems[0] if len(problems) == 1 else _rows(*problems)
+
+
 def _judge(name: str, problems: Sequence[str], fine: str, unchecked: str = "") -> Check:
     """One problem stands on the line, several below it. `unchecked` says why there was nothing to look at: no problem is then no success."""
     if unchecked and not problems:
         return Check(name, None, f"not checked: {unchecked}")
-    several = "".join(f"{BELOW}{problem}" for problem in problems)
-    return Check(name, not problems, (several if len(problems) > 1 else "".join(problems)) or fine)
+    return Check(name, not problems, _several(problems) or fine)
 
 
 def _together(problems: Iterable[tuple[str, str]]) -> list[str]:

@@ -11,7 +11,15 @@ from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.pod_probe import DENIED, NOT_TRIED
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.probe_namespace import ADVICE
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import BELOW, NOT_CHECKED, Check, Evidence, _judge, _listed, _together
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import (
+    NOT_CHECKED,
+    Check,
+    Evidence,
+    _judge,
+    _listed,
+    _rows,
+    _together,
+)
 
 POD_NETWORK = "the pod network"
 NAMES = ("A pod runs on every node", "Pods reach pods on other nodes", "Pod addresses are inside the pod network", "DNS and Services work in a pod")
@@ -34,10 +42,6 @@ def _wrong_checksums(evidence: Evidence) -> Iterator[str]:
             f"install ethtool, try `ethtool -K {interface} tx-udp_tnl-segmentation off tx-udp_tnl-csum-segmentation off` there, "
             "and if it helps, let it be run at each boot"
         )
-
-
-def _rows(*rows: str) -> str:
-    return "".join(f"{BELOW}{row}" for row in rows)
 
 
 def _start(probe: Result) -> Check:

@@ -8,15 +8,14 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software.repository_keys import KEY_INPUTS
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software.repository_keys import RENEWAL
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.repository_keys import KEY_INPUTS, RENEWAL
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.trial.state import trial_of
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import BELOW, Check, Evidence, _is_member, _listed, _together
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import Check, Evidence, _is_member, _listed, _rows, _together
 
 
 def _warning(name: str, rows: list[str]) -> Iterator[Check]:
     if rows:
-        yield Check(name, True, "".join(f"{BELOW}{row}" for row in rows), warning=True)
+        yield Check(name, True, _rows(*rows), warning=True)
 
 
 def _trial(evidence: Evidence) -> Iterator[Check]:

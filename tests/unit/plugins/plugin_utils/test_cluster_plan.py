@@ -14,17 +14,19 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+
 from ansible_collections.quorum.kubeadm.plugins.filter.hostvars import planned_hosts
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.upgrade_facts import parse_deprecated_apis
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs import cluster_inputs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import Groups
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import Untemplated
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.inputs_page import markdown
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.failover import priorities, router_id
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure_run import Verdict
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Request
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.failover import priorities
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure_run import Verdict
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import make_plan
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.failover import router_id
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.plan_types import Plan
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.registry import PROCEDURES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import cluster_bundle
@@ -973,9 +975,7 @@ def test_who_can_go_on_without_a_node_that_is_lost(procedure: str, certificates:
         assert text in str(refused.value)
 
 
-@pytest.mark.parametrize(
-    "name", [row.name for row in PROCEDURES.values() if not row.gives_steps and "new endpoint" not in row.aspects and row.name != "bundle"]
-)
+@pytest.mark.parametrize("name", [row.name for row in PROCEDURES.values() if not (row.gives_steps or "new endpoint" in row.aspects or row.name == "bundle")])
 def test_a_procedure_without_steps_gives_none_and_prints_nothing(name: str) -> None:
     """`bundle` makes no plan."""
     inputs = {"cluster_metrics_networks": ["nodes"]}
