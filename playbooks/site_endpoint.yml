@@ -9,6 +9,8 @@
 #   none.yml            no endpoint; clients use the only control plane
 #
 # These files share tasks/endpoint/proxies.yml, which runs the role haproxy, and name.yml, which writes /etc/hosts with the role endpoint.
+# For HAProxy's health checks, proxies.yml first creates the cluster CA (a part of kubeadm_init) and a health reporter on each control plane.
+# A load balancer is not set up here: site_prepare.yml has tested it.
 - name: Set up the control plane endpoint
   hosts: "{{ hostvars | default({}) | quorum.kubeadm.hosts_in_scope('endpoint') }}"
   gather_facts: false

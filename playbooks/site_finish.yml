@@ -1,6 +1,6 @@
 ---
 # A building block of site.yml and restore.yml, to be imported and not run by itself.
-# Revokes the join credentials, waits until the nodes and DNS work, installs cluster_charts, and prints the summary.
+# Waits until the nodes and DNS work, installs cluster_charts, and prints the summary.
 # It runs the role kubelet_certificates, and control_plane_files in check mode, to report drift.
 - name: Finish
   hosts: "{{ hostvars | default({}) | quorum.kubeadm.hosts_in_scope('finish') }}"
@@ -9,34 +9,6 @@
   vars:
     plan: "{{ planned.plan }}"
   tasks:
-    # In this order, since credentials that are left tell the next run that labels may be missing.
-    - name: Complete the joins
-      block:
-        - name: Set the labels and taints of new nodes
-          ansible.builtin.import_tasks: tasks/site/marks.yml
-          when: trouble is not defined
-      always:
-        - name: Revoke the join credentials
-          quorum.kubeadm.join_credentials:
-            state: absent
-          when: plan.revoke
-          delegate_to: "{{ plan.primary }}"
-          run_once: true
-          register: __site_revoked
-
-    - name: Copy etcd's CA to the control planes
-      ansible.builtin.include_tasks: tasks/etcd/control_planes.yml
-      when: plan.etcd.needing_authority | length > 0 and not ansible_check_mode
-
-    - name: Check that every node has joined
-      ansible.builtin.assert:
-        that: trouble is not defined
-        fail_msg: "{{ trouble | default('') }}"
-        quiet: true
-
-    - name: Check that no host has failed
-      ansible.builtin.import_tasks: tasks/nodes/none_failed.yml
-
     - name: Configure approval of kubelet serving certificates on every control plane
       ansible.builtin.include_role:
         name: quorum.kubeadm.kubelet_certificates

@@ -1,6 +1,6 @@
 ---
 # A building block of site.yml and restore.yml, to be imported and not run by itself.
-# Joins the hosts that are not in the cluster yet.
+# Joins the hosts that are not in the cluster yet, with credentials that are revoked afterwards.
 #
 #   tasks/join/control_plane.yml   role control_plane_join on control_planes, one at a time; behind a load balancer, also the role endpoint
 #   tasks/join/worker.yml          role worker_join on workers, all at once
@@ -68,7 +68,7 @@
           ansible.builtin.set_fact:
             trouble: "{{ ansible_failed_result.msg }}"
 
-# The role lets them in one after the other. Not in the play above, since a host that waits for its turn keeps all others of strategy free waiting.
+# The role has `throttle: 1`. Not in the play above, since a host that waits for its turn keeps all others of strategy free waiting.
 - name: Join the remaining control planes, one at a time
   hosts: "{{ hostvars | default({}) | quorum.kubeadm.planned_hosts('joining_control_planes') }}"
   gather_facts: false
@@ -86,3 +86,38 @@
         - name: Record the failure
           ansible.builtin.set_fact:
             trouble: "{{ ansible_failed_result.msg }}"
+
+- name: Complete the joins
+  hosts: "{{ hostvars | default({}) | quorum.kubeadm.hosts_in_scope('finish') }}"
+  gather_facts: false
+  any_errors_fatal: true
+  vars:
+    plan: "{{ planned.plan }}"
+  tasks:
+    # In this order, since credentials that are left tell the next run that labels may be missing.
+    - name: Label the nodes, then revoke the credentials
+      block:
+        - name: Set the labels and taints of new nodes
+          ansible.builtin.import_tasks: tasks/site/marks.yml
+          when: trouble is not defined
+      always:
+        - name: Revoke the join credentials
+          quorum.kubeadm.join_credentials:
+            state: absent
+          when: plan.revoke
+          delegate_to: "{{ plan.primary }}"
+          run_once: true
+          register: __site_revoked
+
+    - name: Copy etcd's CA to the control planes
+      ansible.builtin.include_tasks: tasks/etcd/control_planes.yml
+      when: plan.etcd.needing_authority | length > 0 and not ansible_check_mode
+
+    - name: Check that every node has joined
+      ansible.builtin.assert:
+        that: trouble is not defined
+        fail_msg: "{{ trouble | default('') }}"
+        quiet: true
+
+    - name: Check that no host has failed
+      ansible.builtin.import_tasks: tasks/nodes/none_failed.yml

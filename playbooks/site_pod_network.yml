@@ -12,18 +12,11 @@
   vars:
     plan: "{{ planned.plan }}"
   tasks:
-    - name: Install the pod network and what it needs
-      block:
-        - name: Install the charts that the pod network needs
-          ansible.builtin.import_tasks: tasks/charts/releases.yml
-          vars:
-            charts_stage: apply
-            charts_parts: [early]
+    - name: Install the charts that the pod network needs
+      ansible.builtin.import_tasks: tasks/charts/releases.yml
+      vars:
+        charts_stage: apply
+        charts_parts: [early]
 
-        - name: Install the pod network
-          ansible.builtin.include_tasks: tasks/pod_network/{{ plan.charts.pod_network | ternary('chart', plan.inputs.pod_network) }}.yml
-      rescue:
-        # site_finish.yml reports it, after it has revoked the join credentials.
-        - name: Record the failure
-          ansible.builtin.set_fact:
-            trouble: "{{ ansible_failed_result.msg }}"
+    - name: Install the pod network
+      ansible.builtin.include_tasks: tasks/pod_network/{{ plan.charts.pod_network | ternary('chart', plan.inputs.pod_network) }}.yml

@@ -1,6 +1,6 @@
 ---
 # A building block of site.yml and restore.yml, to be imported and not run by itself.
-# Prepares the machines that are new or differ from the inventory.
+# Prepares the machines that are new or differ from the inventory. If the endpoint is a load balancer, the role balancer_test tests it first.
 #
 #   tasks/site/access.yml    roles firewall, metrics
 #   tasks/site/prepare.yml   roles node, containerd

@@ -52,7 +52,7 @@ CASES = {
     "prepared": (UNREACHABLE, "site.yml", "Check that every host is prepared", STOPPED),
     "restored": (UNREACHABLE, "restore.yml", "Initialise or check the cluster", STOPPED),
     "initialised": (FAILED, "site.yml", "Check that every host can continue", "The run cannot continue without w1."),
-    "joined": (UNREACHABLE, "site.yml", "Finish", STOPPED),
+    "joined": (UNREACHABLE, "site.yml", "Complete the joins", STOPPED),
     "begin": (UNREACHABLE, "begin.yml", "Start the procedure", STOPPED),
     "end, unreachable": (UNREACHABLE, "end.yml", "Finish the procedure", "w1, w2: dropped out of the run"),
     "end, failed": (FAILED, "end.yml", "Finish the procedure", "w1: dropped out of the run"),
