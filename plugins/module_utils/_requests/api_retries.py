@@ -32,6 +32,7 @@ _NO_ROLE = r'User "[^"]*" cannot '
 # The kinds of request, the statuses, a pattern of the message, and the cause. The first row that matches counts; an answer without a cause is final.
 TABLE = (
     (_SAFE, (NO_ANSWER,), "", AWAY),
+    ((READ,), (429, 500), "conversion webhook", STARTING),
     (_SAFE, (429, 500, 502, 503, 504), "(calling|admission|conversion) webhook|denied (the )?request", ADMISSION),
     (_SAFE, _ERRORS, "denied (the )?request", None),
     (_SAFE, _ERRORS, r"Too many requests, please|etcdserver: |not yet ready to handle|storage is \(re\)initializing|apiserver is shutting down", AWAY),

@@ -163,3 +163,9 @@ def test_a_path_that_was_refused_still_survives_a_restart(server):
     assert transport("GET", POD, None, {}).status == 500
     server.fail("reset", times=server.asked + 5)
     assert transport("GET", POD, None, {}).status == 200
+
+
+@pytest.mark.parametrize("status", [429, 500])
+def test_a_read_waits_for_a_conversion_webhook(server, status):
+    server.fail({"status": status, "message": "conversion webhook for example.org/v1, Kind=Shop failed"}, times=3)
+    assert dry_run.local_transport()("GET", POD, None, {}).status == 200
