@@ -11,6 +11,7 @@ from __future__ import annotations
 import contextlib
 import re
 import socket
+import sys
 from collections.abc import Iterator, Mapping
 from pathlib import Path
 from typing import Any, Callable
@@ -124,8 +125,9 @@ def undoing_its_writes(server: ApiServer, administrator: Credential, services: R
             if not (failures := _undo(server, administrator, services, authorities)):
                 break
         else:
+            verdict = sys.exc_info()[1] or "The new settings were tried in a second API server."
             raise comparison.Harmful(
-                f"The new settings were tried in a second API server, and what it writes at its start could not be undone: {failures[0]}. "
+                f"{verdict}\nWhat that server writes at its start could not be undone: {failures[0]}. "
                 "Check `kubectl get apiservices` and the ConfigMap extension-apiserver-authentication. A restarted API server registers missing APIs again."
             )
 
