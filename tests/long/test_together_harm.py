@@ -28,6 +28,15 @@ rm -f /run/asked
 pid=$(crictl inspect --output=go-template --template='{{.info.pid}}' "$(crictl ps --quiet --name='^ledger$')")
 exec nsenter --net --target="$pid" python3 /run/ask_api.py 10.96.0.1 443 "/proc/$pid/root/var/run/secrets/kubernetes.io/serviceaccount" /run/asked
 """
+IDLE = """
+import http.client, ssl, sys
+context = ssl.create_default_context(cafile="/etc/kubernetes/pki/ca.crt")
+connection = http.client.HTTPSConnection(sys.argv[1], 16443, context=context, timeout=40)
+connection.request("GET", "/readyz")
+print("connected", connection.getresponse().read())
+connection.sock.suppress_ragged_eofs = False
+connection.sock.recv(1)
+"""
 
 
 @contextlib.contextmanager
@@ -74,6 +83,20 @@ def test_a_harmful_setting_reaches_no_client(cluster, tmp_path, name):
 
 def test_a_setting_that_only_the_real_api_server_can_show_is_taken_back(cluster):
     assert_stopped_at_the_first(cluster, harmful.IN_PLACE, *harmful.TAKEN_BACK)
+
+
+def test_an_idle_client_notices_when_a_procedure_moves_the_vip(cluster):
+    """Like kube-proxy with its watch, but without any keepalive."""
+    vip = f"{NETWORK.addresses}10"
+    (active,) = [node for node in CONTROL_PLANES if node.run("ip", "address", "show", "to", vip)]
+    clients = [cluster.start_command(node.name, AS_ROOT, "docker", "exec", node.container, "python3", "-uc", IDLE, vip) for node in (W1, active)]
+    for one in clients:
+        one.wait_for("its connection", lambda one=one: one.lines("^connected"))
+    for state in ("away", "present"):
+        module = ("--module-name=quorum.kubeadm.address_handover", f"--args=address={vip} state={state}")
+        cluster.start_command(state, "ansible", active.name, "-i", cluster.inventory.path, "--become", *module).succeeds()
+    for one in clients:
+        one.fails().says("^Connection(Reset|Aborted)Error")
 
 
 def test_a_new_issuer_is_introduced_in_two_steps(cluster, tmp_path):
