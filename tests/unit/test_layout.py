@@ -1,11 +1,12 @@
 # Copyright: Quorum contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The packages of module_utils and plugin_utils: their size, and the direction of imports."""
+"""The packages of module_utils and plugin_utils: their size, the direction of imports, and the one owner of each mechanism."""
 
 from __future__ import annotations
 
 import ast
+import re
 from pathlib import Path
 
 import pytest
@@ -125,3 +126,70 @@ def test_a_file_has_at_most_500_lines_of_logic():
 @pytest.mark.parametrize("table", sorted(TABLES))
 def test_a_table_has_no_function(table):
     assert [node.name for node in ast.walk(ast.parse((PLUGINS.parent / table).read_text(encoding="utf-8"))) if isinstance(node, ast.FunctionDef)] == []
+
+
+STANDS_ALONE = "a single file, so that a change of shared code does not restart the endpoint's daemons"
+# The raw calls of each mechanism, its owners, and the exceptions with their reasons. Files are named by the end of their path.
+MECHANISMS = {
+    "TLS context": (
+        r"SSLContext\(|ssl\.\w*create_\w+_context\(|load_cert_chain\(|load_verify_locations\(",
+        ["_base/connections.py"],
+        {STANDS_ALONE: ["files/api_health.py", "files/proxy_state.py"], "verifies a certificate in memory, ignoring its dates": ["key_pairs.py"]},
+    ),
+    "HTTP connection": (
+        r"HTTPS?Connection[()]|build_opener\(|urlopen\(|open_connection\(",
+        ["_base/connections.py"],
+        {"downloads through proxies": ["bundle/downloads.py", "_helm/program.py"], "measures with asyncio": ["drill_client.py", "measured_urls.py"]},
+    ),
+    "request to the API or etcd": (
+        r"_base\.connections import (\([^)]*|.*)\b(request|send|connection_to|NamedConnection)\b|\bconnections\.(request|send|connection_to)\(",
+        ["_requests/api_client.py", "_requests/etcd_gateway.py"],
+        {
+            "holds a watch": ["drill_load.py", "files/kubelet_certificates.py"],
+            "asks the kubelet or a health port": ["_node/kubelet.py", "_node/static_pods.py", "_kube/api_server.py"],
+        },
+    ),
+    "kubectl": (
+        r'\["kubectl",',
+        ["_kube/kubectl.py"],
+        {"the user's own command": ["_formats/gates.py"], "systemd repeats the whole program": ["files/kubelet_certificates.py"]},
+    ),
+    "atomic write": (
+        r"os\.(replace|fsync)\(|\b(beside|partial|temporary)\.(replace|rename)\(|atomic_move",
+        ["_base/atomic.py"],
+        {STANDS_ALONE: ["files/proxy_state.py"]},
+    ),
+    "backup": (
+        r"shutil\.copy(2|file|tree)?\(",
+        ["_state/backups.py"],
+        {"a working copy, not a backup": ["addon_edits.py", "certificate_renewal.py", "restored_node.py", "etcd/remedies.py", "bundle_packages.py"]},
+    ),
+    "record of a step": (
+        r"\.touch\(|(write_text|atomic\.write)\(.*json\.dumps|json\.dump\(",
+        ["_base/step_records.py"],
+        {"JSON that is not a record": ["addon_edits.py", "balancer_listener.py", "_helm/client.py", "kubelet_bootstrap.py"]},
+    ),
+    "signal": (
+        r"os\.kill(pg)?\(",
+        ["_base/processes.py"],
+        {"ends a process group of its own": ["_base/command.py", "_cluster/gate_command.py", "action/procedure_lease.py"]},
+    ),
+    "scan of /proc": (
+        r'\[0-9\]\*["/]|(?i:proc)"?\)?\.(iterdir|glob)|(listdir|scandir)\("?/?proc"?\)',
+        ["_base/processes.py"],
+        {STANDS_ALONE: ["files/api_health.py"]},
+    ),
+}
+# The controller keeps neither.
+ONLY_ON_HOSTS = ("backup", "record of a step")
+
+
+@pytest.mark.parametrize("mechanism", MECHANISMS)
+def test_only_the_owner_of_a_mechanism_makes_its_raw_calls(mechanism):
+    """An exception that is no longer needed fails too."""
+    raw, owners, exceptions = MECHANISMS[mechanism]
+    allowed = [*owners, *(name for names in exceptions.values() for name in names)]
+    plugins = PLUGINS.glob("module*/**/*.py" if mechanism in ONLY_ON_HOSTS else "**/*.py")
+    files = [path for path in (*plugins, *PLUGINS.parent.glob("roles/*/files/*.py")) if FROZEN not in str(path)]
+    calling = [path for path in files if re.search(raw, path.read_text(encoding="utf-8"))]
+    assert sorted(next(filter(path.match, allowed), str(path)) for path in calling) == sorted(allowed)
