@@ -69,7 +69,7 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Failed, Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import answer
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import static_pods, upgrade_trial
 from ansible_collections.quorum.kubeadm.plugins.module_utils._proof import comparison
@@ -117,7 +117,7 @@ def main() -> None:
         required_if=[("state", "present", ["version"])],
         supports_check_mode=True,
     )
-    answer(module, work, Refused, upgrade_trial.Stopped)
+    answer(module, work, Refused, Failed)
 
 
 if __name__ == "__main__":

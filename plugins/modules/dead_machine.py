@@ -53,12 +53,12 @@ tried:
 """
 
 import itertools
-import socket
 from concurrent.futures import ThreadPoolExecutor
 from typing import Iterable, Tuple
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import answers
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import PORTS
 
 SSH = 22
@@ -66,17 +66,6 @@ SSH = 22
 REACHED = [port.number for port in PORTS if port.on in ("node", "control_plane", "etcd_member") and port.reached_from]
 
 Place = Tuple[str, int]
-
-
-def answers(place: Place, timeout: float) -> bool:
-    """Tell whether somebody is there; whoever refuses a connection is."""
-    try:
-        with socket.create_connection(place, timeout):
-            return True
-    except ConnectionRefusedError:
-        return True
-    except OSError:
-        return False
 
 
 def who_answers(addresses: Iterable[str], ports: Iterable[int], timeout: float) -> tuple[list[Place], int]:

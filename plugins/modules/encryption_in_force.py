@@ -60,7 +60,7 @@ from typing import Callable, Optional
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, last_problem
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import has_read
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import FILE, Layout, read
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import read_api_server
@@ -95,11 +95,7 @@ def wait(
     clock: Callable[[], float] = time.monotonic,
 ) -> Optional[str]:
     """Wait until the API server uses the file, at most so many seconds; return why it does not, or None."""
-    for _attempt in attempts(Deadline(timeout, clock), PAUSE, sleep):
-        problem = why_not(root, layout)
-        if problem is None:
-            break
-    return problem
+    return last_problem(lambda: why_not(root, layout), Deadline(timeout, clock), PAUSE, sleep)
 
 
 def main() -> None:

@@ -55,7 +55,7 @@ from typing import Any, Mapping
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Failed, Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import answer
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import last_check
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet_server, static_pods
@@ -66,14 +66,6 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state i
 ROOT = Path("/")
 
 
-class Stopped(Exception):
-    """The new member did not become ready."""
-
-    def __init__(self, message: str, restored: bool) -> None:
-        super().__init__(message)
-        self.returned = {"restored": restored}
-
-
 def run_from(manifest: str, timeout: float, root: Path, gone: list[int]) -> None:
     """Write etcd's manifest, and wait for a member that is none of these processes."""
     old_manifests.write_manifest(root / MANIFESTS, ETCD, manifest)
@@ -81,7 +73,7 @@ def run_from(manifest: str, timeout: float, root: Path, gone: list[int]) -> None
 
 
 def upgrade(params: Mapping[str, Any], check_mode: bool, runner: Runner, root: Path = ROOT) -> dict[str, Any]:
-    """Give the member the image; raise Stopped with the old manifest back."""
+    """Give the member the image; raise Failed with the old manifest back."""
     old = old_manifests.read_manifests(root).get(ETCD, "")
     there, wanted, timeout = image(old), params["image"], params["timeout"]
     if there is None:
@@ -108,14 +100,14 @@ def replace(old: str, new: str, timeout: float, root: Path) -> None:
             # The old process may never have been stopped.
             run_from(old, timeout, root, [process.pid for process in static_pods.processes(ETCD, root) if process.pid not in before])
         except NotUp as again:
-            raise Stopped(f"{error}\nThe manifest names {image(old)} again, but the member is not ready with it either: {again}", False) from None
-        raise Stopped(f"{error}\nThe member runs from {image(old)} again.", True) from None
+            raise Failed(f"{error}\nThe manifest names {image(old)} again, but the member is not ready with it either: {again}", False) from None
+        raise Failed(f"{error}\nThe member runs from {image(old)} again.", True) from None
 
 
 def main() -> None:
     """Entry point."""
     module = AnsibleModule(argument_spec={"image": {"type": "str", "required": True}, "timeout": {"type": "int", "default": 300}}, supports_check_mode=True)
-    answer(module, upgrade, NotUp, Refused, Stopped)
+    answer(module, upgrade, NotUp, Refused, Failed)
 
 
 if __name__ == "__main__":

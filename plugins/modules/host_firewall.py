@@ -106,7 +106,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import firewall
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result, Runner, environment, run
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result, Runner, checked, environment, run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.firewall import COMMENT, UNIT, Wanted
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import TextFile, difference, unwritten, write
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.unit_files import look_at_units, run_anew, take_in
@@ -181,22 +181,16 @@ def change_policies(runner: Runner, edits: Mapping[str, Rules]) -> None:
                 raise Refused(f"firewalld rejects the rules of {name}: {done.stderr.strip() or done.stdout.strip()}")
 
 
-def _systemctl(runner: Runner, *words: str) -> None:
-    done = runner(["systemctl", *words])
-    if done.rc:
-        raise Refused(f"`systemctl {' '.join(words)}` failed: {done.stderr.strip()}")
-
-
 def change_files(runner: Runner, pending: list[TextFile], gone: list[str]) -> None:
     """Write files, and remove others; the table of rules that go is deleted by their unit."""
     for file in pending:
         write(file)
     if firewall.UNIT_FILE in gone:
-        _systemctl(runner, "disable", "--now", UNIT)
+        checked(runner, "systemctl", "disable", "--now", UNIT)
     for path in gone:
         os.unlink(path)
     if firewall.UNIT_FILE in gone:
-        _systemctl(runner, "daemon-reload")
+        checked(runner, "systemctl", "daemon-reload")
 
 
 def arguments() -> dict[str, Any]:

@@ -127,7 +127,7 @@ from typing import Any, Mapping, TypedDict
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, retrying
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import bootstrap_tokens as tokens
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_config as config
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.given_authorities import read_public
@@ -235,14 +235,11 @@ def mint(params: Mapping[str, Any], check_mode: bool, runner: Runner, kubectl: K
 
 def mint_patiently(params: Mapping[str, Any], check_mode: bool, runner: Runner, kubectl: Kubectl, root: Path = ROOT) -> Outcome:
     """Repeat `mint` while kubeadm fails as it does when the API server restarts; each attempt deletes the token of the one before."""
-    for _attempt in attempts(kubectl.deadline, LONGEST_PAUSE):
-        try:
-            return mint(params, check_mode, runner, kubectl, root)
-        except KubeadmError as error:
-            if not may_pass(error.result.stderr):
-                raise
-            failure = error
-    raise failure
+
+    def passes(error: Exception) -> bool:
+        return isinstance(error, KubeadmError) and may_pass(error.result.stderr)
+
+    return retrying(lambda: mint(params, check_mode, runner, kubectl, root), passes, kubectl.deadline, LONGEST_PAUSE)
 
 
 def revoke(check_mode: bool, kubectl: Kubectl) -> Outcome:

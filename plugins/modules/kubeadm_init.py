@@ -188,6 +188,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import giv
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_config as config
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import wait_ready
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import RESTART
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import ARGUMENTS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.owners_files import preserved
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.replaced_node import keep_unfinished
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import start_limit
@@ -395,10 +396,7 @@ def main() -> None:
     module = SilentModule(
         argument_spec={
             "phase": {"type": "str", "choices": ["full", "certificate_authority"], "default": "full"},
-            "cluster_configuration": {"type": "dict", "default": {}},
-            "init_configuration": {"type": "dict", "default": {}},
-            "kubelet_configuration": {"type": "dict", "default": {}},
-            "kube_proxy_configuration": {"type": "dict", "default": {}},
+            **ARGUMENTS,
             "authorities": given_authorities.ARGUMENT,
             "certificate_key": {"type": "str", "no_log": True},
             "upload_certificates": {"type": "bool", "default": True},

@@ -127,7 +127,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._software.config_fi
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import KubeadmError, answer, command, kubeadm
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.kubeconfig_copies import update_copies
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError
-from ansible_collections.quorum.kubeadm.plugins.module_utils._host.machine import parse_version
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.machine import installed_version
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import (
     ADMIN_KUBECONFIG,
     KUBELET_FILES,
@@ -180,12 +180,6 @@ def tag(name: str) -> str:
 def is_done(images: Mapping[str, str], kubelet: str | None, version: str) -> bool:
     """Tell whether the node has the version: the kubelet is what an upgrade changes last."""
     return kubelet == version and all(tag(images[name]) == version for name in COMPONENTS if name in images)
-
-
-def installed(runner: Runner, *argv: str) -> str | None:
-    """Return the version of an installed program, or None when it is not there."""
-    result = runner(list(argv))
-    return parse_version(result.stdout) if result.rc == 0 else None
 
 
 def keep_old_manifests(root: Path, version: str) -> dict[str, str]:
@@ -262,7 +256,7 @@ def drop_pause_flag(root: Path, version: str) -> None:
 def upgrade(params: Mapping[str, Any], check_mode: bool, runner: Runner, kubectl: Kubectl, root: Path = ROOT) -> Outcome:
     """Upgrade the node, or raise Refused before anything is changed, or Stopped."""
     version, mode = params["version"], params["mode"]
-    images, kubelet = read_images(root), installed(runner, "kubelet", "--version")
+    images, kubelet = read_images(root), installed_version(runner, ["kubelet", "--version"])
     if mode == "apply" and not images:
         raise Refused("this node has no static pods of kubeadm: upgrade apply is for control planes, use mode: node")
     if is_done(images, kubelet, version):
@@ -272,7 +266,7 @@ def upgrade(params: Mapping[str, Any], check_mode: bool, runner: Runner, kubectl
     diff = config.difference(command(arguments, False), [document])
     if check_mode:
         return Outcome(changed=True, images=images, stdout="", stderr="", diff=diff)
-    program = installed(runner, "kubeadm", "version", "--output", "short")
+    program = installed_version(runner, ["kubeadm", "version", "--output", "short"])
     if program != version:
         raise Refused(f"kubeadm {program or 'is not installed'} cannot upgrade to {version}: install kubeadm {version} first")
     # Kubernetes 1.37 brings etcd 3.7.

@@ -64,6 +64,7 @@ from contextlib import nullcontext
 from pathlib import Path
 from typing import Any, Mapping, TypedDict
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Failed
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster import daemon_rollout
 from ansible_collections.quorum.kubeadm.plugins.module_utils._edits import addon_edits
@@ -75,7 +76,6 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import ADDONS, ARGUMENTS, described, documents, own_version
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import KubeadmError, kubeadm
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError, KubernetesObject, Reference
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node.reconfiguration import Failed
 
 ROOT = Path("/")
 KUBE_PROXY = "kube-proxy"
@@ -203,10 +203,8 @@ def main() -> None:
     )
     try:
         module.exit_json(**upload(module.params, module.check_mode, run, local_kubectl(Deadline(module.params["timeout"]))))
-    except KubeadmError as error:
+    except (Failed, KubeadmError) as error:
         module.fail_json(msg=str(error), **error.returned)
-    except Failed as error:
-        module.fail_json(msg=str(error), restored=error.restored)
     except (KubectlError, NoControlPlane, OSError) as error:
         module.fail_json(msg=str(error))
 

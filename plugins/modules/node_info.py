@@ -569,7 +569,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state i
     read_images,
     token_issuers,
 )
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_of
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_if_readable, text_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.pod_interfaces import is_pod_interface
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.restored_node import BEGUN, data_revision, find, read_record, restore_facts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.scheduled_snapshots import read_scheduled
@@ -604,14 +604,6 @@ NEIGHBOUR_ANSWER = 0.05
 NotEnough = Refused  # its name in earlier releases
 
 
-def read(path: Path) -> str:
-    """Return a file's text, empty when there is none."""
-    try:
-        return path.read_text(encoding="utf-8", errors="replace")
-    except OSError:
-        return ""
-
-
 def process_name(process: Process) -> str:
     """Return a process's name, whole where the kernel keeps its first 15 letters alone."""
     name = process.name()
@@ -635,7 +627,7 @@ def listening(root: Path = ROOT) -> list[dict[str, Any]]:
     sockets: list[machine.Socket] = []
     names: dict[str, str] = {}
     for _look in range(LOOKS):
-        sockets = [one for table in ("tcp", "tcp6") for one in machine.parse_listeners(read(root / "proc/net" / table))]
+        sockets = [one for table in ("tcp", "tcp6") for one in machine.parse_listeners(text_if_readable(root / "proc/net" / table))]
         names.update(processes({one["inode"] for one in sockets} - set(names), root))
         if all(one["inode"] in names for one in sockets):
             break
@@ -645,15 +637,9 @@ def listening(root: Path = ROOT) -> list[dict[str, Any]]:
     )
 
 
-def installed_version(runner: Runner, command: list[str]) -> str | None:
-    """Return the version of an installed program, or None when it is not there."""
-    result = runner(command)
-    return machine.parse_version(result.stdout) if result.rc == 0 else None
-
-
 def debian_package(program: str, *names: str, root: Path = ROOT) -> str | None:
     """Return which of these Debian packages a program is installed from."""
-    lists = {name: read(root / f"var/lib/dpkg/info/{name}.list") for name in names}
+    lists = {name: text_if_readable(root / f"var/lib/dpkg/info/{name}.list") for name in names}
     return next((name for name, files in lists.items() if f"bin/{program}\n" in files), None)
 
 
@@ -662,14 +648,14 @@ def imports_others(root: Path = ROOT) -> bool:
 
     One that an earlier release has configured goes on without until there is something to read: it would be restarted for nothing.
     """
-    configuration = read(root / "etc/containerd/config.toml")
+    configuration = text_if_readable(root / "etc/containerd/config.toml")
     without = configuration.startswith(node_settings.HEADER) and "\nimports = " not in configuration
     return not without or any((root / "etc/containerd/conf.d").glob("*.toml"))
 
 
 def has_foreign_crictl_config(root: Path = ROOT) -> bool:
     """Return whether /etc/crictl.yaml has settings that the role containerd did not write."""
-    text = read(root / "etc/crictl.yaml")
+    text = text_if_readable(root / "etc/crictl.yaml")
     return bool(text.strip()) and not text.startswith(node_settings.HEADER)
 
 
@@ -700,7 +686,7 @@ def from_dns(name: str) -> list[str]:
 
 def resolved(name: str, ask_dns: bool, root: Path = ROOT) -> dict[str, list[str]]:
     """Return what a name means on this host."""
-    hosts = read(root / "etc/hosts")
+    hosts = text_if_readable(root / "etc/hosts")
     known = hosts_file.addresses(hosts, name)
     template = template_edit(hosts, ENDPOINT, root)
     return {
@@ -780,7 +766,7 @@ def node(
     membership = actual_membership(root)
     with ThreadPoolExecutor() as side_by_side:
         addresses = side_by_side.submit(runner, ["ip", "-json", "address"])
-        versions = {name: side_by_side.submit(installed_version, runner, command) for name, command in VERSIONS.items()}
+        versions = {name: side_by_side.submit(machine.installed_version, runner, command) for name, command in VERSIONS.items()}
         offered = side_by_side.submit(candidate, runner, root) if containerd_candidate else None
         meant = side_by_side.submit(resolved, resolve, ask_dns, root) if resolve else None
         replaced = side_by_side.submit(daemons.outdated_daemons, own_proxies(root), runner, root)
@@ -802,15 +788,15 @@ def node(
         raise Refused(f"`ip -json address` failed: {addresses.result().stderr.strip()}. Install iproute2 (Debian, Ubuntu) or iproute (EL)")
     interfaces = machine.parse_addresses(addresses.result().stdout)
     outward = machine.stable_address(interfaces, machine.outward_address())
-    routes = machine.parse_routes(read(root / "proc/net/route"), read(root / "proc/net/ipv6_route"))
+    routes = machine.parse_routes(text_if_readable(root / "proc/net/route"), text_if_readable(root / "proc/net/ipv6_route"))
     default_interface = machine.interface_of(interfaces, outward)
     kernel = os.uname()
     return {
-        "system": machine.parse_os_release(read(root / "etc/os-release"), kernel.machine),
+        "system": machine.parse_os_release(text_if_readable(root / "etc/os-release"), kernel.machine),
         "hostname": socket.gethostname(),
         "kernel": kernel.release,
-        "memory_mb": machine.parse_memory_mb(read(root / "proc/meminfo")),
-        "swap": machine.has_swap(read(root / "proc/swaps")),
+        "memory_mb": machine.parse_memory_mb(text_if_readable(root / "proc/meminfo")),
+        "swap": machine.has_swap(text_if_readable(root / "proc/swaps")),
         "python": platform.python_version(),
         "interfaces": interfaces,
         "routes": [route for route in routes if not is_pod_interface(route["interface"])],

@@ -65,7 +65,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import step_records
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner, run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, wait_until
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, last_problem
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.clients import connected
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.proxy_daemons import release
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_remains import ENDPOINT_RECORD
@@ -77,8 +77,7 @@ def work(params: Mapping[str, Any], check_mode: bool, runner: Runner, root: Path
     path = root / ENDPOINT_RECORD
     there = step_records.load(path, strict=True)
     if params["state"] == "unused":
-        if not check_mode and not wait_until(lambda: not connected(params["peers"], root), Deadline(params["timeout"]), 1.0):
-            users = ", ".join(connected(params["peers"], root))
+        if not check_mode and (users := last_problem(lambda: ", ".join(connected(params["peers"], root)), Deadline(params["timeout"]), 1.0)):
             raise Refused(f"the old endpoint stays, since it still has connections from {users}: point them at the new one, or restart them")
         return False
     wanted = params["record"] if params["state"] == "recorded" else None

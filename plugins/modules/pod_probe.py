@@ -195,9 +195,8 @@ from typing import Any
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube import dns_spread
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, read_control_plane
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import RESTART, Kubectl, KubectlError
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ADMIN_KUBECONFIG
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import RESTART, KubectlError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.pod_probe import FALLBACK, PREFIX, Settings, no_results, run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.probe_namespace import places
 
@@ -229,7 +228,7 @@ def main() -> None:
     result: dict[str, Any] = {**no_results(), "dns_nodes": [], "namespace": parameters["namespace"] or owner}
     try:
         # The node's own API server: what comes through the endpoint is another check.
-        kubectl = Kubectl(f"/{ADMIN_KUBECONFIG}", Deadline(RESTART), server=read_control_plane().api_server.url)
+        kubectl = local_kubectl(Deadline(RESTART))
         nodes = parameters["nodes"] or [node["metadata"]["name"] for node in kubectl.objects("get", "nodes")]
         result["dns_nodes"] = dns_spread.nodes_of(dns_spread.pods(kubectl))
         families = ["IPv6" if ":" in subnet else "IPv4" for subnet in parameters["service_subnets"][1:]]

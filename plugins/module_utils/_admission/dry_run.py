@@ -112,9 +112,9 @@ class Api:
         """Return the objects of a list that is short."""
         return (self.get(path) or {}).get("items") or []
 
-    def pages(self, path: str, field_selector: str = "", metadata_only: bool = False) -> Iterator[KubernetesObject]:
+    def pages(self, path: str, field_selector: str = "", metadata_only: bool = False, size: int = PAGE) -> Iterator[KubernetesObject]:
         """Yield the objects of a list of any size, with one page in memory. They have no `kind`."""
-        query = {"limit": str(PAGE), **({"fieldSelector": field_selector} if field_selector else {})}
+        query = {"limit": str(size), **({"fieldSelector": field_selector} if field_selector else {})}
         while query.get("continue") != "":
             page = self._read(f"{path}?{urlencode(query)}", METADATA_LIST if metadata_only else {}) or {}
             yield from page.get("items") or []

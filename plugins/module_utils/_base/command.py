@@ -11,6 +11,8 @@ import signal
 import subprocess
 from typing import Callable, Iterator, Mapping, NamedTuple, Optional, Protocol, Sequence
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+
 
 # The exit status of a command that was ended because it took too long, as timeout(1) has it.
 TOO_SLOW = 124
@@ -93,3 +95,11 @@ def running(argv: Sequence[str], extra_environment: Mapping[str, str], seconds: 
         finally:
             with contextlib.suppress(ProcessLookupError):
                 os.killpg(process.pid, signal.SIGKILL)
+
+
+def checked(runner: Runner, *argv: str) -> str:
+    """Return the output of a command that must succeed; raise Refused with its words."""
+    done = runner(list(argv))
+    if done.rc:
+        raise Refused(f"`{' '.join(argv)}` failed: {done.stderr.strip() or done.stdout.strip()}")
+    return done.stdout

@@ -140,3 +140,14 @@ def request(address: str, port: int, path: str, context: ssl.SSLContext | None, 
     """Send one GET on a connection of its own; raise one of FAILURES."""
     with contextlib.closing(connection_to(address, port, context, timeout)) as connection:
         return send(connection, "GET", path)
+
+
+def answers(place: tuple[str | None, int], timeout: float) -> bool:
+    """Tell whether somebody is there; whoever refuses a connection is."""
+    try:
+        with socket.create_connection(place, timeout):
+            return True
+    except ConnectionRefusedError:
+        return True
+    except OSError:
+        return False

@@ -1,7 +1,7 @@
 # Copyright: Quorum contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The exception for a failure whose message is all that the operator needs."""
+"""The exceptions for failures whose message is all that the operator needs."""
 
 from __future__ import annotations
 
@@ -11,3 +11,13 @@ class Refused(RuntimeError):
 
     A module or action plugin catches it and fails with that message. Define another class only for an error that a caller handles differently.
     """
+
+
+class Failed(Exception):
+    """The node did not come up with what is new; the text is for the operator."""
+
+    def __init__(self, why: str, restored: bool) -> None:
+        """Say why, and whether the node serves with its old settings again."""
+        super().__init__(why)
+        self.restored = restored
+        self.returned = {"restored": restored}

@@ -3,13 +3,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Wait with a deadline.
 
-`wait_until` polls a condition. `attempts` is the same loop for a caller that keeps state between attempts, or reports the last problem:
+`wait_until` polls a condition. `attempts` is the same loop for a caller that keeps state between attempts, and `last_problem` for one that reports why:
 
-    for _attempt in attempts(Deadline(timeout), PAUSE):
-        problem = why_not_ready()
-        if problem is None:
-            return
-    raise Refused(f"not ready after {timeout:g} seconds: {problem}")
+    if problem := last_problem(why_not_ready, Deadline(timeout), PAUSE):
+        raise Refused(f"not ready after {timeout:g} seconds: {problem}")
 
 `retrying` repeats a call that raises, for a question that is asked soon after a restart.
 
@@ -89,6 +86,15 @@ def attempts(deadline: Deadline, pause: float, sleep: Callable[[float], None] | 
 def wait_until(condition: Callable[[], object], deadline: Deadline, pause: float, sleep: Callable[[float], None] | None = None) -> bool:
     """Poll a condition until it is true or the deadline has passed; return whether it became true."""
     return any(condition() for _attempt in attempts(deadline, pause, sleep))
+
+
+def last_problem(look: Callable[[], T], deadline: Deadline, pause: float, sleep: Callable[[float], None] | None = None, *, eager: bool = False) -> T:
+    """Poll until `look` finds no problem or the deadline has passed; return its last answer."""
+    for _attempt in attempts(deadline, pause, sleep, eager=eager):
+        problem = look()
+        if not problem:
+            break
+    return problem
 
 
 def retrying(call: Callable[[], T], passes: Callable[[Exception], object], deadline: Deadline, pause: float, sleep: Callable[[float], None] | None = None) -> T:

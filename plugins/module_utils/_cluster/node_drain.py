@@ -10,7 +10,7 @@ import re
 from typing import Any, Iterable, Mapping, NamedTuple, Sequence, TypedDict
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import MAINTENANCE, OURS
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import KubernetesObject
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import KubernetesObject, condition
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.label_selectors import selects
 
 # Of a node that this collection has cordoned: the run that did so. Without it, an unschedulable node is an administrator's business.
@@ -99,7 +99,7 @@ def lost_for_ever(pods: Iterable[KubernetesObject]) -> list[str]:
 
 def is_ready(pod: Mapping[str, Any]) -> bool:
     """Tell whether a pod has the condition Ready."""
-    return any(one["type"] == "Ready" and one["status"] == "True" for one in pod.get("status", {}).get("conditions", []))
+    return condition(pod, "Ready").get("status") == "True"
 
 
 def blocking(pod: Mapping[str, Any], budgets: Iterable[Mapping[str, Any]]) -> list[str]:

@@ -10,7 +10,7 @@ from typing import Any, Callable, Iterable, Mapping, Sequence
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import parse_node
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import Ask, EtcdError, Member
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import epoch_seconds
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import condition, epoch_seconds
 
 # Entries of etcd's log that a member may be behind the one that is furthest: some are always on their way.
 LAG = 100
@@ -38,7 +38,7 @@ def node_problems(node: Mapping[str, Any], version: str, began: float, boot: str
     parsed = parse_node(node)
     if version and parsed["version"] != version:
         return [f"its kubelet reports {parsed['version']}, not {version}"]
-    told = next((one["lastHeartbeatTime"] for one in node["status"].get("conditions", []) if one["type"] == "Ready"), "")
+    told = condition(node, "Ready").get("lastHeartbeatTime")
     # A node that was rebooted reads Ready for the better part of a minute. A kubelet that was started always writes its conditions anew, in whole seconds.
     since_boot = node["status"]["nodeInfo"]["bootID"] == boot
     if not told or not since_boot or epoch_seconds(told) < int(began):

@@ -16,7 +16,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.node_drain
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.placement import occupies
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.reader import Reader, _label_query
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.recovery import Observed
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import KubernetesObject
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import KubernetesObject, condition
 from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads.model import Owner, may_replace_first, owner_of, serves
 
 
@@ -42,7 +42,7 @@ class ClusterView(Reader):
         self._cordoned: set[str] = set()
         for node in api.pages(path_of("v1", "nodes")):
             # With Ready=False the kubelet works, and may lack only the pod network that is to be restarted.
-            if any((one["type"], one["status"]) == ("Ready", "Unknown") for one in node.get("status", {}).get("conditions", [])):
+            if condition(node, "Ready").get("status") == "Unknown":
                 self.silent.add(node["metadata"]["name"])
             if node["spec"].get("unschedulable"):
                 self._cordoned.add(node["metadata"]["name"])

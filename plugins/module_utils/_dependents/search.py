@@ -6,10 +6,9 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Collection, Mapping
 from datetime import datetime, timezone
 from typing import TypedDict
-from urllib.parse import urlencode
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._admission.dry_run import Api, path_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._admission.pods import workload_name
@@ -74,15 +73,6 @@ def parse_since(text: str) -> float:
     return found.replace(tzinfo=found.tzinfo or timezone.utc).timestamp()
 
 
-def _small_pages(api: Api, path: str, field_selector: str) -> Iterator[KubernetesObject]:
-    """These objects may have a megabyte each, which is too much for Api.pages."""
-    query = {"limit": str(PAGE), "fieldSelector": field_selector}
-    while query.get("continue") != "":
-        page = api.get(f"{path}?{urlencode(query)}") or {}
-        yield from page.get("items") or []
-        query["continue"] = page.get("metadata", {}).get("continue") or ""
-
-
 def _texts(kind: str, found: KubernetesObject) -> dict[str, str]:
     data, spec = found.get("data") or {}, found.get("spec", {})
     if kind == "Secret":
@@ -127,7 +117,8 @@ def find_dependents(
     """Read the cluster a page at a time, and keep only names."""
     pods, objects, tokens = [], [], set()
     for kind, (api_version, selector) in _SEARCHED.items():
-        for found in _small_pages(api, path_of(api_version, f"{kind.lower()}s"), selector):
+        # These objects may have a megabyte each, which is too much for pages of the usual size.
+        for found in api.pages(path_of(api_version, f"{kind.lower()}s"), selector, size=PAGE):
             namespace, name = found["metadata"].get("namespace", ""), found["metadata"]["name"]
             if found.get("type") == TOKEN_TYPE:
                 tokens.add((namespace, name))

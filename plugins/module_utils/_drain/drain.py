@@ -12,7 +12,7 @@ from typing import Any, Callable, Sequence
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._admission.drain_guard import DrainGuard
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts, backoff
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts, backoff, last_problem
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import MAINTENANCE, parse_node
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.daemon_pods import unready_daemon_pods, with_ready_daemon_sets
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubernetesObject, as_list
@@ -214,11 +214,7 @@ class Drain:
     def unready_daemons(self, annotations: dict[str, str], booted: float, deadline: Deadline) -> list[Pod]:
         """Wait until the DaemonSet pods that were ready are ready again; return those that are not."""
         wanted = annotations.get(DAEMON_SETS, "")
-        for _attempt in attempts(deadline, PAUSE, self._sleep, eager=True):
-            unready = unready_daemon_pods(wanted, self.all_pods(), booted) if wanted else []
-            if not unready:
-                break
-        return unready
+        return last_problem(lambda: unready_daemon_pods(wanted, self.all_pods(), booted), deadline, PAUSE, self._sleep, eager=True) if wanted else []
 
     def moved(self, check_mode: bool) -> dict[str, Any]:
         """Wait until what was evicted runs elsewhere."""

@@ -11,7 +11,7 @@ from typing import NamedTuple
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.node_drain import EVICTED, released
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import KubernetesObject, epoch_seconds
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import KubernetesObject, condition, epoch_seconds
 from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads.model import BUILT_IN, Owner, serves
 
 # Seconds in which none of its pods starts or ends, after which no more is expected of a workload: one with a pod that the scheduler cannot place (it tries
@@ -88,11 +88,10 @@ def as_annotation(baselines: Mapping[Owner, Baseline]) -> str:
 
 def why_unschedulable(pod: KubernetesObject) -> str:
     """Return the scheduler's words on a pod for which it has no node, not even by preemption."""
-    status = pod.get("status", {})
-    for one in () if status.get("nominatedNodeName") else status.get("conditions", []):
-        if (one["type"], one.get("reason")) == ("PodScheduled", "Unschedulable"):
-            return str(one.get("message", one["reason"])).partition(". ")[0].rstrip(".")
-    return ""
+    scheduled = condition(pod, "PodScheduled")
+    if scheduled.get("reason") != "Unschedulable" or pod["status"].get("nominatedNodeName"):
+        return ""
+    return scheduled.get("message", scheduled["reason"]).partition(". ")[0].rstrip(".")
 
 
 def _fails(pod: KubernetesObject) -> bool:

@@ -16,8 +16,9 @@ from pathlib import Path
 from types import FrameType
 from typing import Any, NamedTuple, NoReturn, Optional
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic, connections
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic, connections, step_records
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import processes
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_if_readable
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.balancer import USER_AGENT
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.machine import parse_listeners
 
@@ -179,11 +180,7 @@ def running(files: Files = Files()) -> int | None:
 def stop(files: Files = Files()) -> dict[str, Any] | None:
     """End the listener and return what it saw, None when it tells nothing any more."""
     processes.stop(lambda: [pid] if (pid := running(files)) else [], PATIENCE, 0.02)
-    report: dict[str, Any] | None = None
-    try:
-        report = json.loads(files.report.read_text(encoding="utf-8"))
-    except (OSError, ValueError):
-        pass
+    report: dict[str, Any] | None = step_records.load(files.report)
     for file in (files.pid, files.report):
         file.unlink(missing_ok=True)
     return report
@@ -191,12 +188,8 @@ def stop(files: Files = Files()) -> dict[str, Any] | None:
 
 def listening_process(port: int, proc: Path = Path("/proc")) -> str | None:
     """Return who listens at a port, for people; None when nobody does."""
-    inodes = set()
-    for table in ("tcp", "tcp6"):
-        try:
-            inodes |= {one["inode"] for one in parse_listeners((proc / "net" / table).read_text(encoding="ascii")) if one["port"] == port}
-        except OSError:  # no IPv6
-            continue
+    # Without IPv6 there is no tcp6.
+    inodes = {one["inode"] for table in ("tcp", "tcp6") for one in parse_listeners(text_if_readable(proc / "net" / table)) if one["port"] == port}
     wanted = {f"socket:[{inode}]" for inode in inodes}
     for process in processes.all_processes(proc) if wanted else ():
         if wanted.intersection(process.open_files()):

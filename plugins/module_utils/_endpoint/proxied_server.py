@@ -10,7 +10,7 @@ import time
 from typing import Callable, NamedTuple
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts, retrying, wait_until
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, last_problem, retrying, wait_until
 
 Ask = Callable[[str], str]
 # HAProxy looks at its servers many times a second.
@@ -100,10 +100,9 @@ def put_back(ask: Ask, name: str, patience: float, sleep: Callable[[float], None
     """Give the server connections again, and wait until HAProxy finds it well; raise Refused when that takes longer."""
     for server in look(ask, name):
         tell(ask, f"set server {server.backend}/{name} state ready")
-    for _attempt in attempts(Deadline(patience, clock), PAUSE, sleep):
-        down = [server for server in look(ask, name) if not server.up]
-        if not down:
-            return
+    down = last_problem(lambda: [server for server in look(ask, name) if not server.up], Deadline(patience, clock), PAUSE, sleep)
+    if not down:
+        return
     # The other backends demand an answer within a fraction of a second, which a slow machine may never give. It gets connections when no server is quicker.
     if any(server.backend == LIVING and server.up for server in look(ask, name)):
         return

@@ -14,12 +14,12 @@ from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic, yaml_reader
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Failed, Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.processes import kill
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, wait_until
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, last_problem, wait_until
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import issuing
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import static_pods
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node.reconfiguration import BACK, Failed
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.reconfiguration import BACK
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import KUBE_APISERVER, NotUp
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import alternative_names
 from ansible_collections.quorum.kubeadm.plugins.module_utils._proof import comparison
@@ -54,8 +54,7 @@ def sign(names: Sequence[str], cluster: Mapping[str, Any], init: Mapping[str, An
 
 def wait_served(root: Path) -> None:
     """Wait until the API server shows the certificate of its file."""
-    if not wait_until(lambda: static_pods.why_not_served(KUBE_APISERVER, root) is None, Deadline(RELOAD), static_pods.PAUSE):
-        why = static_pods.why_not_served(KUBE_APISERVER, root)
+    if why := last_problem(lambda: static_pods.why_not_served(KUBE_APISERVER, root), Deadline(RELOAD), static_pods.PAUSE):
         raise Refused(f"after {RELOAD:g} seconds, {why}. Last log lines: {static_pods.last_words(KUBE_APISERVER, root)}")
 
 

@@ -9,7 +9,7 @@ from collections.abc import Collection
 from pathlib import Path
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.processes import all_processes
-from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.proxy_daemons import text
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import machine
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.host_pods import PODS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import static_pods
@@ -32,7 +32,7 @@ def read_servers(root: Path) -> dict[str, str]:
     """Return the server of each of kubeadm's kubeconfigs, by path; not those of components that use the API server on this node."""
     own = read_api_server(root)
     local = [f"https://{url_host(host)}:{own.port}" for host in (own.address, "127.0.0.1", "::1", "localhost")] if own else []
-    servers = {path: kubeconfig_server(text(root / path)) for path in KUBECONFIGS}
+    servers = {path: kubeconfig_server(text_of(root / path)) for path in KUBECONFIGS}
     administrators = (ADMIN_KUBECONFIG, SUPER_ADMIN_KUBECONFIG)
     return {path: server for path, server in servers.items() if server and (path in administrators or server not in local)}
 
@@ -40,12 +40,12 @@ def read_servers(root: Path) -> dict[str, str]:
 def kube_proxy_servers(root: Path) -> list[str]:
     """Return the server in kube-proxy's ConfigMap as the kubelet last saw it."""
     mounted = (root / PODS).glob("*/volumes/kubernetes.io~configmap/kube-proxy/kubeconfig.conf")
-    return [server for path in mounted if (server := kubeconfig_server(text(path)))]
+    return [server for path in mounted if (server := kubeconfig_server(text_of(path)))]
 
 
 def connected(peers: Collection[str], root: Path) -> list[str]:
     """Return the kubelet and the processes of pods on the host network that have a connection to one of these `address:port`."""
-    tables = [text(root / "proc/net" / table) for table in ("tcp", "tcp6")]
+    tables = [text_of(root / "proc/net" / table) for table in ("tcp", "tcp6")]
     sockets = {f"socket:[{one['inode']}]" for table in tables for one in machine.parse_peers(table) if f"{url_host(one['address'])}:{one['port']}" in peers}
     of_cluster = [one for one in all_processes(root / "proc") if one.name() == "kubelet" or "kubepods" in one.cgroup()] if sockets else []
     return [f"{one.name()} (process {one.pid})" for one in of_cluster if sockets.intersection(one.open_files())]

@@ -14,6 +14,7 @@ from urllib.parse import SplitResult, urlsplit
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import step_records
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.clients import read_servers
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.proxy_daemons import (
@@ -24,7 +25,6 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.pr
     OWN_FILES,
     Daemon,
     read_daemons,
-    text,
 )
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.references import References, read_references
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import hosts_file
@@ -98,7 +98,7 @@ def recorded_servers(root: Path) -> list[SplitResult]:
 
 def read_old_endpoint(runner: Runner, root: Path) -> OldEndpoint:
     """Read a host that has the record of a change."""
-    configuration = text(root / CONFIGURATIONS[HAPROXY])
+    configuration = text_of(root / CONFIGURATIONS[HAPROXY])
     frontend = re.search(r"(?m)^frontend api\n((?: .*\n)*)", configuration) if configuration.startswith(HEADER) else None
     return OldEndpoint(
         ports=sorted({server.port for server in recorded_servers(root) if server.port}),
@@ -124,7 +124,7 @@ def _why_not_signed(manifest: str, root: Path) -> str:
 
 def read_endpoint_use(name: str | None, serves: bool, runner: Runner, from_dns: Resolve, root: Path) -> EndpointUse:
     """Read the host. name: the inventory's name of the endpoint. serves: whether its API server is ready."""
-    hosts, manifest, servers = text(root / "etc/hosts"), text(root / API_SERVER_MANIFEST), read_servers(root)
+    hosts, manifest, servers = text_of(root / "etc/hosts"), text_of(root / API_SERVER_MANIFEST), read_servers(root)
     entries = [{"address": words[0], "name": words[1]} for words in map(str.split, hosts_file.owned(hosts, OWNER))]
     used = {host: _addresses(host, hosts, from_dns) for host in {urlsplit(server).hostname or "" for server in servers.values()}}
 

@@ -12,11 +12,10 @@ from pathlib import Path
 from typing import TypedDict
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import yaml_reader
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.unit_files import PROPERTIES, unit_properties
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner, checked
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import machine
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_remains import PROXIES, SYSTEMD
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_remains import PROXIES, SYSTEMD, to_be_stopped
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import MANIFESTS, image
 
 HAPROXY, KEEPALIVED, REPORTER = "haproxy", "keepalived", "quorum-api-health"
@@ -49,11 +48,6 @@ class Daemon(TypedDict):
     """Whether it is a static pod that goes on with a mounted file which the collection has replaced since. Nothing else is known of it then."""
 
 
-def text(path: Path) -> str:
-    """Return the text of a file, empty if there is none."""
-    return path.read_text(encoding="utf-8", errors="replace") if path.is_file() else ""
-
-
 def virtual_addresses(configuration: str) -> list[str]:
     """Return the virtual addresses of all instances in a keepalived.conf."""
     plain = re.sub(r"[#!].*", "", configuration)
@@ -84,7 +78,7 @@ def haproxy_places(configuration: str) -> tuple[list[int], list[str]]:
 def _static_pods(name: str, root: Path) -> Iterator[Path]:
     """The kubelet reads every file of the directory whose name does not begin with a dot."""
     for path in sorted((root / MANIFESTS).glob("[!.]*")):
-        if name in (image(text(path)) or "").rpartition("/")[2]:
+        if name in (image(text_of(path)) or "").rpartition("/")[2]:
             yield path
 
 
@@ -93,11 +87,6 @@ def _mounted_configuration(name: str, manifest: str, root: Path) -> Path:
     mounted = [root / entry.value.lstrip("/") for entry in yaml_reader.scalars(manifest) if entry.path[-2:] == ("hostPath", "path")]
     files = [path / default.name if path.is_dir() else path for path in mounted]
     return next((path for path in files if path.suffix == default.suffix and path.is_file()), root / default)
-
-
-def _is_in_use(unit: str, runner: Runner) -> bool:
-    shown = next(iter(unit_properties(runner(["systemctl", "show", f"--property={PROPERTIES}", unit]).stdout)), {})
-    return shown.get("ActiveState", "inactive") not in ("inactive", "failed") or shown.get("UnitFileState") == "enabled"
 
 
 def _daemon(name: str, configuration: str, own: bool = False, manifest: str = "") -> Daemon:
@@ -113,11 +102,12 @@ def read_daemons(name: str, runner: Runner, root: Path) -> list[Daemon]:
     own = (root / OWN_FILES[name][-1]).exists()
     if name == REPORTER:
         return [_daemon(name, "", own)] if own else []
-    pods = [_daemon(name, text(_mounted_configuration(name, text(path), root)), manifest=f"/{path.relative_to(root)}") for path in _static_pods(name, root)]
+    configurations = {path: _mounted_configuration(name, text_of(path), root) for path in _static_pods(name, root)}
+    pods = [_daemon(name, text_of(file), manifest=f"/{path.relative_to(root)}") for path, file in configurations.items()]
     # Enterprise Linux's HAProxy reads that directory too.
-    configuration = "\n".join(map(text, [root / CONFIGURATIONS[name], *sorted(root.glob(f"etc/{name}/conf.d/*.cfg"))]))
+    configuration = "\n".join(map(text_of, [root / CONFIGURATIONS[name], *sorted(root.glob(f"etc/{name}/conf.d/*.cfg"))]))
     # A package enables its service also where nobody has configured it.
-    is_there = own or (configuration and _is_in_use(f"{name}.service", runner))
+    is_there = own or (configuration and to_be_stopped(runner, [f"{name}.service"]))
     return [*pods, *([_daemon(name, configuration, own)] if is_there else [])]
 
 
@@ -127,17 +117,10 @@ def own_files(name: str, root: Path) -> list[Path]:
     return [path for pattern in patterns for path in sorted(root.glob(pattern))]
 
 
-def checked(runner: Runner, *argv: str) -> None:
-    """Run a command, and raise Refused if it fails."""
-    done = runner(argv)
-    if done.rc:
-        raise Refused(f"`{' '.join(argv)}` failed: {done.stderr.strip()}")
-
-
 def stop_service(name: str, runner: Runner, root: Path) -> bool:
     """Stop and disable a service, and HAProxy's watcher after it; return whether one was in use."""
     watcher = [WATCHER] if name == HAPROXY and (root / OWN_FILES[HAPROXY][0]).exists() else []
-    units = [f"{unit}.service" for unit in (name, *watcher) if _is_in_use(f"{unit}.service", runner)]
+    units = [f"{unit}.service" for unit in (name, *watcher) if to_be_stopped(runner, [f"{unit}.service"])]
     for unit in units:
         checked(runner, "systemctl", "disable", "--now", unit)
     return bool(units)

@@ -82,15 +82,18 @@ def _stored_with(value: bytes) -> str:
     return " ".join(part.decode(errors="replace") for part in value.split(b":", 5)[2:5:2]) if value.startswith(ENCRYPTED) else IDENTITY
 
 
+def resource_at(path: str) -> str | None:
+    first, second, *_rest = f"{path}/".split("/")
+    return RESOURCES.get(first) or RESOURCES.get(f"{first}/{second}") or (f"{second}.{first}" if "." in first else None)
+
+
 def _resources(path: str, value: bytes, groups: Iterable[str]) -> list[str]:
     """The resources that a key may belong to. A plain value begins with its group."""
-    first, second, *_rest = f"{path}/".split("/")
+    first = path.partition("/")[0]
     if first in INTERNAL:
         return []
-    if known := RESOURCES.get(first) or RESOURCES.get(f"{first}/{second}"):
+    if known := resource_at(path):
         return [known]
-    if "." in first:
-        return [f"{second}.{first}"]
     return [f"{first}.{group}" for group in groups if group == "*" or value.startswith(ENCRYPTED) or f"{group}/".encode() in value[:100]]
 
 

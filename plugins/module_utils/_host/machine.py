@@ -13,6 +13,8 @@ import socket
 from pathlib import Path
 from typing import Collection, Iterable, Literal, TypedDict
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
+
 
 class InterfaceAddress(TypedDict):
     """An address of an interface."""
@@ -205,3 +207,9 @@ def parse_memory_mb(meminfo: str) -> int:
 def has_swap(swaps: str) -> bool:
     """Tell from /proc/swaps whether the machine swaps."""
     return len(swaps.strip().splitlines()) > 1
+
+
+def installed_version(runner: Runner, command: list[str]) -> str | None:
+    """Return the version of an installed program, or None when it is not there."""
+    result = runner(command)
+    return parse_version(result.stdout) if result.rc == 0 else None

@@ -11,7 +11,7 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import run
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import checked, run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import TextFile, difference, is_as_wanted, look, write
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import node_settings as pure
@@ -154,9 +154,7 @@ class Settings:
 
 def must(*argv: str) -> None:
     """Run a command that has to succeed."""
-    result = run(argv)
-    if result.rc:
-        raise Refused(f"`{' '.join(argv)}` failed: {result.stderr.strip() or result.stdout.strip()}")
+    checked(run, *argv)
 
 
 def load(name: str) -> None:

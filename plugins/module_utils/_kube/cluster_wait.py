@@ -11,7 +11,7 @@ import time
 from typing import Any, Callable, Dict, Hashable, Iterable, List, NamedTuple, Sequence
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Progress
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubernetesObject, Reference, as_list, parse_objects
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubernetesObject, Reference, as_list, condition, parse_objects
 
 API_VERSIONS = {"Node": "v1", "DaemonSet": "apps/v1", "Deployment": "apps/v1", "StatefulSet": "apps/v1"}
 # A watch whose connection has died silently is begun anew after this; an event ends it sooner.
@@ -179,12 +179,8 @@ def _ask(kubectl: Kubectl, *arguments: str) -> List[KubernetesObject]:
     return parse_objects(result.stdout) if result.rc == 0 else []
 
 
-def _condition(document: KubernetesObject, kind: str) -> Dict[str, str]:
-    return next((entry for entry in document.get("status", {}).get("conditions", []) if entry["type"] == kind), {})
-
-
 def _node(document: KubernetesObject) -> str:
-    ready = _condition(document, "Ready")
+    ready = condition(document, "Ready")
     if ready.get("status") == "True":
         return ""
     return ": ".join(part for part in (ready.get("reason"), ready.get("message")) if part) or "its kubelet has not reported yet"
@@ -208,7 +204,7 @@ def _deployment(document: KubernetesObject) -> str:
     updated = status.get("updatedReplicas", 0)
     if status.get("observedGeneration", 0) < document["metadata"].get("generation", 0):
         return "the controller manager has not looked at it yet"
-    failure = _condition(document, "ReplicaFailure")
+    failure = condition(document, "ReplicaFailure")
     if updated < wanted:
         return f"{updated} of {wanted} pods are of the new version" + (f": {failure['message']}" if failure.get("message") else "")
     if status.get("replicas", 0) > updated:
@@ -229,7 +225,7 @@ def _troubles(pod: KubernetesObject) -> List[str]:
         return ["is being deleted"]
     if status.get("phase") == "Failed":
         return [": ".join(part for part in ("failed", status.get("reason"), status.get("message")) if part)]
-    scheduled = _condition(pod, "PodScheduled")
+    scheduled = condition(pod, "PodScheduled")
     if scheduled.get("status") == "False":
         return [f"is on no node: {scheduled.get('message') or scheduled.get('reason', '')}"]
     containers = [*status.get("initContainerStatuses", []), *status.get("containerStatuses", [])]

@@ -6,11 +6,10 @@
 from __future__ import annotations
 
 from pathlib import Path
-from typing import NamedTuple, Sequence
+from typing import NamedTuple
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, bounded
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import (
     ADMIN_KUBECONFIG,
     ApiServer,
@@ -48,9 +47,4 @@ def read_control_plane(root: Path = Path("/")) -> ControlPlane:
 
 def local_kubectl(deadline: Deadline, root: Path = Path("/")) -> Kubectl:
     """Return a kubectl that asks this node's own API server, whatever becomes of the endpoint in front of it."""
-    server = read_control_plane(root).api_server
-
-    def ask_it(argv: Sequence[str], stdin: str | None, seconds: float) -> Result:
-        return bounded([*argv, f"--server={server.url}"], stdin, seconds)
-
-    return Kubectl(str(root / ADMIN_KUBECONFIG), deadline, ask_it)
+    return Kubectl(str(root / ADMIN_KUBECONFIG), deadline, server=read_control_plane(root).api_server.url)

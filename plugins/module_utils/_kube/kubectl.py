@@ -11,7 +11,7 @@ import copy
 import json
 import re
 import time
-from typing import Any, Callable, Dict, Iterator, List, NamedTuple, Optional, Sequence
+from typing import Any, Callable, Dict, Iterator, List, Mapping, NamedTuple, Optional, Sequence
 from urllib.parse import urlencode
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import TOO_SLOW, Result, run
@@ -147,6 +147,11 @@ def parse_objects(text: str) -> List[KubernetesObject]:
         items: List[KubernetesObject] = document["items"]
         return items
     return [document]
+
+
+def condition(document: Mapping[str, Any], kind: str) -> Dict[str, str]:
+    """The condition of that type in an object's status, empty if it has none."""
+    return next((entry for entry in document.get("status", {}).get("conditions", []) if entry["type"] == kind), {})
 
 
 def epoch_seconds(timestamp: str) -> int:

@@ -8,6 +8,8 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Mapping
 from typing import Any
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import condition
+
 WEBHOOKS = "/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations"
 MACHINES = "/apis/kubevirt.io/v1/virtualmachineinstances"
 
@@ -23,14 +25,12 @@ def is_machine(kind: str, api_version: str) -> bool:
 
 def migrates(machine: Mapping[str, Any]) -> bool:
     """Tell whether an eviction starts the live migration of a VirtualMachineInstance."""
-    conditions = {one["type"]: one["status"] for one in machine.get("status", {}).get("conditions", [])}
-    return conditions.get("LiveMigratable") == "True" and machine["spec"].get("evictionStrategy", "").startswith("LiveMigrate")
+    return condition(machine, "LiveMigratable").get("status") == "True" and machine["spec"].get("evictionStrategy", "").startswith("LiveMigrate")
 
 
 def is_stuck(machine: Mapping[str, Any]) -> bool:
     """Tell whether a VirtualMachineInstance cannot migrate, and no other controller takes it down when it is evicted."""
-    cannot = any((one["type"], one["status"]) == ("LiveMigratable", "False") for one in machine.get("status", {}).get("conditions", []))
-    return cannot and machine["spec"].get("evictionStrategy") != "External"
+    return condition(machine, "LiveMigratable").get("status") == "False" and machine["spec"].get("evictionStrategy") != "External"
 
 
 def eviction_webhooks(configurations: Iterable[Mapping[str, Any]]) -> set[str]:

@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 import contextlib
-import ipaddress
 import re
 import time
 from concurrent.futures import ThreadPoolExecutor
@@ -29,6 +28,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.probe_namespa
     rejection,
     request,
 )
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import url_host
 
 LABEL = "quorum.kubeadm/probe"
 PREFIX = "quorum-verify-"
@@ -137,11 +137,6 @@ def _pod(place: Place, number: int, node: str, image: str) -> KubernetesObject:
     }
 
 
-def service(namespace: str, family: str) -> KubernetesObject:
-    """A Service of the pods in one IP family, such as IPv6."""
-    return _service(Place(namespace, namespace, True), family)
-
-
 def _service(place: Place, family: str) -> KubernetesObject:
     spec = {"selector": {OWNER: place.owner}, "ipFamilies": [family], "ports": [{"port": PORT}]}
     name = family.lower() if place.temporary else f"{place.name}-{family.lower()}"
@@ -165,7 +160,7 @@ def pairs(pods: Sequence[Pod]) -> List[Target]:
     running = [pod for pod in pods if pod.addresses]
     neighbours = min(len(running) - 1, NEIGHBOURS, max(1, CONNECTIONS // max(1, len(running))))
     return [
-        Target(source, other.node, _with_port(address, PORT))
+        Target(source, other.node, f"{url_host(address)}:{PORT}")
         for position, source in enumerate(running)
         for step in range(1, neighbours + 1)
         for other in [running[(position + step) % len(running)]]
@@ -390,7 +385,3 @@ def said(stderr: str) -> str:
     lines = [line.strip() for line in stderr.splitlines()]
     telling = [line for line in lines if line and RAN not in line and not KLOG.match(line)]
     return SOURCE.sub(r"\1", " ".join(telling)) or "no reason given"
-
-
-def _with_port(address: str, port: int) -> str:
-    return f"[{address}]:{port}" if ipaddress.ip_address(address).version == 6 else f"{address}:{port}"

@@ -9,7 +9,7 @@ import re
 from typing import Any, Iterable, Mapping, NamedTuple, Sequence
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import attempts
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError, KubernetesObject, as_list, may_pass
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError, KubernetesObject, as_list, condition, may_pass
 
 OWNER = "quorum.kubeadm/owner"
 KLOG = re.compile(r"^[IWEF]\d{4} ")
@@ -58,14 +58,14 @@ def api_services(documents: Iterable[KubernetesObject]) -> list[dict[str, Any]]:
     """Each APIService with its Service, and why it is unavailable."""
     found = []
     for document in documents:
-        condition: Mapping[str, str] = next((one for one in document.get("status", {}).get("conditions", []) if one["type"] == "Available"), {})
-        why = ": ".join(filter(None, (condition.get("reason"), condition.get("message")))) or "it has no status yet"
+        available = condition(document, "Available")
+        why = ": ".join(filter(None, (available.get("reason"), available.get("message")))) or "it has no status yet"
         service = document["spec"].get("service")
         found.append(
             {
                 "name": document["metadata"]["name"],
                 "service": f"{service['namespace']}/{service['name']}" if service else "",
-                "problem": "" if condition.get("status") == "True" else why,
+                "problem": "" if available.get("status") == "True" else why,
             }
         )
     return found

@@ -5,13 +5,12 @@
 
 from __future__ import annotations
 
-import base64
-import binascii
 import secrets
 import string
 from typing import Any, Iterable, Mapping, TypedDict
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_config import TOKEN_DESCRIPTION
+from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.key_pairs import decoded
 
 SECRET_TYPE = "bootstrap.kubernetes.io/token"
 SECRET_NAME = "bootstrap-token-"
@@ -42,13 +41,6 @@ def make_certificate_key() -> str:
     return secrets.token_hex(32)
 
 
-def _decoded(data: Mapping[str, str], key: str) -> str:
-    try:
-        return base64.b64decode(data.get(key) or "").decode("utf-8", "replace")
-    except binascii.Error:
-        return ""
-
-
 def bootstrap_tokens(objects: Iterable[Mapping[str, Any]]) -> list[BootstrapToken]:
     """Return the bootstrap tokens among Secrets, in order of their ids, without what is secret."""
     tokens = []
@@ -56,12 +48,12 @@ def bootstrap_tokens(objects: Iterable[Mapping[str, Any]]) -> list[BootstrapToke
         if secret.get("type") != SECRET_TYPE:
             continue
         data = secret.get("data") or {}
-        description = _decoded(data, "description")
+        description = decoded(data.get("description") or "")
         tokens.append(
             BootstrapToken(
-                id=_decoded(data, "token-id") or secret["metadata"]["name"][len(SECRET_NAME) :],
+                id=decoded(data.get("token-id") or "") or secret["metadata"]["name"][len(SECRET_NAME) :],
                 description=description,
-                expires=_decoded(data, "expiration") or None,
+                expires=decoded(data.get("expiration") or "") or None,
                 ours=description == TOKEN_DESCRIPTION,
             )
         )

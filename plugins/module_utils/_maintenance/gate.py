@@ -11,7 +11,7 @@ from typing import Callable, Collection, Mapping
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts, last_problem
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import why_not_ready
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import CONTROL_PLANE_LABEL, parse_node
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import local_kubectl, read_control_plane
@@ -45,11 +45,7 @@ def renewals(kubectl: Kubectl, root: Path = ROOT) -> dict[str, str]:
 
 def unrenewed(before: Mapping[str, str], kubectl: Kubectl, root: Path = ROOT) -> list[str]:
     """Wait for the next renewal of each Lease, and return the problems if there is none."""
-    for _attempt in attempts(kubectl.deadline.anew(min(RENEWAL, kubectl.deadline.left)), RENEWAL_PAUSE):
-        problems = leaderless(before, renewals(kubectl, root))
-        if not problems:
-            break
-    return problems
+    return last_problem(lambda: leaderless(before, renewals(kubectl, root)), kubectl.deadline.anew(min(RENEWAL, kubectl.deadline.left)), RENEWAL_PAUSE)
 
 
 def look(

@@ -17,6 +17,7 @@ from pathlib import Path
 from typing import Callable, Iterator, Optional
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic, yaml_reader
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import has_mounted_host_paths, static_pods_of, why_not_ready
@@ -57,8 +58,7 @@ def pointed(kubeconfig: str, own: str, other: str | None) -> str:
 
 def left_elsewhere(root: Path) -> list[str]:
     """Return the API server that a killed run has left the kubelet with, and its own one after it; nothing where it talks to its own."""
-    path = root / KUBELET_KUBECONFIG
-    found = next(_servers(path.read_text(encoding="utf-8", errors="replace")), None) if path.exists() else None
+    found = next(_servers(text_of(root / KUBELET_KUBECONFIG)), None)
     return [found[2], found[3]] if found and found[3] else []
 
 
@@ -92,7 +92,7 @@ def elsewhere(runner: Runner, root: Path, when: bool, kubectl: Kubectl | None = 
 def _point(own: str, other: str | None, runner: Runner, root: Path) -> bool:
     """Restart the kubelet with another server than its own, or with its own again; return whether it had to be."""
     path = root / KUBELET_KUBECONFIG
-    there = path.read_text(encoding="utf-8", errors="replace") if path.exists() else ""
+    there = text_of(path)
     wanted = pointed(there, own, other)
     if wanted != there:
         atomic.write(path, wanted, path.stat().st_mode & 0o777, atomic.ROOT)

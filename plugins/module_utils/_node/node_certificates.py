@@ -117,13 +117,14 @@ def _read(root: Path, place: Place) -> Iterator[Certificate]:
         yield Certificate(name=place.name, path=f"/{file.relative_to(root)}", not_before=None, not_after=None, names=[])
 
 
-def _moment(text: str) -> datetime:
-    return datetime.strptime(text, TIME_FORMAT).replace(tzinfo=timezone.utc)
+def moment(text: str) -> datetime:
+    """Read a time in UTC, to the second."""
+    return datetime.fromisoformat(text[:19]).replace(tzinfo=timezone.utc)
 
 
 def time_left(certificate: Certificate, now: datetime) -> timedelta:
     """Return how long a certificate is still valid: less than nothing of one that has expired, nothing of one that cannot be read."""
-    return _moment(certificate["not_after"]) - now if certificate["not_after"] else timedelta(0)
+    return moment(certificate["not_after"]) - now if certificate["not_after"] else timedelta(0)
 
 
 def has_expired(certificate: Certificate, now: datetime) -> bool:
@@ -147,4 +148,4 @@ def _bound(certificate: Certificate, usual: timedelta, part: int) -> timedelta:
     The kubelet requests its next one when a tenth to three tenths of its life are left (client-go/util/certificate, nextRotationDeadline).
     """
     since, until = certificate["not_before"], certificate["not_after"]
-    return min(usual, (_moment(until) - _moment(since)) / part) if since and until else usual
+    return min(usual, (moment(until) - moment(since)) / part) if since and until else usual

@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import Iterable, NamedTuple, Sequence
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Failed, Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import last_check
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet, kubelet_serving, static_pods
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state import kept_files
@@ -53,15 +53,6 @@ def kept_by(change: Change, others: Iterable[str], root: Path = Path("/")) -> li
     """Return the files to keep before the change, relative to the root directory, with others that whoever changes them names."""
     certificate = [str(located(root, path).relative_to(root)) for path in API_SERVER_CERTIFICATE]
     return [*(file["path"].lstrip("/") for file in change.files), *certificate, *(path.lstrip("/") for path in others)]
-
-
-class Failed(Exception):
-    """The node did not come up with what is new; the text is for the operator."""
-
-    def __init__(self, why: str, restored: bool) -> None:
-        """Say why, and whether the node serves with its old settings again."""
-        super().__init__(why)
-        self.restored = restored
 
 
 class Trial:

@@ -19,6 +19,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.owners_fil
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import restored_node
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_cleaning import Cleaning
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state import backups
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.machine_condition import nearest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ETCD_DATA, KUBERNETES, PKI, classify, read_traces
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import Directories, is_dedicated, read_directories, usual_directories
 
@@ -67,10 +68,6 @@ def set_aside(root: Path, runner: Runner, cri_socket: str, time: str, pod_subnet
     return kept
 
 
-def _existing(path: Path) -> Path:
-    return next(one for one in (path, *path.parents) if one.exists())
-
-
 def _size(path: Path) -> int:
     total = 0
     for file in (path, *path.rglob("*")):
@@ -82,7 +79,7 @@ def _size(path: Path) -> int:
 
 def require_room(root: Path, needed: Directories, size: int, is_staged: bool) -> None:
     """Raise Refused unless the old data can be kept, and a database of this size fits. A move within a file system needs no room, and frees none."""
-    kept, data = _existing(root / KEPT.lstrip("/")), _existing(needed.data)
+    kept, data = nearest(root / KEPT.lstrip("/")), nearest(needed.data)
     disks = {path.stat().st_dev: path for path in (data, kept)}
     wanted = dict.fromkeys(disks, 0)
     wanted[data.stat().st_dev] += WAL + (0 if is_staged and len(disks) == 1 else size)

@@ -16,7 +16,7 @@ from typing import Any, Mapping, TypedDict
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic, step_records, yaml_reader
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_of
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, wait_until
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, last_problem
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import pod_processes
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import read_control_plane
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl
@@ -91,7 +91,7 @@ def wait_published(ca: str, kubectl: Kubectl) -> list[str]:
         found = kubectl.pages("/api/v1/configmaps", "metadata.name=kube-root-ca.crt")
         return [one["metadata"]["namespace"] for one in found if set(by_hash(ca)).isdisjoint(by_hash(one.get("data", {}).get("ca.crt", "")))]
 
-    return [] if wait_until(lambda: not lacking(), Deadline(PUBLISHED), 2) else lacking()
+    return last_problem(lacking, Deadline(PUBLISHED), 2)
 
 
 def issue(name: str, cluster: Mapping[str, Any], runner: Runner, root: Path) -> str:

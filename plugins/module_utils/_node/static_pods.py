@@ -20,7 +20,8 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base import yaml_r
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import FAILURES, client_context, request, tls_socket, unverified
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.processes import Process as HostProcess
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.processes import all_processes, send, stop, terminate
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts, wait_until
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_if_readable
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts, last_problem, wait_until
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import has_read, why_not_ready
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import CertificateError, der_certificate
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import FILE_FLAG, RELOAD_FLAG
@@ -72,10 +73,7 @@ def has(component: str, root: Path) -> bool:
 
 
 def _manifest(component: str, root: Path) -> str:
-    try:
-        return (root / manifest_of(component)).read_text(encoding="utf-8", errors="replace")
-    except OSError:
-        return ""
+    return text_if_readable(root / manifest_of(component))
 
 
 def _number(component: str, root: Path, *path: str, default: int) -> int:
@@ -232,11 +230,8 @@ def why_not_served(component: str, root: Path = Path("/")) -> str | None:
 
 def wait_served(component: str, timeout: float, root: Path = Path("/"), sleep: Callable[[float], None] = time.sleep) -> None:
     """Wait until a healthy component shows the certificates that its files hold; raise NotUp. One that has just started may close a handshake."""
-    for _attempt in attempts(Deadline(min(timeout, SERVED)), PAUSE, sleep):
-        problem = why_not_served(component, root)
-        if not problem:
-            return
-    raise NotUp(f"{component} runs, but {problem}")
+    if problem := last_problem(lambda: why_not_served(component, root), Deadline(min(timeout, SERVED)), PAUSE, sleep):
+        raise NotUp(f"{component} runs, but {problem}")
 
 
 def _client(root: Path) -> tuple[Path, Path]:

@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import TypedDict
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import yaml_reader
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Failed, Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import static_pods
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import Check
@@ -24,14 +24,6 @@ class ComponentTrial(TypedDict):
     old: str
     new: str
     healthy: bool
-
-
-class Stopped(Exception):
-    """A component did not start."""
-
-    def __init__(self, message: str, restored: bool) -> None:
-        super().__init__(message)
-        self.returned = {"restored": restored}
 
 
 def manifests(root: Path) -> dict[str, str]:
@@ -77,17 +69,17 @@ def _run(wanted: Mapping[str, str], timeout: float, root: Path) -> None:
 def replace_components(
     wanted: Mapping[str, str], fallback: Mapping[str, str], timeout: float, root: Path, keep_slow: bool = False, check: Check = lambda: None
 ) -> None:
-    """Run these manifests. If a component does not start or the check fails, run the fallback, and raise Stopped. With `keep_slow`, a slow one keeps them."""
+    """Run these manifests. If a component does not start or the check fails, run the fallback, and raise Failed. With `keep_slow`, a slow one keeps them."""
     try:
         _run(wanted, timeout, root)
         check()
     except static_pods.NotUp as error:
         if keep_slow and isinstance(error, static_pods.StillStarting):
-            raise Stopped(f"{error}\nThe node keeps the old version. When it is ready, run the same command again.", restored=False) from None
+            raise Failed(f"{error}\nThe node keeps the old version. When it is ready, run the same command again.", restored=False) from None
         if fallback == wanted:
-            raise Stopped(str(error), restored=False) from None
+            raise Failed(str(error), restored=False) from None
         try:
             _run(fallback, timeout, root)
         except static_pods.NotUp as again:
-            raise Stopped(f"{error}\nThe previous manifests are back, but the node does not serve with them either: {again}", restored=False) from None
-        raise Stopped(f"{error}\nThe previous manifests are back on this node, and it serves with them.", restored=True) from None
+            raise Failed(f"{error}\nThe previous manifests are back, but the node does not serve with them either: {again}", restored=False) from None
+        raise Failed(f"{error}\nThe previous manifests are back on this node, and it serves with them.", restored=True) from None

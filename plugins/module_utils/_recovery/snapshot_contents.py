@@ -11,7 +11,7 @@ from typing import Dict, List, NamedTuple
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd_snapshot import SnapshotError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.grpc_call import fields
-from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.stored_objects import ENCRYPTED, RESOURCES
+from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.stored_objects import ENCRYPTED, resource_at
 from ansible_collections.quorum.kubeadm.plugins.module_utils._recovery.database_pages import MALFORMED, Pages
 
 KUBE_SYSTEM = b"/namespaces/kube-system"
@@ -29,11 +29,6 @@ class Contents(NamedTuple):
     uid: str | None
     """Of the namespace kube-system; None if that is encrypted."""
     encrypted: Encrypted
-
-
-def _resource(path: str) -> str | None:
-    first, second, *_rest = f"{path}/".split("/")
-    return RESOURCES.get(first) or RESOURCES.get(f"{first}/{second}") or (f"{second}.{first}" if "." in first else None)
 
 
 def read(path: Path) -> Contents:
@@ -59,7 +54,7 @@ def read(path: Path) -> Contents:
     # Another object may have that name in a namespace called `namespaces`.
     own = min(namespaces, key=len)
     prefix = own[: 1 - len(KUBE_SYSTEM)]
-    used = {(_resource(key[len(prefix) :].decode(errors="replace")), provider) for key, provider in providers.items() if key.startswith(prefix)}
+    used = {(resource_at(key[len(prefix) :].decode(errors="replace")), provider) for key, provider in providers.items() if key.startswith(prefix)}
     encrypted: Encrypted = {}
     for resource, provider in sorted((resource, provider) for resource, provider in used if resource and len(provider) == 2):
         encrypted.setdefault(resource, []).append([part.decode(errors="replace") for part in provider])

@@ -35,6 +35,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certific
     RENEWED_BY_KUBEADM,
     Certificate,
     has_expired,
+    moment,
     read_certificates,
 )
 from ansible_collections.quorum.kubeadm.plugins.module_utils._proof import comparison
@@ -122,7 +123,7 @@ class Renewer:
     def _check_clock(self) -> None:
         """What a clock far ahead signs is not yet valid for the others. Kubelets write their own time into their Leases."""
         leases = local_kubectl(Deadline(BRIEFLY), self._root).objects("--namespace=kube-node-lease", "get", "leases")
-        times = [timing.moment(one["spec"]["renewTime"]) for one in leases if one["metadata"]["name"] != self._name and one["spec"].get("renewTime")]
+        times = [moment(one["spec"]["renewTime"]) for one in leases if one["metadata"]["name"] != self._name and one["spec"].get("renewTime")]
         if times and _now() - max(times) > timing.BACKDATED:
             raise Refused("no other node has reported for five minutes by this host's clock: check the clocks")
 

@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import re
-from datetime import datetime, timedelta, timezone
+from datetime import datetime, timedelta
 from pathlib import Path
 from typing import Sequence
 
@@ -19,6 +19,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certific
     RENEWED_BY_KUBEADM,
     Certificate,
     has_expired,
+    moment,
     read_certificates,
     time_left,
 )
@@ -29,11 +30,6 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state i
 WINDOW = timedelta(hours=1)
 # CertificateBackdate in cmd/kubeadm/app/constants/constants.go.
 BACKDATED = timedelta(minutes=5)
-
-
-def moment(text: str) -> datetime:
-    """Read a time in UTC, to the second."""
-    return datetime.fromisoformat(text[:19]).replace(tzinfo=timezone.utc)
 
 
 def renewable(root: Path) -> list[Certificate]:

@@ -16,6 +16,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command impor
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.processes import all_processes
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.run_processes import VARIABLE
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_if_readable
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.unit_files import unit_properties
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint import haproxy_socket
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_remains import own_proxies
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.installation import configured_cri_socket
@@ -30,8 +31,7 @@ PROPERTIES = "--property=Id,LoadState,ActiveState,Job,ActiveEnterTimestampMonoto
 
 def parse_units(shown: str, now: float) -> dict[str, Any]:
     """Return the stopped units, and the seconds since the last one started. A unit that restarts or waits for its start is not stopped."""
-    units = [dict(re.findall(r"^(\w+)=(.*)$", block, re.MULTILINE)) for block in shown.split("\n\n")]
-    known = [unit for unit in units if unit.get("LoadState") in ("loaded", "masked")]
+    known = [unit for unit in unit_properties(shown) if unit.get("LoadState") in ("loaded", "masked")]
     stopped = [unit for unit in known if unit["ActiveState"] in ("inactive", "failed") and not unit.get("Job")]
     return {
         "stopped": {unit["Id"]: "masked" if unit["LoadState"] == "masked" else unit["ActiveState"] for unit in stopped},

@@ -16,7 +16,7 @@ from typing import Any
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic, processes, step_records
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, last_problem
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import parse_node
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change import clients
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.references import config_map
@@ -109,10 +109,8 @@ def move_files(moves: Moves, components: Sequence[str], cluster: Mapping[str, An
 
 
 def _wait(problem: Callable[[], str]) -> None:
-    for _attempt in attempts(Deadline(PATIENCE), PAUSE):
-        if not (why := problem()):
-            return
-    raise Refused(f"after {PATIENCE:g} seconds, {why}. Run quorum.kubeadm.repair again to continue the move")
+    if why := last_problem(problem, Deadline(PATIENCE), PAUSE):
+        raise Refused(f"after {PATIENCE:g} seconds, {why}. Run quorum.kubeadm.repair again to continue the move")
 
 
 def update_member(moves: Moves, ask: etcd.Ask, endpoints: Sequence[str]) -> None:

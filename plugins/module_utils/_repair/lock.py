@@ -15,7 +15,7 @@ from pathlib import Path
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.run_processes import take_lock
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster import procedure_lease
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import LEASE, parse_lease
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import parse_lease
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.activity import LOCK
 
@@ -47,7 +47,7 @@ def set_lease(kubectl: Kubectl, hold: bool, run: str, dead: Collection[str]) -> 
     # The second attempt sees a run that was quicker.
     for _attempt in range(2):
         with suppress(KubectlError):
-            lease = parse_lease(next(iter(kubectl.objects(procedure_lease.NAMESPACE, "get", "lease", LEASE, "--ignore-not-found")), None))
+            lease = parse_lease(procedure_lease.read(kubectl))
             if lease and lease["run"] not in ("", run, *dead):
                 if hold:
                     raise _running(lease["procedure"], lease["run"])

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping
+from functools import partial
 from pathlib import Path
 from typing import Any, NamedTuple
 
@@ -14,7 +15,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base import step_r
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_of
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts, wait_until
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, last_problem, wait_until
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import issuing
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet, static_pods
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.certificate_renewal import store_kubelet_client
@@ -132,10 +133,7 @@ class Host(NamedTuple):
     def _wait_served(self) -> None:
         """An API server loads its serving certificate while it runs."""
         for component in (one for one in (static_pods.ETCD, KUBE_APISERVER) if static_pods.has(one, self.root)):
-            for _attempt in attempts(Deadline(TIMEOUT), PAUSE):
-                if not (problem := static_pods.why_not_served(component, self.root)):
-                    break
-            else:
+            if problem := last_problem(partial(static_pods.why_not_served, component, self.root), Deadline(TIMEOUT), PAUSE):
                 raise NotUp(f"{component}: {problem}")
 
     def _request_serving(self, current: Path) -> None:

@@ -11,13 +11,12 @@ from datetime import datetime, timezone
 from pathlib import Path
 from typing import NamedTuple, TypedDict
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base import yaml_reader
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_of
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.issuing import authority_of
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.issuing import authority_of, credentials_in
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.kubelet_serving import SIGNED_BY_CLUSTER, requests_certificate
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certificates import KUBELET_SERVER, PLACES, TIME_FORMAT
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import validity
-from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.key_pairs import decoded, is_certificate, is_foreign, public_blocks
+from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.key_pairs import is_certificate, is_foreign, public_blocks
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state import authorities
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.authorities import (
     AUTHORITIES,
@@ -30,7 +29,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.authorities 
     read_rotation,
     stage_mark,
 )
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import CERTIFICATE_DATA, KEY_DATA, MANIFESTS, PKI, STATIC_PODS, located
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import MANIFESTS, PKI, STATIC_PODS, located
 
 # `serve` begins the last stage: until then, clients that know only the old CA accept the API servers and kubelets.
 STAGES = BEFORE, TRUST, ISSUE, SERVE, DISTRUST = "before", "trust", "issue", authorities.SERVE, "distrust"
@@ -89,7 +88,7 @@ def leaves(root: Path) -> Iterator[Leaf]:
         path = located(root, place.path)
         certificate = key = text_of(path)
         if path.suffix == ".conf":
-            certificate, key = (decoded(yaml_reader.first(certificate, part) or "") for part in (CERTIFICATE_DATA, KEY_DATA))
+            certificate, key = credentials_in(certificate)
         elif path.suffix == ".crt":
             key = text_of(path.with_suffix(".key"))
         if certificate or place.name == KUBELET_SERVER:

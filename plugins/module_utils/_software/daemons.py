@@ -11,7 +11,7 @@ from collections.abc import Callable, Iterable
 from pathlib import Path
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result, Runner
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import TextFile, look
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import TextFile, look, text_if_readable
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.unit_files import REPLACED, unit_properties
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.node_settings import MANAGED
 
@@ -77,10 +77,6 @@ def outdated_daemons(proxies: Iterable[str], runner: Runner, root: Path) -> dict
     """Return the units whose main process runs with replaced files, with their names. proxies: the units of HAProxy and keepalived, where they are ours."""
     own = sorted(path.name for path in (root / "etc/systemd/system").glob("quorum-*.service"))
     shown = runner(["systemctl", "show", "--property=Id,MainPID", "containerd.service", "kubelet.service", *proxies, *own])
-    found = {}
-    for unit in unit_properties(shown.stdout):
-        try:
-            found[unit["Id"]] = replaced_files((root / "proc" / unit.get("MainPID", "0") / "maps").read_text(encoding="utf-8", errors="replace"))
-        except OSError:  # it does not run
-            continue
+    # A unit that does not run has no such file.
+    found = {unit["Id"]: replaced_files(text_if_readable(root / "proc" / unit.get("MainPID", "0") / "maps")) for unit in unit_properties(shown.stdout)}
     return {unit: files for unit, files in found.items() if files}

@@ -18,7 +18,7 @@ from pathlib import Path
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.processes import Process
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts, last_problem
 
 # Locked by fcntl(2).
 LOCKED_FILES = (
@@ -72,12 +72,8 @@ def still_running(seconds: float, held: str) -> Refused:
 
 def wait_for_locks(deadline: Deadline, root: Path) -> None:
     """Return when no package manager holds a lock."""
-    held = ""
-    for _attempt in attempts(deadline, PAUSE):
-        held = "; ".join(holders(root))
-        if not held:
-            return
-    raise still_running(deadline.seconds, held)
+    if held := last_problem(lambda: "; ".join(holders(root)), deadline, PAUSE):
+        raise still_running(deadline.seconds, held)
 
 
 def when_unlocked(command: Callable[[], Result], patience: float, root: Path) -> Result:

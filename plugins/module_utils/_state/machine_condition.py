@@ -83,13 +83,13 @@ def _listed(directory: Path) -> list[str]:
         return []
 
 
-def _nearest(path: Path) -> Path:
+def nearest(path: Path) -> Path:
     """Return the directory itself, or the nearest one above it that is there: in its file system it will be."""
     return next(parent for parent in (path, *path.parents) if parent.exists())
 
 
 def _space(root: Path, path: str) -> Space:
-    there = _nearest(root / path)
+    there = nearest(root / path)
     system = os.statvfs(there)
     size, free = (blocks * system.f_frsize // 2**20 for blocks in (system.f_blocks, system.f_bavail))
     return Space(path=f"/{path}", device=os.stat(there).st_dev, size_mb=size, free_mb=free)
@@ -97,7 +97,7 @@ def _space(root: Path, path: str) -> Space:
 
 def _has_few_inodes(path: Path) -> bool:
     """Tell whether a kubelet finds a file system full of files, with less than 5% free (DefaultEvictionHard); some make inodes as they need them."""
-    system = os.statvfs(_nearest(path))
+    system = os.statvfs(nearest(path))
     return system.f_favail < system.f_files / 20
 
 

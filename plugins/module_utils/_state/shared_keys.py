@@ -90,8 +90,7 @@ def history(files: Mapping[str, str]) -> KeyHistory:
 
 def encryption_file(root: Path) -> str | None:
     """Return the path of the file with the keys by which the API server encrypts what it writes to etcd; None without encryption at rest."""
-    manifest = root / API_SERVER_MANIFEST
-    path = file_on_host(manifest.read_text(encoding="utf-8", errors="replace")) if manifest.exists() else None
+    path = file_on_host(text_of(root / API_SERVER_MANIFEST))
     return path.lstrip("/") if path else None
 
 

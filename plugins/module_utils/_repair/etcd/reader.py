@@ -10,12 +10,12 @@ import contextlib
 import json
 import os
 import re
-import socket
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any, Sequence
 from urllib.parse import urlsplit
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import answers
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, wait_until
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd
@@ -85,16 +85,8 @@ def unmounted(own: member.Local, root: Path) -> str | None:
 
 def answering(peer_urls: Sequence[str]) -> list[str]:
     """Return the URLs at whose address a machine accepts or refuses a connection."""
-
-    def answers(url: str, port: int) -> bool:
-        try:
-            socket.create_connection((urlsplit(url).hostname, port), 3).close()
-        except OSError as error:
-            return isinstance(error, ConnectionRefusedError)
-        return True
-
     with ThreadPoolExecutor(32) as side_by_side:
-        tried = [(url, side_by_side.submit(answers, url, port)) for url in peer_urls for port in (urlsplit(url).port or 443, *PORTS)]
+        tried = [(url, side_by_side.submit(answers, (urlsplit(url).hostname, port), 3)) for url in peer_urls for port in (urlsplit(url).port or 443, *PORTS)]
     return sorted({url for url, answer in tried if answer.result()})
 
 

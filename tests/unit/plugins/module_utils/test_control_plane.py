@@ -10,7 +10,7 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube import control_plane
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube import control_plane, kubectl
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ApiServer
@@ -39,10 +39,10 @@ def test_others_are_refused(without: str, tmp_path: Path) -> None:
 def test_kubectl_asks_the_local_api_server(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     asked: list[Any] = []
 
-    def bounded(argv: list[str], stdin: str | None, seconds: float) -> Result:
+    def run(argv: list[str], stdin: str | None, timeout: float) -> Result:
         asked.append(argv)
         return Result(0, "", "")
 
-    monkeypatch.setattr(control_plane, "bounded", bounded)
+    monkeypatch.setattr(kubectl, "run", run)
     control_plane.local_kubectl(Deadline(1), node(tmp_path))("get", "nodes")
-    assert asked == [["kubectl", "--kubeconfig", str(tmp_path / "etc/kubernetes/admin.conf"), "get", "nodes", "--server=https://198.18.79.11:6443"]]
+    assert asked == [["kubectl", "--kubeconfig", str(tmp_path / "etc/kubernetes/admin.conf"), "--server=https://198.18.79.11:6443", "get", "nodes"]]

@@ -121,7 +121,7 @@ def test_a_component_that_fails_brings_the_old_version_back(tmp_path, broken, le
     old = write(tmp_path, PLAIN)
     write(tmp_path, left)
     broken.add(SCHEDULER)
-    with pytest.raises(upgrade_trial.Stopped, match="kube-scheduler keeps exiting") as stopped:
+    with pytest.raises(upgrade_trial.Failed, match="kube-scheduler keeps exiting") as stopped:
         run(tmp_path)
     assert stopped.value.returned == {"restored": True}
     assert upgrade_trial.manifests(tmp_path) == old

@@ -56,7 +56,7 @@ def test_check_mode_shows_it(kubelet):
 @pytest.mark.parametrize("restored", [True, False])
 def test_a_member_that_does_not_run_gets_its_old_image(kubelet, restored):
     kubelet.broken = [WANTED["image"], *([] if restored else [image(kubelet.old)])]
-    with pytest.raises(etcd_upgrade.Stopped, match="etcd keeps exiting") as stopped:
+    with pytest.raises(etcd_upgrade.Failed, match="etcd keeps exiting") as stopped:
         kubelet.upgrade()
     assert stopped.value.returned == {"restored": restored}
     assert kubelet.manifest.read_text() == kubelet.old and kubelet.waits == [[100], [101]]

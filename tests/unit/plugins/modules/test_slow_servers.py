@@ -100,14 +100,14 @@ def test_a_trial_and_its_rollback_on_a_slow_server(restart, state, manifest):
 @pytest.mark.parametrize(("state", "manifest"), [("present", of_1_36(CAPTURED)), ("absent", on_trial(CAPTURED))], ids=["trial", "rollback"])
 def test_a_server_that_is_too_slow_is_left_with_the_old_version(restart, state, manifest):
     root = restart(manifest, 30, NEVER)
-    with pytest.raises(upgrade_trial.Stopped):
+    with pytest.raises(upgrade_trial.Failed):
         trial(root, state)
     assert upgrade_trial.read_trial(root) == {}
 
 
 def test_a_rollback_whose_components_never_run_returns_to_the_trial(restart):
     root = restart(on_trial(CAPTURED), NEVER, NEVER)
-    with pytest.raises(upgrade_trial.Stopped):
+    with pytest.raises(upgrade_trial.Failed):
         trial(root, "absent")
     assert len(upgrade_trial.read_trial(root)) == 3
 
