@@ -10,7 +10,8 @@ import json
 import re
 from typing import Any, Dict, Iterable, List, NamedTuple, Sequence
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import PASSING, Kubectl, KubernetesObject, Reference, as_list
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubernetesObject, Reference, as_list
+from ansible_collections.quorum.kubeadm.plugins.module_utils._requests.api_retries import PASSING
 
 # A new kind is established before every replica's discovery lists it.
 PASSING_OR_UNKNOWN_KIND = re.compile(PASSING.pattern + r"|no matches for kind", re.IGNORECASE)
