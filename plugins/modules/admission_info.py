@@ -80,11 +80,11 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._admission.dry_run 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._admission.obstacles import find_obstacles
 from ansible_collections.quorum.kubeadm.plugins.module_utils._admission.webhook_loss import ServedWebhooks
 from ansible_collections.quorum.kubeadm.plugins.module_utils._admission.webhooks import read_webhooks
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import failing
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_reading import all_nodes
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import RESTART, KubectlError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import local_kubectl
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import RESTART
 
 
 def main() -> None:
@@ -101,7 +101,7 @@ def main() -> None:
         supports_check_mode=True,
     )
     given = module.params
-    try:
+    with failing(module):
         api, kubectl, drained = Api(local_transport()), local_kubectl(Deadline(RESTART)), given["nodes"] if given["drain"] else []
         writes = [
             *(kubeadm_objects.health_check(given["health_check_image"]) if given["health_check_image"] else ()),
@@ -112,8 +112,6 @@ def main() -> None:
         ]
         served = ServedWebhooks(api, read_webhooks(kubectl))
         module.exit_json(changed=False, obstacles=find_obstacles(api, served, lambda: all_nodes(kubectl), drained, writes))
-    except (Refused, KubectlError, NoControlPlane, OSError) as error:
-        module.fail_json(msg=str(error))
 
 
 if __name__ == "__main__":

@@ -48,9 +48,9 @@ webhooks:
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.quorum.kubeadm.plugins.module_utils._admission.webhook_states import read_states
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import failing
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import KubectlError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import local_kubectl
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.probe_namespace import read_api_services
 from ansible_collections.quorum.kubeadm.plugins.module_utils._recovery.exemptions import set_condition
 
@@ -58,12 +58,10 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._recovery.exemption
 def main() -> None:
     """Read and report."""
     module = AnsibleModule(argument_spec={"timeout": {"type": "float", "default": 60}}, supports_check_mode=True)
-    try:
+    with failing(module):
         kubectl = local_kubectl(Deadline(module.params["timeout"]))
         exempted = set_condition(kubectl, "", check_mode=True).changed
         module.exit_json(changed=False, api_services=read_api_services(kubectl), webhooks=read_states(kubectl.within()), exempted=exempted)
-    except (KubectlError, NoControlPlane) as error:
-        module.fail_json(msg=str(error))
 
 
 if __name__ == "__main__":

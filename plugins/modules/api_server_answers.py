@@ -50,6 +50,7 @@ from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import failing
 from ansible_collections.quorum.kubeadm.plugins.module_utils._proof import comparison
 
 ROOT = Path("/")
@@ -61,15 +62,13 @@ def main() -> None:
     module = AnsibleModule(argument_spec={"state": state}, supports_check_mode=True)
     if module.check_mode:
         module.exit_json(changed=False, recorded=False)
-    try:
+    with failing(module):
         if module.params["state"] == "compared" and (baseline := comparison.recorded(ROOT)):
             comparison.check(ROOT, {**baseline, "peers": []})
         if module.params["state"] != "recorded":
             comparison.forget(ROOT)
         elif not comparison.record(ROOT):
             module.warn("This API server does not answer admin.conf, so its answers after the change cannot be compared.")
-    except (comparison.Harmful, OSError) as error:
-        module.fail_json(msg=str(error))
     module.exit_json(changed=False, recorded=(ROOT / comparison.RECORD).exists())
 
 

@@ -84,7 +84,7 @@ from pathlib import Path
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import run
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused, failing
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.apt_packages import Apt
 
 ROOT = Path("/")
@@ -155,11 +155,9 @@ def main() -> None:
     # Without a name, dpkg-query lists every package.
     if (state != "updated") != bool(module.params["packages"]):
         module.fail_json(msg="packages is not accepted with the state updated, and required with the others")
-    try:
+    with failing(module):
         packages = {"present": install, "latest": install, "absent": remove, "updated": update}[state](module, apt)
         held = hold(module, apt) if module.params["hold"] and state == "present" else []
-    except Refused as error:
-        module.fail_json(msg=str(error))
     module.exit_json(changed=bool(packages or held) and not module.params["download_only"], packages=packages, held=held)
 
 

@@ -85,7 +85,7 @@ from typing import NamedTuple
 from ansible.module_utils.basic import AnsibleModule
 from ansible.module_utils.urls import fetch_url
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused, failing
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software import openpgp
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.own_source import OwnSource
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner, run
@@ -153,7 +153,7 @@ def main() -> None:
     key, path = source.key, source.path
     known, needed = need(given["packages"])
     files: list[TextFile] = []
-    try:
+    with failing(module):
         if source.uses_own_key and needed:
             text = fetch_key(module, given["key_url"], key.exists())
             files += [TextFile(str(key), text, 0o644)] if text and not extends(text_of(key), text) else []
@@ -166,8 +166,6 @@ def main() -> None:
                 write(file)
             if superfluous:
                 path.unlink()
-    except (Refused, OSError) as error:
-        module.fail_json(msg=str(error))
     module.exit_json(changed=bool(edits) or superfluous, known=known, fetches=needed, diff=[difference(file, found) for file, found in edits])
 
 

@@ -78,11 +78,10 @@ report:
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._admission.dry_run import Api, local_transport
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import failing
 from ansible_collections.quorum.kubeadm.plugins.module_utils._dependents.credentials import Rotation
 from ansible_collections.quorum.kubeadm.plugins.module_utils._dependents.report import describe
 from ansible_collections.quorum.kubeadm.plugins.module_utils._dependents.search import find_dependents, parse_since
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane
 
 
 def main() -> None:
@@ -98,12 +97,10 @@ def main() -> None:
         supports_check_mode=True,
     )
     given = module.params
-    try:
+    with failing(module):
         rotation, since = Rotation(given["old"], given["new"]), parse_since(given["since"]) if given["since"] else None
         later = {node: parse_since(time) for node, time in given["node_since"].items() if time}
         pods, objects = find_dependents(Api(local_transport()), rotation, since, set(given["absent_nodes"]), later)
-    except (Refused, NoControlPlane, OSError) as error:
-        module.fail_json(msg=str(error))
     module.exit_json(changed=False, pods=pods, objects=objects, report=describe(pods, objects))
 
 

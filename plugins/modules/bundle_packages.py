@@ -72,7 +72,7 @@ from typing import Any
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import run
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused, failing
 from ansible_collections.quorum.kubeadm.plugins.module_utils._packages.local_repository import LocalApt, LocalDnf, Unresolvable
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.apt_packages import BUNDLED, errors
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_files import sha256_of
@@ -129,10 +129,8 @@ def main() -> None:
         },
         supports_check_mode=True,
     )
-    try:
+    with failing(module):
         module.exit_json(**install(module.params, module.check_mode))
-    except (Refused, OSError) as error:
-        module.fail_json(msg=str(error))
 
 
 if __name__ == "__main__":

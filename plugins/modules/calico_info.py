@@ -38,8 +38,9 @@ import os
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import failing
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl
 
 
 def node_image(kubectl: Kubectl) -> str:
@@ -55,11 +56,9 @@ def main() -> None:
         supports_check_mode=True,
     )
     kubeconfig = module.params["kubeconfig"]
-    try:
+    with failing(module):
         # In check mode there may be no cluster yet.
         image = node_image(Kubectl(kubeconfig, Deadline(module.params["timeout"]))) if os.path.exists(kubeconfig) else ""
-    except KubectlError as error:
-        module.fail_json(msg=str(error))
     module.exit_json(changed=False, image=image)
 
 

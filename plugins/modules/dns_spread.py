@@ -47,9 +47,10 @@ nodes:
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import failing
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.dns_spread import spread
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl
 
 
 def main() -> None:
@@ -62,12 +63,10 @@ def main() -> None:
         },
         supports_check_mode=True,
     )
-    try:
+    with failing(module):
         kubectl, new_nodes = Kubectl(module.params["kubeconfig"], Deadline(module.params["timeout"])), module.params["new_nodes"]
         # In check mode, the new nodes and perhaps the cluster do not exist.
         deleted, nodes = ("", []) if module.check_mode and new_nodes else spread(kubectl, new_nodes=new_nodes, check_mode=module.check_mode)
-    except KubectlError as error:
-        module.fail_json(msg=str(error))
     if deleted and len(nodes) < 2 and not module.check_mode:
         module.warn(f"The pod {deleted} was replaced, but CoreDNS is ready on one node only: see `kubectl --namespace kube-system get pods -o wide`.")
     module.exit_json(changed=bool(deleted), nodes=nodes)

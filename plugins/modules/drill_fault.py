@@ -102,7 +102,7 @@ import time
 from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import failing
 from ansible_collections.quorum.kubeadm.plugins.module_utils._compat.drill_names import FAULT_ALIASES, current_fault
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill import drill_guard
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import SEARCH_PATH
@@ -142,7 +142,7 @@ def main() -> None:
     guard = Background("fault", Path(options["directory"]))
     seconds = options["lead"] + options["hold"] + MENDING
     changed = False
-    try:
+    with failing(module):
         if options["state"] == "present":
             recipe: Recipe
             if options["break_command"]:
@@ -161,8 +161,6 @@ def main() -> None:
             guard.end(MENDING)
             records = guard.records()
             guard.forget()
-    except Refused as error:
-        module.fail_json(msg=str(error))
     if not (options["state"] == "present" and options["returns_first"]):
         time.sleep(options["quiet"])
     problems = [one[2] for one in records if one[0] == "problem"]

@@ -50,8 +50,9 @@ etcd_leader:
 from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import failing
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import local_kubectl
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_health import LOCAL, look_at_etcd, node_problems
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import CLIENT_CERTIFICATE, asker, local_endpoints
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import KubectlError
@@ -70,11 +71,9 @@ def main() -> None:
         supports_check_mode=True,
     )
     deadline = Deadline(module.params["timeout"])
-    try:
+    with failing(module):
         kubectl = local_kubectl(deadline)
         ask = asker() if (Path("/") / CLIENT_CERTIFICATE).exists() else None
-    except (NoControlPlane, OSError) as error:
-        module.fail_json(msg=str(error))
     for _attempt in attempts(deadline, PAUSE):
         try:
             problems = node_problems(kubectl.objects("get", "nodes"), module.params["nodes"])

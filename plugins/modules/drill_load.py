@@ -77,7 +77,7 @@ records:
 from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import failing
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill import drill_load
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import ports
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_background import CLIENT_ARGUMENTS, CLIENT_REQUIRED_IF, Background
@@ -111,7 +111,7 @@ def main() -> None:
         module.fail_json(msg="lists must be 0 to 50, seconds at most 3600, and direct_lists must name hosts of api_servers")
     load = Background("load", Path(options["directory"]))
     running = bool(load.ids())
-    try:
+    with failing(module):
         # Also one that an interrupted drill has left.
         load.end(END)
         if options["state"] == "absent":
@@ -128,8 +128,6 @@ def main() -> None:
         }
         load.start(drill_load, job, START + options["seconds"])
         records = load.wait_started(START, lambda found: any(one[0] in ("begun", "problem") for one in found))
-    except Refused as error:
-        module.fail_json(msg=str(error))
     if not any(one[0] == "begun" for one in records):
         reason = next((one[2] for one in records if one[0] == "problem"), load.words() or "it ended at once")
         module.fail_json(msg=f"the load cannot be started: {reason}")

@@ -164,7 +164,7 @@ from pathlib import Path
 from typing import Any, Iterable, Sequence
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import failing
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, wait_until
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill import application_client, drill_client
@@ -243,7 +243,7 @@ def main() -> None:
     if not (0 < options["rate"] <= 200 and 0 < options["write_rate"] <= 20 and 0 < options["seconds"] <= LONGEST and 0 < options["watch_keepalive"]):
         module.fail_json(msg="rate must be 1 to 200, write_rate above 0 and at most 20, seconds at most 43200, watch_keepalive at least 1")
     probe = Background(options["name"], Path(options["directory"]))
-    try:
+    with failing(module):
         if options["state"] == "checked":
             found = checked(probe, options["redundant"])
             module.exit_json(changed=False, harm=found, msg="; ".join(f"the client on {socket.gethostname()} saw harm: {one}" for one in found))
@@ -269,8 +269,6 @@ def main() -> None:
         records_text = probe.path.read_text(encoding="utf-8") if probe.path.exists() else ""
         found = new_harm(probe, options["redundant"])
         probe.forget()
-    except Refused as error:
-        module.fail_json(msg=str(error))
     given = options["controller_time"]
     module.exit_json(changed=running or bool(records_text), records=records_text, harm=found, ahead=None if given is None else round(began - given, 3))
 

@@ -57,11 +57,12 @@ from typing import Any, Mapping
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import failing
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import OURS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.references import KUBECONFIG_MAPS, config_map, with_server
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube import cluster_wait
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import local_kubectl
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import RESTART, Kubectl, KubectlError, KubernetesObject, Reference
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.backups import keep_text
 
@@ -121,12 +122,10 @@ def main() -> None:
         },
         supports_check_mode=True,
     )
-    try:
+    with failing(module):
         kubectl = local_kubectl(Deadline(RESTART))
         changed = point(module.params, module.check_mode, kubectl)
         rolled_out = [roll_out(name, module.params["change"], module.check_mode, kubectl.within()) for name in module.params["daemon_sets"]]
-    except (KubectlError, NoControlPlane, OSError) as error:
-        module.fail_json(msg=str(error))
     module.exit_json(changed=bool(changed) or any(rolled_out), config_maps=changed)
 
 

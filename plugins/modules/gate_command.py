@@ -55,9 +55,9 @@ from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import failing
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.gate_command import attempt, check_syntax, with_server
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, read_control_plane
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import read_control_plane
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ADMIN_KUBECONFIG
 
 
@@ -74,13 +74,11 @@ def main() -> None:
     given = module.params
     # Without pipelining there is a terminal, which hangs up when the run is killed. The script has to end then too.
     signal.signal(signal.SIGHUP, signal.default_int_handler)
-    try:
+    with failing(module):
         check_syntax(given["script"])
         server = read_control_plane().api_server
         kubeconfig = with_server(Path("/", ADMIN_KUBECONFIG).read_text(encoding="utf-8"), server.url)
         status, output = attempt(given["script"], kubeconfig, given["timeout"]) if given["reads_only"] or not module.check_mode else (0, "")
-    except (Refused, NoControlPlane, OSError) as error:
-        module.fail_json(msg=str(error))
     module.exit_json(changed=False, status=status, output=output)
 
 

@@ -42,7 +42,7 @@ from pathlib import Path
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import run
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import failing
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.interrupted_packages import complete, is_interrupted
 
 ROOT = Path("/")
@@ -52,11 +52,9 @@ def main() -> None:
     """Entry point."""
     module = AnsibleModule(argument_spec={"patience": {"type": "float", "default": 600}}, supports_check_mode=True)
     needed = is_interrupted(ROOT)
-    try:
+    with failing(module):
         if needed and not module.check_mode:
             needed = complete(module.params["patience"], run, ROOT)
-    except (Refused, OSError) as error:
-        module.fail_json(msg=str(error))
     module.exit_json(changed=needed, interrupted=needed)
 
 

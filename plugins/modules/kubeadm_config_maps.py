@@ -47,10 +47,11 @@ config_maps:
 import json
 from typing import Any, Mapping
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import failing
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.config_files import SilentModule
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import RESTART, Kubectl, KubectlError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import local_kubectl
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import RESTART, Kubectl
 
 # The ConfigMap and its key, by option.
 PLACES = {"cluster": ("kubeadm-config", "ClusterConfiguration"), "kubelet": ("kubelet-config", "kubelet")}
@@ -72,10 +73,8 @@ def store(params: Mapping[str, Any], check_mode: bool, kubectl: Kubectl) -> list
 def main() -> None:
     """Entry point."""
     module = SilentModule(argument_spec={"cluster": {"type": "str"}, "kubelet": {"type": "str"}}, supports_check_mode=True)
-    try:
+    with failing(module):
         written = store(module.params, module.check_mode, local_kubectl(Deadline(RESTART)))
-    except (KubectlError, NoControlPlane, OSError) as error:
-        module.fail_json(msg=str(error))
     module.exit_json(changed=bool(written), config_maps=written)
 
 

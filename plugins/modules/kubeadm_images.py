@@ -75,12 +75,12 @@ import re
 from functools import partial
 from typing import Any, Mapping
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused, failing
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_images import ask_runtime, component
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner, run
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner, checked, run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.config_files import SilentModule
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_config import cluster_configuration
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import KubeadmError, kubeadm
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import kubeadm
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.registries import with_advice
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import look
 
@@ -89,10 +89,7 @@ PullError = Refused  # its name in earlier releases
 
 def ask(runner: Runner, *argv: str) -> str:
     """Return what a command prints; raise Refused with its own words when it fails."""
-    result = ask_runtime(runner, argv)
-    if result.rc != 0:
-        raise Refused(f"`{' '.join(argv)}` failed: {result.stderr.strip() or result.stdout.strip()}")
-    return result.stdout
+    return checked(lambda argv, stdin=None: ask_runtime(runner, argv), *argv)
 
 
 def proxies(path: str = "/etc/containerd/proxy.env") -> dict[str, str]:
@@ -148,12 +145,10 @@ def main() -> None:
         },
         supports_check_mode=True,
     )
-    try:
+    with failing(module):
         images = lacking(module.params, run)
         for image in () if module.check_mode else images:
             pull(module.params, image, partial(run, extra_environment=proxies()))
-    except (KubeadmError, Refused) as error:
-        module.fail_json(msg=str(error))
     module.exit_json(changed=bool(images), pulled=images)
 
 

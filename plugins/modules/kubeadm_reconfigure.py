@@ -123,10 +123,10 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_re
     run_in,
 )
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import BusyError, KubeadmError, exclusively
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node.reconfiguration import KUBELET, Change, Failed, Trial, component_of, kept_by
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.reconfiguration import KUBELET, Change, Trial, component_of, kept_by
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import COMPONENTS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import TextFile, text_of
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Failed, Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import last_check, raft_log
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import API_SERVER_MANIFEST, image
 

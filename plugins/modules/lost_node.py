@@ -56,6 +56,7 @@ from typing import Callable
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import failing
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import parse_node
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError
@@ -110,11 +111,9 @@ def main() -> None:
         supports_check_mode=True,
     )
     given = module.params
-    try:
+    with failing(module):
         kubectl = Kubectl(given["kubeconfig"], Deadline(given["timeout"] + CALLS))
         removed = forget(given["name"], given["address"], given["timeout"], module.check_mode, kubectl, warn=module.warn)
-    except KubectlError as error:
-        module.fail_json(msg=str(error))
     module.exit_json(changed=removed, removed=removed)
 
 

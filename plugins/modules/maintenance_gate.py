@@ -54,8 +54,7 @@ quorum:
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import failing
 from ansible_collections.quorum.kubeadm.plugins.module_utils._maintenance.gate import wait_until_open
 
 
@@ -69,10 +68,8 @@ def main() -> None:
         },
         supports_check_mode=True,
     )
-    try:
+    with failing(module):
         module.exit_json(changed=False, quorum=wait_until_open(module.params["node"], module.params["timeout"], module.params["absent"]))
-    except (NoControlPlane, OSError, Refused) as error:
-        module.fail_json(msg=str(error))
 
 
 if __name__ == "__main__":

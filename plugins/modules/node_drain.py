@@ -128,12 +128,11 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._admission.drain_guard import DrainGuard
 from ansible_collections.quorum.kubeadm.plugins.module_utils._admission.dry_run import Api, local_transport
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused, failing
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drain import drain as unpaced
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.paced_drain import PacedDrain, Settings
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import KubectlError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import local_kubectl
 
 # Names of earlier releases.
 DrainError = Refused
@@ -163,7 +162,7 @@ def main() -> None:
         supports_check_mode=True,
     )
     given = module.params
-    try:
+    with failing(module):
         kubectl, transport = local_kubectl(Deadline(given["timeout"])), local_transport()
         guard = DrainGuard(given["node"], kubectl, Api(transport), given["ignore_admission"], wave=given["wave"])
         drain = PacedDrain(given["node"], given["run"], kubectl, transport, Settings(*(given[name] for name in Settings._fields)), guard=guard)
@@ -173,8 +172,6 @@ def main() -> None:
             result = drain.moved(module.check_mode)
         else:
             result = drain.enter(given["state"] == "drained", module.check_mode, given["evict_unmanaged"])
-    except (Refused, KubectlError, NoControlPlane, OSError) as error:
-        module.fail_json(msg=str(error))
     for warning in drain.warnings.values():
         module.warn(warning)
     module.exit_json(**result)

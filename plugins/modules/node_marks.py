@@ -70,11 +70,12 @@ from typing import Any, Mapping, NamedTuple, Sequence
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import failing
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import MARKS, remembered_marks
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import local_kubectl
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import taint_kind, taint_text
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError, KubernetesObject
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubernetesObject
 
 
 class Marks(NamedTuple):
@@ -137,7 +138,7 @@ def main() -> None:
         supports_check_mode=True,
     )
     name = module.params["node"]
-    try:
+    with failing(module):
         kubectl = local_kubectl(Deadline(module.params["timeout"]))
         node = kubectl.objects("get", "node", name)[0]
         marks, memory = missing(module.params, node), memories(module.params["ours"], node)
@@ -147,8 +148,6 @@ def main() -> None:
             apply(name, marks, kubectl)
             for text in memory[1:]:
                 remember(name, text, kubectl)
-    except (KubectlError, NoControlPlane, OSError) as error:
-        module.fail_json(msg=str(error))
     added = [*(f"label {label}" for label in marks.labels), *(f"taint {taint}" for taint in marks.taints)]
     removed = [*(f"label {label}" for label in marks.absent_labels), *(f"taint {taint}" for taint in marks.absent_taints)]
     before, after = ("".join(f"{name}: {mark}\n" for mark in marked) for marked in (removed, added))

@@ -53,8 +53,7 @@ booted:
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import failing
 from ansible_collections.quorum.kubeadm.plugins.module_utils._maintenance.serving import booted, wait_until_back
 
 
@@ -72,10 +71,8 @@ def main() -> None:
     given = module.params
     if module.check_mode:
         module.exit_json(changed=False, seconds=0.0, booted=0.0)
-    try:
+    with failing(module):
         seconds = wait_until_back(given["node"], given["control_plane"], given["timeout"], given["version"])
-    except (NoControlPlane, OSError, Refused) as error:
-        module.fail_json(msg=str(error))
     module.exit_json(changed=False, seconds=seconds, booted=booted())
 
 

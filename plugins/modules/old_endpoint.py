@@ -64,7 +64,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import step_records
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner, run
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused, failing
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, last_problem
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.clients import connected
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.proxy_daemons import release
@@ -104,10 +104,8 @@ def main() -> None:
         },
         supports_check_mode=True,
     )
-    try:
+    with failing(module):
         changed = work(module.params, module.check_mode, run)
-    except (Refused, OSError) as error:
-        module.fail_json(msg=str(error))
     module.exit_json(changed=changed, path=f"/{ENDPOINT_RECORD}")
 
 

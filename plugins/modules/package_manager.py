@@ -69,7 +69,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ansible.module_utils.urls import fetch_url
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import run
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused, failing
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import TextFile, difference, unwritten, write
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software import daemons, openpgp
@@ -135,7 +135,7 @@ def main() -> None:
         supports_check_mode=True,
     )
     given = module.params
-    try:
+    with failing(module):
         renewed = {key: text for key in due(time.time(), run, ROOT) if (text := newer_key(module, key))}
         renewed.update(first_key(module, given["installs_from"]) if given["installs_from"] else {})
         files = daemons.exemptions([*given["daemons"], *daemons.exempt(ROOT)], ROOT) if given["daemons"] else []
@@ -150,8 +150,6 @@ def main() -> None:
                 wait_for_locks(Deadline(given["patience"]), ROOT)
             for key, text in of_rpm.items():
                 replace_in_rpm(key, text, run)
-    except (Refused, OSError) as error:
-        module.fail_json(msg=str(error))
     module.exit_json(changed=bool(edits or renewed), renewed=[key.repository for key in renewed], diff=[difference(file, found) for file, found in edits])
 
 

@@ -49,10 +49,11 @@ import json
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import failing
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import HOOK_PENDING
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import RESTART, KubectlError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import local_kubectl
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import RESTART
 
 
 def main() -> None:
@@ -62,14 +63,12 @@ def main() -> None:
         supports_check_mode=True,
     )
     name, wanted = module.params["node"], "after-return" if module.params["state"] == "present" else None
-    try:
+    with failing(module):
         kubectl = local_kubectl(Deadline(RESTART))
         nodes = kubectl.objects("get", "node", name, "--ignore-not-found")
         changed = any(node["metadata"].get("annotations", {}).get(HOOK_PENDING) != wanted for node in nodes)
         if changed and not module.check_mode:
             kubectl("patch", "node", name, "--type=merge", "--patch", json.dumps({"metadata": {"annotations": {HOOK_PENDING: wanted}}}))
-    except (KubectlError, NoControlPlane, OSError) as error:
-        module.fail_json(msg=str(error))
     module.exit_json(changed=changed)
 
 

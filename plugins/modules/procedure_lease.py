@@ -106,7 +106,7 @@ from datetime import datetime, timezone
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._admission.dry_run import local_transport
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused, failing
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import RESTART, Kubectl, KubectlError
@@ -176,7 +176,7 @@ def main() -> None:
     if module.params["state"] in ("borrowed", "returned", "watched"):
         module.exit_json(changed=False, held=_loan(module))
     deadline = Deadline(SECONDS if module.params["state"] == "marked" else RESTART)
-    try:
+    with failing(module):
         kubectl, state = local_kubectl(deadline), module.params["state"]
         # There are taints only while there is a Lease, by which the next run knows to clean up.
         if state == "free":
@@ -186,8 +186,6 @@ def main() -> None:
             _taint(module, kubectl, [])
         elif state == "held" and module.params["pending"]:
             _taint(module, kubectl, module.params["pending"])
-    except (Refused, KubectlError, NoControlPlane, OSError) as error:
-        module.fail_json(msg=str(error))
     module.exit_json(changed=changed, held=module.params["state"] == "held")
 
 

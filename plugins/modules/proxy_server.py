@@ -69,7 +69,7 @@ remaining:
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import failing
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.haproxy_socket import PATH, ask
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.proxied_server import divert, drain, look, patient, put_back
 
@@ -93,7 +93,7 @@ def main() -> None:
         return ask(command, given["socket"])
 
     closed = remaining = 0
-    try:
+    with failing(module):
         changed = any(server.drained is not drains for server in look(haproxy, given["name"]))
         if not module.check_mode and given["state"] == "draining":
             remaining = divert(haproxy, given["name"])
@@ -101,8 +101,6 @@ def main() -> None:
             closed = drain(haproxy, given["name"], given["patience"])
         elif not module.check_mode:
             put_back(haproxy, given["name"], given["patience"])
-    except Refused as error:
-        module.fail_json(msg=str(error))
     module.exit_json(changed=changed, closed=closed, remaining=remaining)
 
 

@@ -54,9 +54,10 @@ from typing import Any, Mapping
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import failing
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster import procedure_lease
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import local_kubectl
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import RESTART, Kubectl, KubectlError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._recovery import exemptions, finalizers
 
@@ -87,13 +88,11 @@ def main() -> None:
         },
         supports_check_mode=True,
     )
-    try:
+    with failing(module):
         kubectl = local_kubectl(Deadline(RESTART))
         if module.params["state"] == "absent":
             module.exit_json(**finish(kubectl, module.params, module.check_mode))
         outcome = exemptions.exempt(kubectl, module.check_mode)
-    except (KubectlError, NoControlPlane, OSError) as error:
-        module.fail_json(msg=str(error))
     for warning in exemptions.warnings(outcome):
         module.warn(warning)
     module.exit_json(changed=bool(outcome.changed), report=[])

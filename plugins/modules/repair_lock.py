@@ -57,7 +57,7 @@ from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import failing
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.lock import set_file, set_lease
@@ -80,11 +80,9 @@ def main() -> None:
     hold = given["state"] == "held"
     with suppress(NoControlPlane, OSError):
         kubectl = local_kubectl(Deadline(8 if hold else 30)) if given["lease"] else None
-    try:
+    with failing(module):
         set_file(Path("/"), hold, given["run"], given["dead"])
         answered = kubectl is not None and set_lease(kubectl, hold, given["run"], given["dead"])
-    except (Refused, OSError) as error:
-        module.fail_json(msg=str(error))
     if given["lease"] and not hold and not answered:
         module.warn("The Lease could not be released. The next confirmed run of quorum.kubeadm.repair releases it.")
     module.exit_json(changed=False, answered=answered)

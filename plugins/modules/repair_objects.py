@@ -53,13 +53,11 @@ from pathlib import Path
 from typing import Any, Mapping
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import run
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused, failing
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import denial
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane, local_kubectl
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import KubectlError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import local_kubectl
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import ARGUMENTS, described
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import KubeadmError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._recovery import exemptions
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.objects import remedy
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.objects.catalogue import ADMINISTRATORS, KUBEADM_CONFIG, OBJECTS, PROXY_CONFIG
@@ -95,10 +93,8 @@ def main() -> None:
         },
         supports_check_mode=True,
     )
-    try:
+    with failing(module):
         module.exit_json(**repair(module.params, module.check_mode, Path(module.tmpdir)))
-    except (KubeadmError, KubectlError, NoControlPlane, OSError, Refused) as error:
-        module.fail_json(msg=str(error))
 
 
 if __name__ == "__main__":

@@ -53,19 +53,16 @@ started:
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import run
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import failing
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.component_restarts import bring_up
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import NotUp
 
 
 def main() -> None:
     """Entry point."""
     arguments = {"timeout": {"type": "int", "default": 300}, "keep_quorum": {"type": "bool", "default": False}}
     module = AnsibleModule(argument_spec=arguments, supports_check_mode=True)
-    try:
+    with failing(module):
         started = bring_up(module.params["timeout"], module.check_mode, run, keep_quorum=module.params["keep_quorum"])
-    except (NotUp, OSError, Refused) as error:
-        module.fail_json(msg=str(error))
     module.exit_json(changed=bool(started), started=started, diff={"prepared": "".join(f"{one}: restarted\n" for one in started)} if started else {})
 
 

@@ -48,7 +48,7 @@ from typing import Any, Callable, Mapping
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused, failing
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import stored_objects
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import EtcdError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import FILE, layout_in, read
@@ -91,10 +91,8 @@ def check(params: Mapping[str, Any], warn: Callable[[str], None], root: Path = P
 def main() -> None:
     """Entry point."""
     module = AnsibleModule(argument_spec={"layout": {"type": "dict", "default": {}}, "file": {"type": "path"}}, supports_check_mode=True)
-    try:
+    with failing(module):
         objects = check(module.params, module.warn)
-    except (Refused, OSError) as error:
-        module.fail_json(msg=str(error))
     module.exit_json(changed=False, objects=objects)
 
 

@@ -40,9 +40,10 @@ kubelets:
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import failing
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.containers import containers_of
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError, KubernetesObject
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubernetesObject
 
 # Not ReplicaSets: a Deployment keeps those of its earlier images.
 PATHS = ("/api/v1/pods", "/apis/apps/v1/daemonsets", "/apis/apps/v1/deployments", "/apis/apps/v1/statefulsets", "/apis/batch/v1/cronjobs")
@@ -65,10 +66,8 @@ def read(kubectl: Kubectl) -> dict[str, list[str]]:
 def main() -> None:
     """Entry point."""
     module = AnsibleModule(argument_spec={}, supports_check_mode=True)
-    try:
+    with failing(module):
         module.exit_json(changed=False, **read(Kubectl("/etc/kubernetes/admin.conf", Deadline(SECONDS))))
-    except KubectlError as error:
-        module.fail_json(msg=str(error))
 
 
 if __name__ == "__main__":

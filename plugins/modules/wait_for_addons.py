@@ -59,10 +59,11 @@ pods:
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import failing
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.registries import with_advice
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.addons import Scope, report, wait
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl
 
 
 def main() -> None:
@@ -79,10 +80,8 @@ def main() -> None:
     )
     given = module.params
     kubectl = Kubectl(given["kubeconfig"], Deadline(given["timeout"]))
-    try:
+    with failing(module, pods=[]):
         failing = [] if module.check_mode else wait(kubectl, Scope(given["nodes"], given["pod_network"], given["new_nodes"]))
-    except KubectlError as error:
-        module.fail_json(msg=str(error), pods=[])
     if failing:
         module.fail_json(msg=with_advice(report(kubectl, failing)), pods=[pod["metadata"]["name"] for pod in failing])
     module.exit_json(changed=False, pods=[])

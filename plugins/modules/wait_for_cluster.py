@@ -98,9 +98,10 @@ pending:
 import os
 
 from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import failing
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_wait import Pending, explain, read, report, wait
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError, Reference
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, Reference
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.registries import with_advice
 
 
@@ -128,7 +129,7 @@ def main() -> None:
     targets = [Reference(entry["kind"], entry["namespace"], entry["name"]) for entry in parameters["workloads"]]
     targets += [Reference("Node", "", name) for name in parameters["nodes"]]
     kubectl = Kubectl(parameters["kubeconfig"], Deadline(parameters["timeout"]))
-    try:
+    with failing(module, pending=[]):
         if not module.check_mode:
             missing = wait(kubectl, targets)
         elif os.path.exists(parameters["kubeconfig"]):
@@ -136,8 +137,6 @@ def main() -> None:
         else:
             missing = [Pending(target, "there is no cluster yet", None) for target in targets]
         explained = explain(kubectl, missing)
-    except KubectlError as error:
-        module.fail_json(msg=str(error), pending=[])
     if explained and not module.check_mode:
         module.fail_json(msg=with_advice(report(explained, parameters["timeout"])), pending=explained)
     # A check does not wait, so it does not say that all is well.

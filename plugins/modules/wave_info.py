@@ -65,8 +65,7 @@ wave:
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._admission.dry_run import Api, local_transport
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import NoControlPlane
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import failing
 from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads.survey import read_survey
 from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads.waves import next_wave
 
@@ -84,10 +83,8 @@ def main() -> None:
         supports_check_mode=True,
     )
     given = module.params
-    try:
+    with failing(module):
         survey = read_survey(Api(local_transport()).pages)
-    except (Refused, NoControlPlane, OSError) as error:
-        module.fail_json(msg=str(error))
     module.exit_json(changed=False, wave=next_wave(survey, given["nodes"], given["limit"], later=given["later"], out=given["out"], drain=given["drain"]))
 
 

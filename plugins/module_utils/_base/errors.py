@@ -5,8 +5,15 @@
 
 from __future__ import annotations
 
+import contextlib
+from typing import Any, Iterator
 
-class Refused(RuntimeError):
+
+class ExpectedError(RuntimeError):
+    """An error that is shown without a traceback."""
+
+
+class Refused(ExpectedError):
     """The work cannot be done, or did not succeed. The message says why and what to do, and contains no secret.
 
     A module or action plugin catches it and fails with that message. Define another class only for an error that a caller handles differently.
@@ -21,3 +28,12 @@ class Failed(Exception):
         super().__init__(why)
         self.restored = restored
         self.returned = {"restored": restored}
+
+
+@contextlib.contextmanager
+def failing(module: Any, **result: Any) -> Iterator[None]:
+    """Fail an AnsibleModule with the message of an expected error, or of one of the operating system."""
+    try:
+        yield
+    except (ExpectedError, OSError) as error:
+        module.fail_json(msg=str(error), **result)

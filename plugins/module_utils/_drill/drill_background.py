@@ -23,6 +23,7 @@ from typing import IO, Any, Callable, Mapping, Optional, cast
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.processes import all_processes, terminate
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.run_processes import VARIABLE as RUN_VARIABLE
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts, wait_until
 
 BOOT = (
@@ -98,15 +99,11 @@ class Background:
 
     def records(self) -> list[list[Any]]:
         """What it wrote so far since it was started here, whole lines only; nothing when there is nothing."""
-        try:
-            lines = self.path.read_text(encoding="utf-8").split("\n")[:-1]
-        except FileNotFoundError:
-            return []
-        return [json.loads(line) for line in lines[self._before :]]
+        return [json.loads(line) for line in text_of(self.path).split("\n")[self._before : -1]]
 
     def whole_records(self) -> list[list[Any]]:
         """What earlier ones wrote, without what a loss of power left unfinished, which is taken out of the file too."""
-        text = self.path.read_text(encoding="utf-8", errors="replace") if self.path.exists() else ""
+        text = text_of(self.path)
         records = []
         for line in text.split("\n"):
             with contextlib.suppress(ValueError):

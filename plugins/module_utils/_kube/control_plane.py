@@ -8,6 +8,7 @@ from __future__ import annotations
 from pathlib import Path
 from typing import NamedTuple
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import ExpectedError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import (
@@ -19,7 +20,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state i
 )
 
 
-class NoControlPlane(Exception):
+class NoControlPlane(ExpectedError):
     """This host is not a control plane."""
 
 

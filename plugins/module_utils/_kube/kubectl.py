@@ -15,6 +15,7 @@ from typing import Any, Callable, Dict, Iterator, List, Mapping, NamedTuple, Opt
 from urllib.parse import urlencode
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import TOO_SLOW, Result, run
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import ExpectedError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._requests import api_retries
 from ansible_collections.quorum.kubeadm.plugins.module_utils._requests.api_retries import PASSING, Retries, cause_in
@@ -53,7 +54,7 @@ class Reference(NamedTuple):
         return [f"{self.kind.lower()}/{self.name}", *([f"--namespace={self.namespace}"] if self.namespace else [])]
 
 
-class KubectlError(Exception):
+class KubectlError(ExpectedError):
     """kubectl did not do what it was asked; the text is for the operator."""
 
 

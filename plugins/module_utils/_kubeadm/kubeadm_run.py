@@ -15,6 +15,7 @@ from typing import TYPE_CHECKING, Any, Callable, Iterator, Mapping, Sequence, Tu
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic, step_records
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result, Runner, run
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import ExpectedError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_config import Document, render, reset_configuration
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_output import redact
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.owners_files import stop_pods
@@ -60,7 +61,7 @@ _ERRORS = ("error", "Error", "[preflight] Some fatal errors")
 _NOISE = ("To see the stack trace of this error", "[preflight] If you know what you are doing")
 
 
-class KubeadmError(RuntimeError):
+class KubeadmError(ExpectedError):
     """kubeadm failed; its words are in ``result``, free of secrets."""
 
     def __init__(self, what: str, result: Result) -> None:
@@ -75,7 +76,7 @@ class KubeadmError(RuntimeError):
         return self.result._asdict()
 
 
-class BusyError(RuntimeError):
+class BusyError(ExpectedError):
     """A kubeadm of an earlier run is still at work."""
 
     def __init__(self, processes: Sequence[str], patience: float) -> None:

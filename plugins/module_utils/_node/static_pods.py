@@ -18,6 +18,7 @@ from typing import Callable, NamedTuple, Sequence
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import yaml_reader
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import FAILURES, client_context, request, tls_socket, unverified
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import ExpectedError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.processes import Process as HostProcess
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.processes import all_processes, send, stop, terminate
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_if_readable
@@ -265,7 +266,7 @@ def last_words(component: str, root: Path = Path("/"), lines: int = 6) -> str:
     return f"it has no log below {root / 'var/log/pods'}"
 
 
-class NotUp(Exception):
+class NotUp(ExpectedError):
     """A component did not come up."""
 
 

@@ -10,7 +10,7 @@ from bisect import bisect_left, bisect_right
 from collections.abc import Iterator, Sequence
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.connections import DISK_ERRORS, explain
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import duration, listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.cause import ETCD_LINES, NODE_LINES, Cause, Rank
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import Facts
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.former_addresses import former
@@ -83,8 +83,7 @@ def _ahead(one: Sequence[float], other: Sequence[float]) -> float:
 
 
 def _offset(seconds: float) -> str:
-    unit, length = next(((unit, length) for unit, length in (("days", 86400), ("hours", 3600), ("minutes", 60)) if abs(seconds) >= 2 * length), ("seconds", 1))
-    return f"{abs(seconds) / length:.0f} {unit} {'ahead of' if seconds > 0 else 'behind'}"
+    return f"{duration(abs(seconds))} {'ahead of' if seconds > 0 else 'behind'}"
 
 
 def _clocks(facts: Facts) -> Iterator[Cause]:

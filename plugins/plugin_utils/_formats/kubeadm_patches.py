@@ -13,10 +13,11 @@ import json
 import os
 import re
 from collections.abc import Iterator, Sequence
-from typing import Any, TypedDict
+from typing import Any
 
 import yaml
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import Patch
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import PATCHES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.encodings import decoded
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_kinds import Fault
@@ -28,13 +29,6 @@ TARGETS = ("etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler"
 _NAME = re.compile(rf"({'|'.join(TARGETS)})[^.+\n]*(\+(strategic|merge|json))?\.(json|yaml)")
 DIRECTORY = f"/{PATCHES}"
 OF_THIS_NODE = f"{KUBELET}-of-this-node+merge.json"
-
-
-class Patch(TypedDict):
-    """A patch as a file in kubeadm's directory of patches."""
-
-    path: str
-    content: str
 
 
 def _names(directory: str) -> list[str]:

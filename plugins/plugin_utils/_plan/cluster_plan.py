@@ -15,6 +15,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._host import ports
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.pod_networks import POD_NETWORKS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_config
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.bootstrap_tokens import revocable
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import Patch
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import MEMBER_STATES, url_host
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem, RefusedValue
@@ -24,7 +25,6 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines im
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.visits import left_behind, obstacles
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.drift import by_name, changes
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import kubeadm_patches, node_marks
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.kubeadm_patches import Patch
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import View
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import read_inputs, without_secrets
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import PREFIX

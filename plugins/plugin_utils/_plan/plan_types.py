@@ -7,10 +7,10 @@ from __future__ import annotations
 
 from typing import Any, NotRequired, TypedDict
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import Patch
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import Layout
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines import network_tests
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.visits import left_behind
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.kubeadm_patches import Patch
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import Mover
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.course import Step
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.leaving import PlannedLeaving
