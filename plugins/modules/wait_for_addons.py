@@ -81,9 +81,9 @@ def main() -> None:
     given = module.params
     kubectl = Kubectl(given["kubeconfig"], Deadline(given["timeout"]))
     with failing(module, pods=[]):
-        failing = [] if module.check_mode else wait(kubectl, Scope(given["nodes"], given["pod_network"], given["new_nodes"]))
-    if failing:
-        module.fail_json(msg=with_advice(report(kubectl, failing)), pods=[pod["metadata"]["name"] for pod in failing])
+        unready = [] if module.check_mode else wait(kubectl, Scope(given["nodes"], given["pod_network"], given["new_nodes"]))
+    if unready:
+        module.fail_json(msg=with_advice(report(kubectl, unready)), pods=[pod["metadata"]["name"] for pod in unready])
     module.exit_json(changed=False, pods=[])
 
 
