@@ -15,7 +15,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import packet_filter
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import node_remains
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner, run
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner, checked, run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.hosts_change import set_entries
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import owners_files
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_config import REGISTRATION
@@ -62,10 +62,7 @@ class Cleaning:
             make(*arguments)
 
     def _must(self, argv: Sequence[str]) -> str:
-        done = self._run(argv)
-        if done.rc:
-            raise Refused(f"`{' '.join(argv)}` failed: {done.stderr.strip() or done.stdout.strip()}")
-        return done.stdout
+        return checked(self._run, *argv)
 
     def stop(self, *units: str) -> None:
         """Stop units, and let them not start at boot."""

@@ -120,7 +120,7 @@ STORED = {
         Stored("run/quorum-drill", "records of the drill", "the drills since the boot"),
         Stored("run/helm-*", "Helm's values and logins, while it runs", "one for each killed run", secret=True),
         Stored("run/containerd", "state of containers", "the node's pods", secret=True),
-        Stored("run/netns run/xtables.lock run/haproxy* run/keepalived* run/vrrp.pid", "namespaces, sockets and process IDs", "the node's pods"),
+        Stored("run/netns run/nri run/xtables.lock run/haproxy* run/keepalived* run/vrrp.pid", "namespaces, sockets and process IDs", "the node's pods"),
     ),
     "owner": (
         Stored(f"{STORE}/snapshots", "snapshots of etcd", "`timer-*`: `cluster_snapshot_keep`; [those of upgrades](#snapshots-of-upgrades)", secret=True),
@@ -136,8 +136,9 @@ STORED = {
         Stored("etc/apt/apt.conf.d/99quorum-kubeadm-proxy etc/dnf/dnf.conf", "the package manager's HTTP proxy, which the host may still need", secret=True),
         Stored(f"etc/fstab {SYSTEMD}/swap.target {SYSTEMD}/zram*.service {SYSTEMD}/dphys-swapfile.service", "swap stays off: commented lines, masked units"),
         Stored(f"{SYSTEMD}/*.wants/containerd.service", "starts containerd at boot, until it is uninstalled"),
-        Stored("root/.kube/cache", "kubectl's cache", "the API servers asked"),
-        Stored("opt/containerd usr/libexec/kubernetes var/lib/haproxy", "directories that the daemons create"),
+        Stored("root/.kube/cache .kube/cache", "kubectl's cache, of runs and of services", "the API servers asked"),
+        Stored("opt/containerd usr/lib/modules usr/libexec/kubernetes var/lib/haproxy", "directories that the daemons create if they are missing"),
+        Stored("etc/haproxy/*.dpkg-dist etc/networks usr/sbin/*tables* var/lib/ucf", "what the installation of Debian's packages adds to their files"),
     ),
 }
 
