@@ -29,13 +29,12 @@ pid=$(crictl inspect --output=go-template --template='{{.info.pid}}' "$(crictl p
 exec nsenter --net --target="$pid" python3 /run/ask_api.py 10.96.0.1 443 "/proc/$pid/root/var/run/secrets/kubernetes.io/serviceaccount" /run/asked
 """
 IDLE = """
-import http.client, ssl, sys
+import http.client, socket, ssl, sys
 context = ssl.create_default_context(cafile="/etc/kubernetes/pki/ca.crt")
 connection = http.client.HTTPSConnection(sys.argv[1], 16443, context=context, timeout=40)
 connection.request("GET", "/readyz")
 print("connected", connection.getresponse().read())
-connection.sock.suppress_ragged_eofs = False
-connection.sock.recv(1)
+socket.socket.recv(connection.sock, 1)
 """
 
 
