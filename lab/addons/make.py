@@ -1,6 +1,6 @@
 """Add Helm and add-ons to a copy of a bundle: their programs are compiled from Go modules, which also contain their charts.
 
-python -m lab.addons.make BUNDLE OUTPUT [metrics-server] [flannel] [cilium] [cloudnative-pg] [cert-manager]
+python -m lab.addons.make BUNDLE OUTPUT [helm] [metrics-server] [flannel] [cilium] [cloudnative-pg] [cert-manager]
 """
 
 from __future__ import annotations
@@ -120,6 +120,8 @@ def cert_manager(maker: Maker) -> None:
 
 
 ADDONS: dict[str, Callable[[Maker], None]] = {
+    # Each of these bundles has it.
+    "helm": lambda _maker: None,
     "metrics-server": metrics_server,
     "flannel": flannel,
     "cilium": cilium,

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A build and a reset leave nothing on the machines that docs/reference/stored-files.md does not list.
 
-Not on: charts, Cilium and Flannel, which need compiled add-ons; swap and kernel modules, which containers lack; a client certificate for health checks.
+Not on: swap and kernel modules, which containers lack. Of features that exclude each other, such as pod networks, one is on.
 To compare saved listings with a changed table: python tests/long/test_stored_files.py LOG_DIRECTORY
 """
 
@@ -15,8 +15,9 @@ import sys
 from pathlib import Path
 
 import pytest
-from harness import listings
-from harness.commands import CommandFailed, command, report
+from harness import addons, listings
+from harness.authorities import Company
+from harness.commands import FILES, CommandFailed, command, report
 from harness.machines import CP1, W1
 
 NODES = (CP1, W1)
@@ -26,6 +27,8 @@ DESTINATION, OWN_FILE = "/run/archives", "/etc/company/token"
 # Nothing connects to it: the machines have their packages, and the bundle has the images.
 UNUSED = f"{CP1.address}:3128"
 INPUTS = {
+    "cluster_bundle_path": str(addons.bundle("helm")),
+    "cluster_charts": [{"name": "local", "namespace": "samples", "chart": str(FILES / "chart"), "secret_values": {"login": PASSWORD}}],
     "cluster_security_profile": "hardened",
     "cluster_encryption_keys": [{"name": "first", "secret": KEY}],
     "cluster_statistics_password": PASSWORD,
@@ -50,14 +53,20 @@ EXPECTED = """
     etc/containerd/proxy.env etc/containerd/certs.d/*/hosts.toml etc/apt/apt.conf.d/99quorum-kubeadm-proxy
     etc/systemd/system/quorum-metrics.service etc/systemd/system/quorum-kubelet-certificates.service
     var/lib/quorum-kubeadm/renewal/status.json var/lib/quorum.kubeadm/snapshots/timer-* run/archives/*
+    etc/kubernetes/pki/ca-chain.crt etc/haproxy/kubernetes-check.pem usr/local/libexec/quorum-kubeadm/helm
 """
 
 
-def made_inputs(directory):
+def made_inputs(directory, company):
     """Those that need a file or a key."""
     (directory / "kube-scheduler+merge.yaml").write_text("metadata: {annotations: {patched: here}}\n")
     pem = command("openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=statistics", "-keyout", "-")
-    return {"cluster_kubeadm_patches": str(directory), "cluster_statistics_certificate": pem}
+    return {
+        "cluster_kubeadm_patches": str(directory),
+        "cluster_statistics_certificate": pem,
+        "cluster_certificate_authorities": company.authorities(),
+        "cluster_proxy_check_certificate": company.administrator("cluster"),
+    }
 
 
 def compare(logs):
@@ -71,12 +80,13 @@ def compare(logs):
 
 
 @pytest.mark.needs(INPUTS, NODES, built=False)
-def test_a_build_and_a_reset_leave_only_what_the_table_lists(cluster, tmp_path):
+def test_a_build_and_a_reset_leave_only_what_the_table_lists(cluster, tmp_path, tmp_path_factory):
     def save(moment):
         (cluster.logs / f"{moment}.json").write_text(json.dumps({node.name: listings.listing(node, SECRETS) for node in NODES}, indent=1))
 
     found = []
-    cluster.inventory.update(**made_inputs(tmp_path))
+    addons.make_bundle("helm")
+    cluster.inventory.update(**made_inputs(tmp_path, Company(tmp_path_factory.mktemp("company"))))
     CP1.run("mkdir", DESTINATION)
     save("fresh")
 
