@@ -8,3 +8,5 @@ bugfixes:
   - A row of the report with failed requests no longer has the mark of a success, and a run that has lost a write fails.
   - When a procedure moves the VIP, idle connections are reset. Watches stalled for up to 30 seconds, during which kube-proxy sent pods to the API server that
     was being restarted.
+  - reconfigure, renew_certificates, etcd_defragment - the VIP stays where it is, since HAProxy keeps running. Each move reset the requests in flight. If one
+    of them was interrupted with an earlier release, run ``site`` after you have completed it, to start keepalived again.

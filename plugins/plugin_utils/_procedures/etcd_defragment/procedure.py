@@ -13,6 +13,7 @@ ETCD_DEFRAGMENT = Procedure(
     playbook="quorum.kubeadm.etcd_defragment",
     aspects=WALKS,
     walks=True,
+    stops_proxy=False,
     words=(TAKEOVER, "etcd_defragment_above", *STOP_WORDS),
     numbers=(plan.ABOVE,),
     left_behind_notice=plan.left_behind_notice,

@@ -16,6 +16,7 @@ RECONFIGURE = Procedure(
     playbook="quorum.kubeadm.reconfigure",
     aspects=WALKS | {"building", "encrypting", "new settings"},
     walks=True,
+    stops_proxy=False,
     words=(TAKEOVER, DISCARD_SETTINGS, IGNORE_ADMISSION, IGNORE_CHANGED_ANSWERS, *STOP_WORDS),
     switches=(IGNORE_CHANGED_ANSWERS,),
     writes=("/etc", "/var/lib"),

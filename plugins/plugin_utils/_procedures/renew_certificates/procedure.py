@@ -14,6 +14,7 @@ RENEW_CERTIFICATES = Procedure(
     # It helps where no API server serves because of its certificates.
     aspects=WALKS - {"serving"} | {"new certificates"},
     walks=True,
+    stops_proxy=False,
     words=(TAKEOVER, "renew_all", *STOP_WORDS),
     switches=("renew_all",),
     writes=("/etc", "/var/lib"),

@@ -2141,6 +2141,12 @@ def test_traffic_stays_where_there_is_nowhere_else_to_go() -> None:
     assert (alone["serving"], alone["proxies"], alone["address"]) == ("cp1", [], "")
 
 
+@pytest.mark.parametrize("procedure", ["reconfigure", "renew_certificates", "etcd_defragment"])
+def test_the_virtual_ip_stays_while_haproxy_keeps_running(procedure: str) -> None:
+    visit = plan(procedure=procedure, found=living(), cluster=CLUSTER)["visits"]["cp1"]
+    assert (visit["address"], visit["proxies"]) == ("", list(CONTROL_PLANES))
+
+
 def test_a_virtual_ip_is_handed_over_by_those_that_may_have_it() -> None:
     made = walked(found={**living(), "lb1": node("lb1"), "lb2": node("lb2")}, proxies=("lb1", "lb2"))
     assert {visit["address"] for visit in made["visits"].values()} == {""}
