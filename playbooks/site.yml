@@ -1,5 +1,5 @@
 ---
-# Builds the cluster that the inventory describes, or adds what an existing one lacks. The groups are control_planes and workers, and optionally proxies and etcd.
+# Builds the cluster that the inventory describes, or adds what an existing one lacks. Groups: control_planes and workers, optionally proxies and etcd.
 - name: Check the inventory and the hosts, and plan the run
   ansible.builtin.import_playbook: site_plan.yml
   vars:

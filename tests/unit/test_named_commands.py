@@ -24,7 +24,7 @@ ELSEWHERE = {
     "age-keygen": ("run on the controller", "remote-backups.md", "upload_checks.py", "download.py"),
     "ausearch": ("part of every system with SELinux", "verify/endpoint.py"),
     "curl": ("run on a client", "operations/proxies.md"),
-    "etcdctl": ("of an external etcd", "etcd_defragment/plan.py", "etcd_defragment/procedure.py", "snapshot/procedure.py", "_etcd/external.py"),
+    "etcdctl": ("of an external etcd", "etcd_defragment/plan.py", "_compat/modules/before_hooks.py", "_etcd/external.py"),
     "etcdutl": ("says which format a snapshot has", "etcd_snapshots/README.md"),
     "ethtool": ("the message says to install it", "verify/pods.py"),
     "hydrophone": ("the page says to install it", "operations/conformance.md"),
