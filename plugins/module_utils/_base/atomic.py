@@ -60,7 +60,7 @@ def writing(
     def create(name: str, flags: int) -> int:
         return os.open(name, flags, 0o666 if mode is None else PRIVATE, dir_fd=dir_fd)
 
-    with _beside(path, temporary, dir_fd) as beside:
+    with _beside(path, temporary, dir_fd) as beside:  # pylint: disable=contextmanager-generator-missing-cleanup  # this is a context manager too
         with open(beside, "xb", opener=create) as file:
             # Only if needed: a mounted share may refuse both.
             if owner:
