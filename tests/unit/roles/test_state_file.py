@@ -48,8 +48,9 @@ def test_selinux_lets_keepalived_read_it() -> None:
     assert labelled == ["ExecStartPre", "ExecReload"]
 
 
-@pytest.mark.parametrize("path", ["roles/haproxy/README.md", "docs/design/vip.md"])
-def test_tables_have_every_number(path: str) -> None:
+def test_the_table_has_every_number() -> None:
+    path = "docs/design/vip.md"
+    assert f"{path}#keepalived" in text("roles/haproxy/README.md")
     rows = re.findall(r"^\| `?(-?\d+)`? \|", text(path), re.MULTILINE)
     assert [int(number) for number in rows] == list(Worth)
 
