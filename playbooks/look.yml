@@ -1,6 +1,7 @@
 ---
 # A building block of procedures, to be imported and not run by itself: quorum.kubeadm.look.
-# Gathers facts about the hosts and the cluster, and makes the plan for `procedure` from them and the inputs. Every playbook begins with it.
+# Gathers facts about the hosts and the cluster, and makes the plan for `procedure` from them and the inputs.
+# Every playbook that users run begins with it, except adopt, bundle and support_archive.
 - name: Gather facts and plan
   # Fails where the inventory has nobody to look at: Ansible would skip every play and end well.
   hosts: "{{ everybody if everybody is defined else lookup('quorum.kubeadm.cluster_hosts') }}"

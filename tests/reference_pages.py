@@ -37,7 +37,7 @@ MEANINGS = {
     "support_archive_hours": ("`24`", "The age of the oldest log line."),
     "support_archive_log_mb": ("`64`", "MiB of logs from all hosts together, before compression."),
     "monitoring_release": ("", "The name of the Helm release of kube-prometheus-stack. If it is set, the playbook writes manifests for that release."),
-    "procedure_takeover": (NO, "Whether to take [the Lease](operations/maintenance.md) from an earlier run. Set it only if that run has ended."),
+    "procedure_takeover": (NO, "Whether to take [the Lease](reference/states.md) from an earlier run. Set it only if that run has ended."),
     "reboot_all": (NO, "Whether to reboot every node of the run, also those that do not require it."),
     "reboot_update": (NO, "Whether to install the system's updates first. Kubernetes and containerd keep their versions."),
     "remove": ("required", "The nodes to remove: a list, or names separated by commas."),

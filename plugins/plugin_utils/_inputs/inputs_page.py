@@ -25,7 +25,7 @@ SECTIONS = {
     "charts": "Helm charts",
     "statistics_user": "HAProxy and keepalived",
     "drain_job_timeout": "Applications in rolling procedures",
-    "etcd_topology": "etcd and snapshots",
+    "etcd_topology": "etcd, snapshots and certificate renewal",
     "metrics_networks": "Metrics",
     "security_profile": "Security",
     "kubeadm_config": "Flags, fields and files of Kubernetes",
