@@ -8,7 +8,6 @@ from __future__ import annotations
 import re
 from pathlib import Path
 
-import pytest
 import yaml
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint import state_file
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.state_file import Worth
