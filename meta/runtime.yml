@@ -26,7 +26,6 @@ plugin_routing:
     drill_fault: *on_host
     drill_health: *on_host
     drill_load: *on_host
-    drill_probe: *on_host
     drill_stalls: *on_host
     drill_timings: *on_host
     encryption_in_force: *on_host

@@ -6,8 +6,10 @@
 from __future__ import annotations
 
 import re
+import shlex
 from collections import Counter
 from collections.abc import Sequence
+from pathlib import Path
 from typing import Any
 
 Record = Sequence[Any]
@@ -29,6 +31,12 @@ AT_START = 2.0
 # So many reads in a row show that the endpoint serves again, behind a balancer that sends them to each server in turn.
 IN_A_ROW = 10
 QUICK = 0.5
+
+
+def no_failure_command(records: Path, checked: Path) -> str:
+    """Return a shell command that succeeds only if no read or write has failed after the number of records in the file `checked`."""
+    program = 'BEGIN { getline first < ARGV[2]; ARGC = 2 } NR > first + 0 && /^."[rw]"/ && $4 !~ /^null/ { exit 1 }'
+    return shlex.join(["awk", "-F,", program, str(records), str(checked)])
 
 
 def _kind(error: str) -> str:
