@@ -33,6 +33,8 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state i
 STARTING = 120.0
 # Without a watch cache it starts sooner, and needs a fraction of the memory.
 FLAGS = ("--endpoint-reconciler-type=none", "--watch-cache=false")
+# The cluster has its default roles, and checking them takes another second.
+READYZ = "/readyz?exclude=poststarthook/rbac/bootstrap-roles"
 CONTAINER = ("spec", "containers", yaml_reader.ITEM)
 APIS = "/apis/apiregistration.k8s.io/v1/apiservices"
 BUILT_IN_APIS = Request(f"{APIS}?labelSelector=kube-aggregator.kubernetes.io/automanaged%3Donstart")
@@ -71,6 +73,12 @@ def environment(manifest: str) -> dict[str, str]:
     return _by_name(manifest, (*CONTAINER, "env"), "value")
 
 
+def garbage_collection(needed: int, available: int) -> dict[str, str]:
+    """Return Go's variables for so many KiB. Collecting garbage is a third of the start, and can wait if the node has memory to spare."""
+    limit = max(needed, 256 << 10)
+    return {"GOGC": "off", "GOMEMLIMIT": f"{limit}KiB"} if available >= 2 * limit else {}
+
+
 def _kibibytes(path: Path, name: str) -> int:
     found = re.search(rf"^{name}:\s+(\d+) kB", text_if_readable(path), re.MULTILINE)
     return int(found[1]) if found else 0
@@ -87,7 +95,7 @@ def _readiness(server: ApiServer, pair: str) -> Iterator[int]:
     """Yield the status of /readyz for nobody and for the administrator: the settings may lock out either."""
     for context in (unverified(), present(unverified(), pair)):
         with contextlib.suppress(*FAILURES):
-            yield get_once(server.address, server.port, "/readyz", context, 5).status
+            yield get_once(server.address, server.port, READYZ, context, 5).status
 
 
 def _serves(server: ApiServer, pair: str, is_running: Callable[[], bool]) -> bool:
@@ -143,17 +151,19 @@ def check(manifest: str, root: Path) -> str:
     if not (own and processes):
         return "no API server runs on the node"
     process = root / f"proc/{processes[0].pid}"
-    if _kibibytes(root / "proc/meminfo", "MemAvailable") < _kibibytes(process / "status", "RssAnon"):
+    needed, available = _kibibytes(process / "status", "RssAnon"), _kibibytes(root / "proc/meminfo", "MemAvailable")
+    if available < needed:
         return "the node lacks the memory"
     server, administrator = _free_place(own), baseline["credentials"][ADMINISTRATOR]
     command = [str(process / "exe"), *arguments(manifest, server)]
+    variables = {**garbage_collection(needed, available), **environment(manifest)}
     for _attempt in attempts(Deadline(comparison.PASSING / 4), comparison.PAUSE):
         before = ask(own, administrator, BUILT_IN_APIS, Request(CLIENT_CAS))
         if all(reply.succeeded for reply in before):
             break
     else:
         return "the node's API server does not show the objects that a second one would overwrite"
-    with undoing_its_writes(own, administrator, *before), running(command, environment(manifest), STARTING + 2 * comparison.PASSING) as is_running:
+    with undoing_its_writes(own, administrator, *before), running(command, variables, STARTING + 2 * comparison.PASSING) as is_running:
         if not _serves(server, administrator["pair"], is_running):
             return "it did not start outside a container"
         found = comparison.lasting(lambda: comparison.differences(server, baseline, own.port))

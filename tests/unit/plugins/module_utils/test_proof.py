@@ -133,6 +133,11 @@ def test_the_canary_has_the_settings_of_the_manifest_and_gets_no_traffic():
     assert canary.environment(text) == {"HTTPS_PROXY": "http://proxy:3128"}
 
 
+@pytest.mark.parametrize(("needed", "available", "limit"), [(1, 1 << 20, "262144KiB"), (1 << 20, 2 << 20, "1048576KiB"), (1 << 20, 3 << 19, None)])
+def test_the_canary_keeps_its_garbage_only_in_spare_memory(needed, available, limit):
+    assert canary.garbage_collection(needed, available) == ({"GOGC": "off", "GOMEMLIMIT": limit} if limit else {})
+
+
 def test_the_canary_finds_a_file_where_the_host_has_it():
     text = manifest("--token-auth-file=/etc/kubernetes/enc/tokens", "--cert-dir=/etc/kubernetes/encore", volume=True)
     flags = canary.arguments(text.replace("      path: /etc/kubernetes/enc\n", "      path: /srv/keys\n"), OWN)
