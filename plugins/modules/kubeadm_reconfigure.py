@@ -65,6 +65,11 @@ options:
     type: bool
     default: false
     version_added: 0.20.0
+  forget_answers:
+    description: Whether O(state=kept) deletes the answers that an earlier run has recorded, so that nothing is compared with them.
+    type: bool
+    default: false
+    version_added: 0.20.0
 seealso:
   - module: quorum.kubeadm.kubeadm_files
   - module: quorum.kubeadm.kubeadm_upload
@@ -195,6 +200,7 @@ def main() -> None:
             "components": {"type": "list", "elements": "str", "choices": [*COMPONENTS, KUBELET], "default": []},
             "certificate": {"type": "bool", "default": False},
             "canary": {"type": "bool", "default": False},
+            "forget_answers": {"type": "bool", "default": False},
             "files": {"type": "list", "elements": "path", "default": []},
         },
         supports_check_mode=True,
@@ -202,6 +208,8 @@ def main() -> None:
     try:
         if module.params["state"] == "kept":
             if not module.check_mode:
+                if module.params["forget_answers"]:
+                    comparison.forget(ROOT)
                 if not module.params["resumed"]:
                     kept_files.forget(ROOT)
                 kept_files.keep((path.lstrip("/") for path in module.params["files"]), ROOT)

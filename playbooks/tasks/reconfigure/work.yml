@@ -11,17 +11,12 @@
   delegate_to: "{{ visit.serving }}"
   register: __visit_marked
 
-- name: Delete the answers that an earlier run has recorded
-  quorum.kubeadm.api_server_answers:
-    state: absent
-  when: node.control_plane and plan.words.ignore_changed_answers | default(false, true) | bool
-  register: __visit_forgotten
-
 - name: Back up the affected files for a rollback
   quorum.kubeadm.kubeadm_reconfigure:
     state: kept
     resumed: "{{ inventory_hostname in plan.todo }}"
     files: "{{ files | map(attribute='path') }}"
+    forget_answers: "{{ plan.words.ignore_changed_answers | default(false, true) | bool }}"
   register: __visit_kept
 
 - name: Write the kubeadm patches
