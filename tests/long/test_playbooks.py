@@ -38,6 +38,8 @@ MOVED = {
     "cluster_service_subnets": ["10.96.0.0/12", "fd00:10:96::/112"],
     # Saves a second worker.
     "cluster_kubeadm_node_config": {"nodeRegistration": {"taints": []}},
+    # By default containerd reads the statistics of every container each second.
+    "cluster_containerd_config": {"plugins": {"io.containerd.cri.v1.runtime": {"stats_collect_period": "30s"}}},
     "cluster_encryption_keys": [in_use.KEY],
     "cluster_metrics_networks": [f"{NETWORK.addresses}1"],
     "cluster_fetch_kubeconfig_to": str(KUBECONFIG),

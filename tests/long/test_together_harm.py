@@ -46,10 +46,11 @@ def nobody_loses_a_request(cluster, tmp_path):
     user = config["users"][0]["user"]
     (tmp_path / "ca.crt").write_bytes(base64.b64decode(config["clusters"][0]["cluster"]["certificate-authority-data"]))
     (tmp_path / "client.pem").write_bytes(base64.b64decode(user["client-certificate-data"]) + base64.b64decode(user["client-key-data"]))
+    port = config["clusters"][0]["cluster"]["server"].rpartition(":")[2]
     W1.write("/run/ask_api.py", (FILES / "ask_api.py").read_text())
     clients = [
         cluster.start_command("pod", AS_ROOT, "docker", "exec", W1.container, "sh", "-ec", IN_POD),
-        cluster.start_command("outside", sys.executable, FILES / "ask_api.py", f"{NETWORK.addresses}10", 16443, tmp_path, tmp_path / "asked"),
+        cluster.start_command("outside", sys.executable, FILES / "ask_api.py", f"{NETWORK.addresses}10", port, tmp_path, tmp_path / "asked"),
     ]
     yield
     W1.write("/run/asked", "")
