@@ -14,12 +14,15 @@ _DIGEST = r"@sha256:[0-9a-f]{64}"
 _IMAGE = re.compile(
     rf"(?<![\w./:@*$}}-])(?P<path>(?:{_PART}:\d+/)?{_PART}(?:/{_PART})*)(?::(?P<tag>\w[\w.-]*)(?:{_DIGEST})?|{_DIGEST})(?![\w./:@*${{-])",
 )
+# Only as the whole value of an image's variable or flag, since a repository alone looks the same.
+_UNTAGGED = re.compile(rf"(?:RELATED_IMAGE_\w+|_IMAGE|-image)[ =]([a-z0-9-]+\.{_PART}(?::\d+)?(?:/{_PART})+)$")
 # Schemas and annotations have examples, and secrets must not be printed.
 _SKIPPED_KINDS = ("CustomResourceDefinition", "Secret")
 
 
 def _in_line(line: str, label: str) -> Iterator[str]:
     """`label` is the name of the field, flag or variable. Without the word image before it, only a name with a registry and a version counts."""
+    yield from (f"{name}:latest" for name in _UNTAGGED.findall(f"{label} {line}"))
     for found in _IMAGE.finditer(line):
         host, slash, _path = found["path"].partition("/")
         tag = found["tag"] or "0"

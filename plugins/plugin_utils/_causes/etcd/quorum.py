@@ -66,7 +66,7 @@ def survivors(seen: Sequence[Seen]) -> list[Seen]:
     return [one for one in seen if one.members and not (one.torn or one.unmounted or _destroyed(one, seen))]
 
 
-def _databases(seen: Sequence[Seen]) -> list[sources.Source]:
+def databases(seen: Sequence[Seen]) -> list[sources.Source]:
     """Those of members that have lost only their write-ahead log. Such a member cannot continue, but its database can be restored."""
     return [
         sources.of_member(one, sources.DATABASE)
@@ -78,7 +78,7 @@ def _databases(seen: Sequence[Seen]) -> list[sources.Source]:
 
 def backups(facts: Facts, seen: Sequence[Seen]) -> tuple[list[str], str]:
     """The evidence and the remedy if no member has the data."""
-    left = sources.left(facts, _databases(seen))
+    left = sources.left(facts, databases(seen))
     newest = sources.newest(left)
     remedy = f"restore the newest data that is left: {sources.restore_advice(facts, newest)}" if newest else RESTORE
     if newest and newest.kind == sources.DATABASE and (rival := sources.uncompared(newest, left)):
@@ -118,7 +118,7 @@ def diagnose(facts: Facts, seen: Sequence[Seen]) -> Iterator[Cause]:
     states = [state for _host, state, _why in fates.values()]
     evidence = sorted(f"{host}: {why}" for host, _state, why in fates.values())
     if set(states) <= {"intact", "destroyed", "gone"} and states.count("intact") <= len(states) // 2:
-        left = sources.left(facts, [*members, *_databases(seen)])
+        left = sources.left(facts, [*members, *databases(seen)])
         evidence += sources.evidence(facts, left, seen)
         yield _lost(facts, seen, survivor, left, evidence, [url for url, fate in fates.items() if fate[1] == "gone"])
     elif survivor.answering is not None and (asked or set(states) != {"intact"} or any(one.damage for one in seen)):

@@ -11,7 +11,7 @@ from datetime import datetime
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.etcd import sources
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.etcd.members import seen_in
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.etcd.quorum import survivors
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.etcd.quorum import databases, survivors
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import Facts
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.restoration import Snapshot
 
@@ -20,7 +20,8 @@ def warnings(facts: Facts, snapshot: Snapshot) -> Iterator[str]:
     """Not for a cluster that still serves: whoever replaces it wants older data."""
     if any(one.quorum and not one.never_had_peers for one in seen_in(facts)):
         return
-    left = sources.left(facts, [sources.of_member(one) for one in survivors(seen_in(facts)) if not one.empty], verify=False)
+    members = [sources.of_member(one) for one in survivors(seen_in(facts)) if not one.empty]
+    left = sources.left(facts, [*members, *databases(seen_in(facts))], verify=False)
     taken = datetime.fromisoformat(snapshot["taken"]).timestamp()
     named = sources.Source(sources.SNAPSHOT, snapshot.get("url", snapshot["path"]), snapshot["host"], snapshot["revision"], taken)
     chosen = next((replace(one, revision=one.revision or named.revision) for one in left if one.place == named.place), named)

@@ -38,6 +38,8 @@ LOGIN = base64.b64encode(b"me:secret").decode()
         ({"command": [f"--reloader={DIGEST}"]}, [DIGEST]),
         ({"env": [{"name": "RELATED_IMAGE_DB", "value": "postgres:17"}, {"name": "DB", "value": "postgres:5432"}]}, ["postgres:17"]),
         ({"env": [{"name": "KAFKA", "value": "3.9=q.test/k:1-3.9\n4.0=q.test/k:1-4.0\n"}]}, ["q.test/k:1-3.9", "q.test/k:1-4.0"]),
+        ({"args": ["--helper-image=q.test/a", "--image-repository=q.test/b"]}, ["q.test/a:latest"]),
+        ({"env": [{"name": "RELATED_IMAGE_A", "value": "q.test/a/b"}]}, ["q.test/a/b:latest"]),
         ({"image": HELPER}, [HELPER]),
         ({"imageName": "team/db:stable"}, ["team/db:stable"]),
         ({"image": "q.test/a"}, ["q.test/a:latest"]),

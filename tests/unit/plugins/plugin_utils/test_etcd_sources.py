@@ -201,6 +201,12 @@ def test_restore_warns_of_newer_data():
     assert warned("/root/old.db", -9000, -900, cp2={}, cp3={}) == "[]"
 
 
+def test_restore_warns_of_a_newer_database_without_its_log():
+    named = {"host": "cp1", "path": "/root/old.db", "taken": datetime.fromtimestamp(THEN - 9000, timezone.utc).isoformat(), "revision": REVISION - 900}
+    (warning,) = newer_data.warnings(facts(cp3={**ALONE, "answers": False, "whole": True, "torn": "it has no valid write-ahead log"}), named)
+    assert "-e restore=cp3:/var/lib/etcd/member/snap/db" in warning
+
+
 def uploaded(time):
     url = f"s3://backups/production-aaaaaaaa-c21eff35-20261128T{time}Z.tar.age"
     return url, {"cp2": {"uploads": {"url": url}}}
