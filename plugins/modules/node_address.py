@@ -96,13 +96,13 @@ def run_stage(params: Mapping[str, Any], runner: Runner, root: Path) -> str:
         address_move.move_files(moves, components, params["cluster_configuration"], params["init_configuration"], runner, root)
         try:
             if endpoints:
-                address_move.update_member(moves, etcd.asker(root), endpoints)
+                address_move.update_member(moves, etcd.asker(root), endpoints, root)
                 wait_for(*components)
         except (Refused, static_pods.NotUp, OSError) as error:
             # The host may have other damage, which can be repaired only now. The later stages insist.
             return f"Not serving yet: {error}"
     elif stage == "member":
-        address_move.update_member(moves, etcd.asker(root), endpoints)
+        address_move.update_member(moves, etcd.asker(root), endpoints, root)
         wait_for(static_pods.ETCD)
     elif stage == "cluster":
         address_move.update_cluster(moves, params["nodes"], local_kubectl(Deadline(RESTART), root))

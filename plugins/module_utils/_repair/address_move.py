@@ -108,12 +108,13 @@ def move_files(moves: Moves, components: Sequence[str], cluster: Mapping[str, An
     _record(moves, True, root)
 
 
-def _wait(problem: Callable[[], str]) -> None:
-    if why := last_problem(problem, Deadline(PATIENCE), PAUSE):
-        raise Refused(f"after {PATIENCE:g} seconds, {why}. Run quorum.kubeadm.repair again to continue the move")
+def _wait(problem: Callable[[], str], seconds: float = 0) -> None:
+    seconds = seconds or PATIENCE
+    if why := last_problem(problem, Deadline(seconds), PAUSE):
+        raise Refused(f"after {seconds:g} seconds, {why}. Run quorum.kubeadm.repair again to continue the move")
 
 
-def update_member(moves: Moves, ask: etcd.Ask, endpoints: Sequence[str]) -> None:
+def update_member(moves: Moves, ask: etcd.Ask, endpoints: Sequence[str], root: Path = Path("/")) -> None:
     """Give the member its new peer URL. It counts for the quorum before that, since it connects to the members that have not moved."""
 
     def problem() -> str:
@@ -126,7 +127,8 @@ def update_member(moves: Moves, ask: etcd.Ask, endpoints: Sequence[str]) -> None
             return f"etcd has not taken the member's new address, for which a majority of its members must run: {error}"
         return ""
 
-    _wait(problem)
+    # The members may just have been restarted.
+    _wait(problem, static_pods.start_limit(PATIENCE, root, [static_pods.ETCD]))
 
 
 def update_cluster(moves: Moves, nodes: Mapping[str, Sequence[str]], kubectl: Kubectl) -> None:
