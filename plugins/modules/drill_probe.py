@@ -157,6 +157,7 @@ ahead:
   type: float
 """
 
+import contextlib
 import math
 import socket
 import time
@@ -196,7 +197,9 @@ def new_harm(probe: Background, redundant: bool) -> list[str]:
     records = probe.records() if probe.ids() else probe.whole_records()
     found = harm.found(records, int(text_of(probe.checked) or 0), redundant)
     if records:
-        probe.checked.write_text(str(len(records)), encoding="utf-8")
+        # A full disk must not hide the harm.
+        with contextlib.suppress(OSError):
+            probe.checked.write_text(str(len(records)), encoding="utf-8")
     return found
 
 

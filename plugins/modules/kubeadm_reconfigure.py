@@ -66,7 +66,7 @@ options:
     default: false
     version_added: 0.20.0
   forget_answers:
-    description: Whether O(state=kept) deletes the answers that an earlier run has recorded, so that nothing is compared with them.
+    description: Whether the recorded answers are deleted on success, so that no later task compares with them.
     type: bool
     default: false
     version_added: 0.20.0
@@ -178,6 +178,8 @@ def reconfigure(params: Mapping[str, Any], change: Change, check_mode: bool, run
                 last_check.wait_until_spare(root)
             before = partial(try_api_server, change, root, warn) if params.get("canary") else lambda: None
             started = Trial(runner, PATIENCE, root, before, partial(comparison.check, root)).run(change)
+        if params.get("forget_answers"):
+            comparison.forget(root)
     return Outcome(changed=bool(started), started=started, files=[file["path"] for file in change.files], diff=differences(change))
 
 

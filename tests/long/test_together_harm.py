@@ -13,7 +13,8 @@ import sys
 import pytest
 import yaml
 from harness import checks, client, harmful, in_use, together
-from harness.commands import AS_ROOT, FILES, report
+from harness.commands import AS_ROOT, FILES, ROOT, report
+from harness.inventory import load
 from harness.machines import CONTROL_PLANES, CP1, NETWORK, W1
 
 pytestmark = together.NEEDS
@@ -83,6 +84,14 @@ def test_a_harmful_setting_reaches_no_client(cluster, tmp_path, name):
 
 def test_a_setting_that_only_the_real_api_server_can_show_is_taken_back(cluster):
     assert_stopped_at_the_first(cluster, harmful.IN_PLACE, *harmful.TAKEN_BACK)
+
+
+def test_a_kubelet_that_rejects_all_api_servers_is_taken_back(cluster):
+    config = load(ROOT / "inventories/lab/group_vars/all/containers.yml")["cluster_kubelet_config"]
+    wrong = {"authentication": {"x509": {"clientCAFile": "/etc/ssl/certs/ca-certificates.crt"}}}
+    before = [node.checksum("/var/lib/kubelet/config.yaml") for node in together.NODES]
+    cluster.fails("reconfigure", cluster_kubelet_config={**config, **wrong}).says("reaches the kubelet, as for logs: 401", *harmful.TAKEN_BACK)
+    assert [node.checksum("/var/lib/kubelet/config.yaml") for node in together.NODES] == before
 
 
 def test_an_idle_client_notices_when_a_procedure_moves_the_vip(cluster):

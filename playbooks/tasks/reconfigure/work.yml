@@ -62,6 +62,8 @@
     # The other control planes get the same settings.
     canary: "{{ inventory_hostname in walk.visits.control_planes[:1] }}"
     files: "{{ files | map(attribute='path') }}"
+    # Nothing restarts after this, so the return to service need not compare again.
+    forget_answers: true
   register: __visit_reconfigured
 
 # Not before: a node that joins follows it.

@@ -59,7 +59,7 @@ class Trial:
     """A change on one node, until it is judged."""
 
     def __init__(self, runner: Runner, timeout: float, root: Path = Path("/"), before: Check = lambda: None, after: Check = lambda: None) -> None:
-        """`timeout`: the seconds for each component. `before` is called before any of them is touched, `after` when the static pods are up."""
+        """`timeout`: the seconds for each component. `before` is called before any of them is touched, `after` when the static pods or a new kubelet are up."""
         self.runner, self.timeout, self.root, self.before, self.after = runner, timeout, root, before, after
 
     def run(self, change: Change) -> list[str]:
@@ -107,6 +107,8 @@ class Trial:
             started.append(KUBELET)
         kubelet.wait_up(self.timeout, self.runner, self.root)
         kubelet_serving.wait_signed(self.timeout, self.root)
+        if files:
+            self.after()
         return started
 
     def _make_certificate(self, documents: Sequence[Document]) -> None:

@@ -25,6 +25,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import static_pods
 from ansible_collections.quorum.kubeadm.plugins.module_utils._proof import comparison
 from ansible_collections.quorum.kubeadm.plugins.module_utils._proof.client import Credential, Reply, Request, ask
+from ansible_collections.quorum.kubeadm.plugins.module_utils._proof.comparison import APIS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._proof.credentials import ADMINISTRATOR
 from ansible_collections.quorum.kubeadm.plugins.module_utils._requests.api_client import get_once
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ApiServer, read_api_server
@@ -36,7 +37,6 @@ FLAGS = ("--endpoint-reconciler-type=none", "--watch-cache=false")
 # The cluster has its default roles, and checking them takes another second.
 READYZ = "/readyz?exclude=poststarthook/rbac/bootstrap-roles"
 CONTAINER = ("spec", "containers", yaml_reader.ITEM)
-APIS = "/apis/apiregistration.k8s.io/v1/apiservices"
 BUILT_IN_APIS = Request(f"{APIS}?labelSelector=kube-aggregator.kubernetes.io/automanaged%3Donstart")
 CLIENT_CAS = "/api/v1/namespaces/kube-system/configmaps/extension-apiserver-authentication"
 

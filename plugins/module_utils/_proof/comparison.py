@@ -5,7 +5,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+import re
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Callable, NamedTuple, TypedDict
 from urllib.parse import quote
@@ -25,6 +26,14 @@ WHO = "asks who it is"
 WHO_AM_I = Request("/apis/authentication.k8s.io/v1/selfsubjectreviews", "POST", {"apiVersion": "authentication.k8s.io/v1", "kind": "SelfSubjectReview"})
 DIFFERS = "does not answer its clients as before"
 NEW_TOKEN = "a token that it issues now"
+REACHES_KUBELET, CREATES_POD, READS_API = "reaches the kubelet, as for logs", "creates a pod like kube-proxy's in a dry run", "reads the API "
+POD = {
+    "metadata": {"generateName": "quorum-dry-run-"},
+    "spec": {"hostNetwork": True, "automountServiceAccountToken": True, "containers": [{"name": "pause", "image": "registry.k8s.io/pause"}]},
+}
+APIS = "/apis/apiregistration.k8s.io/v1/apiservices"
+# The others are those of custom resources.
+BUILT_IN_AND_AGGREGATED = Request(f"{APIS}?labelSelector=kube-aggregator.kubernetes.io/automanaged!%3Dtrue")
 # Seconds for which a wrong answer is asked for again, and for which one is that load can explain.
 WRONG, PASSING = 3.0, 60.0
 PAUSE = 0.5
@@ -57,18 +66,33 @@ class Harmful(NotUp):
     """An API server does not serve its clients as it did. It is taken back like one that does not start."""
 
 
-def questions(client: str, node: str) -> dict[str, Request]:
-    """Return the requests of a client. What it may not do is asked too, since that has to stay so."""
+def questions(client: str, node: str, known: Iterable[str] = ()) -> dict[str, Request]:
+    """Return the requests of a client. What it may not do is asked too, since that has to stay so. The `known` questions name the cluster's APIs."""
     lease = f"/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases/{node}?dryRun=All"
     of_all = {WHO: WHO_AM_I, f"reads the Node {node}": Request(f"/api/v1/nodes/{node}"), "writes a Lease in a dry run": Request(lease, "PATCH", {})}
     of_administrator = {
         "lists Secrets": Request("/api/v1/secrets?limit=1"),
         "lists Deployments": Request("/apis/apps/v1/deployments?limit=1"),
         "lists EndpointSlices": Request("/apis/discovery.k8s.io/v1/endpointslices?limit=1"),
-        "reaches the kubelet, as for logs": Request(f"/api/v1/nodes/{node}/proxy/healthz"),
+        REACHES_KUBELET: Request(f"/api/v1/nodes/{node}/proxy/healthz"),
+        # Last, because one that hangs ends the connection.
+        **{one: Request(f"/apis/{one.removeprefix(READS_API)}") for one in known if one.startswith(READS_API)},
+        CREATES_POD: Request("/api/v1/namespaces/kube-system/pods?dryRun=All", "POST", POD),
     }
     # A pod's permissions are its own, and its requests are its owner's matter.
     return {WHO: WHO_AM_I} if client == credentials.POD else {**of_all, **(of_administrator if client == ADMINISTRATOR else {})}
+
+
+def _of_apis(services: Reply) -> list[str]:
+    """Return a question for each stable and each aggregated API. An upgrade may remove the others."""
+    specs = sorted((one["spec"] for one in services.content.get("items", [])), key=lambda one: bool(one.get("service")))
+    staying = [one for one in specs if one.get("service") or (one.get("group") and re.fullmatch(r"v\d+", one["version"]))]
+    return [f"{READS_API}{one['group']}/{one['version']}" for one in staying]
+
+
+def _needs_pods(question: str) -> bool:
+    """Tell whether a webhook or an aggregated API may answer it. A drain or a reboot interrupts those for an unknown time."""
+    return question.startswith((CREATES_POD, READS_API))
 
 
 def _meaning(reply: Reply) -> str:
@@ -78,26 +102,31 @@ def _meaning(reply: Reply) -> str:
     if reply.content.get("kind") == "SelfSubjectReview":
         user = reply.content["status"]["userInfo"]
         return str(user["username"])
+    if reply.content.get("kind") == "Pod" and not any("projected" in one for one in reply.content["spec"].get("volumes", [])):
+        return "it gets no token"
     return f"UID {reply.content['metadata']['uid']}" if reply.content.get("kind") == "Node" else "success"
 
 
-def _answers(server: ApiServer, client: str, credential: Credential, node: str) -> dict[str, Reply]:
-    asked = questions(client, node)
+def _has_to_stay(question: str, reply: Reply) -> bool:
+    """What did not work before is no reason to stop, and may be what the change mends."""
+    return _meaning(reply) == "success" if _needs_pods(question) else reply.succeeded or reply.status == 403
+
+
+def _answers(server: ApiServer, credential: Credential, asked: Mapping[str, Request]) -> dict[str, Reply]:
     return dict(zip(asked, ask(server, credential, *asked.values())))
 
 
 def _take(server: ApiServer, node: str, clients: dict[str, Credential], root: Path) -> Baseline | None:
     """Return nothing unless the server answers every client."""
-    (nodes,) = ask(server, clients[ADMINISTRATOR], Request(f"/api/v1/nodes?labelSelector={quote(CONTROL_PLANE_LABEL)}"))
+    nodes, apis = ask(server, clients[ADMINISTRATOR], Request(f"/api/v1/nodes?labelSelector={quote(CONTROL_PLANE_LABEL)}"), BUILT_IN_AND_AGGREGATED)
     if not nodes.succeeded:
         return None
     clients.update(credentials.of_pods(server, clients[ADMINISTRATOR], root))
-    replies = {client: _answers(server, client, credential, node) for client, credential in clients.items()}
+    replies = {client: _answers(server, credential, questions(client, node, _of_apis(apis))) for client, credential in clients.items()}
     if any(found[WHO].is_passing for found in replies.values()):
         return None
-    # What did not work before is no reason to stop, and may be what the change mends.
     answers = {
-        client: {question: _meaning(reply) for question, reply in found.items() if reply.succeeded or reply.status == 403}
+        client: {question: _meaning(reply) for question, reply in found.items() if _has_to_stay(question, reply)}
         for client, found in replies.items()
         if found[WHO].succeeded
     }
@@ -145,14 +174,19 @@ def forget(root: Path) -> None:
 def _compared(server: ApiServer, baseline: Baseline) -> Iterator[Difference]:
     for client, before in baseline["answers"].items():
         if credentials.is_in_use(baseline["credentials"][client]):
-            now = _answers(server, client, baseline["credentials"][client], baseline["node"])
+            now = _answers(server, baseline["credentials"][client], questions(client, baseline["node"], before))
             yield from (Difference(client, question, answer, now[question]) for question, answer in before.items() if _meaning(now[question]) != answer)
 
 
 def _is_so_everywhere(difference: Difference, peers: Sequence[ApiServer], baseline: Baseline) -> bool:
     """Tell whether the cluster has changed and not this server: a permission was withdrawn, a pod was deleted, a webhook is down."""
     client, question, before, now = difference
-    elsewhere = {_meaning(ask(peer, baseline["credentials"][client], questions(client, baseline["node"])[question])[0]) for peer in peers}
+    if question == REACHES_KUBELET:
+        # All servers ask the same kubelet, which the visit may have changed.
+        return False
+    if _needs_pods(question) and now.is_passing:
+        return True
+    elsewhere = {_meaning(ask(peer, baseline["credentials"][client], questions(client, baseline["node"], [question])[question])[0]) for peer in peers}
     # The only control plane is cordoned, and may have had the webhook's only pod.
     return (_meaning(now) in elsewhere and before not in elsewhere) or (not peers and "failed calling webhook" in str(now))
 

@@ -76,5 +76,8 @@ def ongoing(records: Sequence[Record]) -> list[str]:
     # No answer at all is not lateness while the API servers themselves answer quickly.
     if all(one[3] for one in reads) and controls and all(one[3] is None and one[2] - one[1] < QUICK for one in controls):
         return _counted(reads, "in a row fail")
+    # Nor are writes that have worked and are now refused at once, as by a webhook that cannot be called or a full etcd.
+    if all(one[3] and one[2] - one[1] < QUICK for one in writes) and any(one[0] == "w" and one[3] is None for one in records):
+        return _counted(writes, "in a row fail")
     failures = _failures([*reads, *writes[-2:]])
     return _counted([one for one in failures if (one[0] == "r" and _WRONG.match(one[3])) or _kind(one[3]) not in before], "still fail")

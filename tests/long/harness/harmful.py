@@ -25,6 +25,8 @@ SETTINGS = {
     ),
     "signing-key": (flags(("service-account-signing-key-file", f"{PKI}/front-proxy-client.key")), "- a token that it issues now asks who it is: 401"),
     "no-deployments": (flags(("runtime-config", "apps/v1=false")), "- admin.conf lists Deployments: 404"),
+    "no-jobs": (flags(("runtime-config", "batch/v1=false")), "- admin.conf reads the API batch/v1: 404"),
+    "no-tokens": (flags(("disable-admission-plugins", "ServiceAccount")), "- admin.conf creates a pod .*: it gets no token"),
 }
 # The path of its file works only in the container, so the real API server has to show it.
 IN_PLACE = flags(

@@ -17,6 +17,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import why_not_ready
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet, kubelet_server, static_pods
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import COMPONENTS, ETCD, KUBE_APISERVER, NotUp
+from ansible_collections.quorum.kubeadm.plugins.module_utils._proof import comparison
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.etcd.pods import require_startable
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.files.reader import KUBELET, PENDING
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ApiServer, read_api_server
@@ -107,10 +108,14 @@ def restart_running(api_servers: Sequence[str], members: Sequence[str], runner: 
             restarted.append(ETCD)
             left += start_stopped(runner, root)
         else:
+            # The only API server may have given its answers with the damaged files.
+            answers = comparison.take(root, api_servers) if component == KUBE_APISERVER and api_servers else None
             with kubelet_server.elsewhere(runner, root, when=component == ETCD):
                 static_pods.start_anew(component, STARTS, root)
             if component == ETCD and static_pods.processes(KUBE_APISERVER, root):
                 static_pods.wait_up(KUBE_APISERVER, [], READY, root)
+            if answers:
+                comparison.check(root, answers)
             restarted.append(component)
     if not left:
         step_records.clear(root / PENDING)

@@ -73,3 +73,9 @@ def test_an_outage_has_to_end():
 def test_an_endpoint_that_never_answers_is_not_late_while_the_servers_are_quick(seconds, stops):
     silent = records(*[("connect: no answer within 2 s",) * 2] * 10)
     assert bool(harm.ongoing(silent + [["d", 50.0, 50 + seconds, None, "cp1"]] * 10)) is stops
+
+
+@pytest.mark.parametrize("error", ["write: 500 failed calling webhook", "write: 500 etcdserver: mvcc: database space exceeded"])
+@pytest.mark.parametrize(("first", "seconds", "stops"), [(None, 0.01, True), (None, 1.5, False), ("write: 500", 0.01, False)])
+def test_writes_that_are_all_refused_at_once_are_not_late(error, first, seconds, stops):
+    assert bool(harm.ongoing(records(first, at=1.0) + [["w", 50.0, 50 + seconds, error, 8]] * 10)) is stops

@@ -51,7 +51,8 @@ def healthy(asking, request):
 def baseline(peers=(PEER,), **of_token):
     clients = {ADMINISTRATOR: credential(), OLDER_TOKEN: credential(OLD_TOKEN, **of_token)}
     answers = {
-        name: {text: comparison._meaning(healthy(one, request)) for text, request in comparison.questions(name, "cp1").items()} for name, one in clients.items()
+        name: {text: comparison._meaning(healthy(one, request)) for text, request in comparison.questions(name, "cp1", ["reads the API batch/v1"]).items()}
+        for name, one in clients.items()
     }
     return {"node": "cp1", "credentials": clients, "answers": answers, "peers": [peer.address for peer in peers]}
 
@@ -79,6 +80,20 @@ def differences(monkeypatch, changed, before):
             "\n- admin.conf reads the Node cp1: UID 2 (before: UID 1)"
             "\n- a service account token from before the change reads the Node cp1: UID 2 (before: forbidden)",
         ),
+        (
+            lambda server, asking, request: "proxy/healthz" in request.path and UNAUTHORIZED,
+            "\n- admin.conf reaches the kubelet, as for logs: 401 Unauthorized (before: success)",
+        ),
+        (
+            lambda server, asking, request: server == OWN and request.path == "/apis/batch/v1" and Reply(404, {}),
+            "\n- admin.conf reads the API batch/v1: 404 (before: success)",
+        ),
+        (
+            lambda server, asking, request: server == OWN and "/pods" in request.path and Reply(201, {"kind": "Pod", **request.body}),
+            "\n- admin.conf creates a pod like kube-proxy's in a dry run: it gets no token (before: success)",
+        ),
+        # The pod network of a rebooted node may need minutes.
+        (lambda server, asking, request: server == OWN and "/pods" in request.path and WEBHOOK, ""),
         # What all servers answer alike has another cause, and another server that is down excuses and proves nothing.
         (lambda server, asking, request: request.method == "PATCH" and WEBHOOK, ""),
         (lambda server, asking, request: server == PEER and Reply(NO_ANSWER, {}), ""),
@@ -90,6 +105,12 @@ def differences(monkeypatch, changed, before):
 )
 def test_only_what_the_change_has_caused_is_a_difference(monkeypatch, changed, said):
     assert differences(monkeypatch, changed, baseline()) == said
+
+
+def test_an_upgrade_may_remove_a_beta_api():
+    metrics = {"group": "metrics.k8s.io", "version": "v1beta1", "service": {"name": "metrics-server"}}
+    specs = [metrics, {"version": "v1"}, {"group": "batch", "version": "v1"}, {"group": "batch", "version": "v1beta1"}]
+    assert comparison._of_apis(Reply(200, {"items": [{"spec": one} for one in specs]})) == ["reads the API batch/v1", "reads the API metrics.k8s.io/v1beta1"]
 
 
 def test_the_only_control_plane_may_lack_a_webhook_but_not_a_permission(monkeypatch):

@@ -113,6 +113,19 @@ def test_each_component_comes_up_before_the_next_is_touched(node: Node) -> None:
     assert not kept_files.is_keeping(node.root)
 
 
+def test_a_kubelet_that_starts_but_does_harm_gets_its_old_settings_back(node: Node) -> None:
+    def compare():
+        if node.text(CONFIGURATION) == "new":
+            raise static_pods.NotUp("401")
+
+    old = node.text(CONFIGURATION)
+    change = Change([Difference(path=f"/{CONFIGURATION}", there=old, wanted="new")], [])
+    kept_files.keep(kept_by(change, ()), node.root)
+    with pytest.raises(Failed, match="401\nThe old settings are back"):
+        Trial(node, 5, node.root, after=compare).run(change)
+    assert node.text(CONFIGURATION) == old
+
+
 def test_the_kubelet_passes_over_what_lies_beside_the_manifests_meanwhile(node: Node, monkeypatch: pytest.MonkeyPatch) -> None:
     names: list[str] = []
     really = os.replace

@@ -425,6 +425,17 @@ def test_a_restart_that_the_cluster_cannot_spare_stays_pending(tmp_path, monkeyp
     assert (restarted, len(left), (tmp_path / reader.PENDING).exists()) == (["kube-scheduler"], 2, True)
 
 
+def test_a_restarted_api_server_has_to_answer_like_the_others(tmp_path, monkeypatch):
+    write(tmp_path / reader.PENDING, "pods")
+    done = []
+    monkeypatch.setattr(static_pods, "outdated", lambda _root: ["kube-apiserver", "kube-scheduler"])
+    monkeypatch.setattr(static_pods, "start_anew", lambda component, *_rest: done.append(component))
+    monkeypatch.setattr(restarts.comparison, "take", lambda _root, others: f"compared with {others[0]}")
+    monkeypatch.setattr(restarts.comparison, "check", lambda _root, answers: done.append(answers))
+    restarts.restart_running(["192.0.2.2"], [], run_in(""), tmp_path)
+    assert done == ["kube-apiserver", "compared with 192.0.2.2", "kube-scheduler"]
+
+
 def test_the_kubelet_is_restarted_for_a_stopped_component_and_a_second_cause_is_reported(tmp_path, monkeypatch):
     write(tmp_path / SCHEDULER, "")
     write(tmp_path / CONFIG, "healthzPort: 0\n")
