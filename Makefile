@@ -25,7 +25,7 @@ audit: ## Run kube-bench and Kubernetes' own tests on the demo's cluster
 	@lab/audit
 
 .PHONY: conformance
-conformance: ## Run Kubernetes' conformance suite on the demo's cluster, or continue it; takes about an hour (PART=2/6 selects a part)
+conformance: ## Run Kubernetes' conformance suite on the demo's cluster, or continue it (PART=2/6 selects a part)
 	@lab/conformance/run --part "$(or $(PART),1/1)"
 
 clean: ## Remove the lab's containers, virtual machines and networks; keep the cache
@@ -113,7 +113,7 @@ compat: check-tools ## Run the unit tests with each supported version of ansible
 interfaces: check-tools ## Test the private interfaces of Ansible with the oldest and the newest ansible-core (needs root or sudo)
 	QUORUM_NO_SKIPS=1 tests/run_compat --interfaces
 
-docs: tools ## Build the HTML reference of modules, plugins and roles
+docs: tools ## Build the site of the manual, with search and the reference of roles, modules and filters
 	$(LESS_GC) tests/build_docs
 
 build: check-tools ## Build the collection's tarball in dist/
