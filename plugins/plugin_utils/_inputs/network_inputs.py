@@ -34,7 +34,7 @@ class NetworkInputs:
 
     firewall: str = option(
         "none",
-        "Host firewall in which to open the cluster's ports, each only for the hosts that need it. With `none`, you open the ports yourself.",
+        "Host firewall in which to open the cluster's ports. The API's port is open to everybody. With `none`, you open the ports yourself.",
         choices=("none", "firewalld", "ufw", "nftables"),
     )
     firewall_default: str = option(
