@@ -1142,6 +1142,166 @@ releases:
         name: lost_connections
         namespace: null
     release_date: '2026-12-26'
+  0.20.0:
+    changes:
+      bugfixes:
+      - A control plane component counts as running while any of its threads hangs,
+        for example on a disk. Before, ``repair`` could move the data of a killed
+        etcd that was still writing.
+      - A control plane component gets five minutes for a restart in every procedure,
+        and more if kubeadm's ``timeouts.controlPlaneComponentHealthCheck`` has lengthened
+        its startup probe.
+      - A new etcd member is waited for as long as it receives data, and the timeout
+        of a defragmentation grows with the database.
+      - A rollback that is only slow no longer returns the node to the version on
+        trial.
+      - A row of the report with failed requests no longer has the mark of a success,
+        and a run that has lost a write fails.
+      - Drains and pod restarts repeat a patch or a deletion that an API server forbids
+        because it has not read the roles yet.
+      - Drains, admission checks, pod restarts and the rewrite of Secrets repeat a
+        request that a starting or busy API server refuses.
+      - Procedures no longer stop at one closed TLS handshake of a component that
+        has just restarted, or at one failed request to etcd, HAProxy or the container
+        runtime.
+      - Procedures that drain nodes spread CoreDNS over two nodes at their end.
+      - The content of the records of unfinished steps and of the keys that ``restore``
+        sets aside is synced to the disk.
+      - The refusals for a control plane that is lost during a rotation of CAs, or
+        during another unfinished procedure, name the commands that replace it.
+      - When a procedure moves the VIP, idle connections are reset. Watches stalled
+        for up to 30 seconds, during which kube-proxy sent pods to the API server
+        that was being restarted.
+      - '``site`` spreads CoreDNS whenever all its pods are on one node, and labels
+        the nodes that an interrupted run has joined.'
+      - '``site``, ``drill``, ``reset`` and ``restore`` take the Lease, and refuse
+        to start while a run on another controller holds it. No renewal timer begins
+        its turn during them.'
+      - etcd_snapshot, etcd_snapshots - a file of yours whose name only begins like
+        that of a snapshot is no longer deleted.
+      - reconfigure, renew_certificates, etcd_defragment - the VIP stays where it
+        is, since HAProxy keeps running. Each move reset the requests in flight. If
+        one of them was interrupted with an earlier release, run ``site`` after you
+        have completed it, to start keepalived again.
+      - remove_node - refuses to remove the last host whose static pod or keepalived
+        service can serve the endpoint.
+      - remove_node, reset - remove the collection's settings of systemd-networkd,
+        the time stamps of its timers, and the metrics file of scheduled snapshots.
+      - remove_node, reset - remove the renewal timer's mark that keeps an API server
+        out of HAProxy, and the lock and pending restarts of a killed ``repair``.
+        They still applied to a host that joined again without a reboot.
+      - repair - after a lost quorum, compares members, snapshots, archives and the
+        last upload, shows their ages, and offers the newest. It used to continue
+        from a member although a snapshot had newer data; that now needs ``-e repair_discard_newer=yes``.
+      - repair - before the last stage of a rotation, the old CA signs an API server's
+        certificate, so that older kubeconfigs keep working.
+      - repair - checks images, the kubelet's unit, the disk of the write-ahead log
+        and whether etcd accepts a learner before it stops or removes anything.
+      - restore - checks a snapshot on a host against the encryption keys, and keeps
+        an encryption flag that was only in the manifests and the inventory.
+      - restore - no longer takes the data of a repair, or of a completed restore,
+        for those of a killed run.
+      - restore - puts the snapshot where etcd's manifest has its data and its log,
+        and keeps the old data from there. A reset removes them from there.
+      - restore - refuses a first control plane that cannot serve the endpoint, and
+        resets a node through the socket of its own container runtime.
+      - restore - runs kubeadm's preflight checks, pulls the images and checks the
+        disk space on all control planes before it stops any.
+      - restore - the copies of the files in ``/etc/kubernetes`` keep their owners.
+      - restore, site - a node that is reset to join again keeps the registry logins,
+        credential providers and seccomp profiles in ``/var/lib/kubelet``. ``remove_node``
+        and ``reset`` keep a copy.
+      - restore, site - a node that is reset to join again keeps your static pods,
+        the files that they mount, and your files in ``/etc/kubernetes/pki``.
+      - rotate_ca - continues after ``remove_node`` has taken a lost machine out,
+        and both name the next command.
+      - rotate_ca, repair - keep the port of an endpoint that ``keep_old_endpoint``
+        has kept, in HAProxy and in the firewall.
+      minor_changes:
+      - Drains, admission checks, pod restarts and the rewrite of Secrets wait for
+        a failing API server as long as other tasks do. That is 90 seconds for ``InternalError``,
+        and the task's time limit for an overloaded server.
+      - Every playbook that signs certificates checks their names against the name
+        constraints of the CAs on the hosts, also if the inventory does not name these
+        CAs. A new certificate for a running component is verified before it is installed.
+      - Every procedure that restarts an API server, and the renewal timer, compare
+        its answers to ``admin.conf``, a kubelet and pods before and after the change.
+        A difference stops the run at that node. ``reconfigure`` tries new settings
+        in a second process first; ``-e ignore_changed_answers=yes`` goes on regardless.
+      - One table decides which playbook may run in which lasting state of a cluster,
+        and ``docs/reference/states.md`` lists it.
+      - The manual is shorter and arranged by task. It has a production checklist
+        and a page for emergencies.
+      - The manual lists every path that the collection leaves on a host, with its
+        purpose, its bound and what removes it (``docs/reference/stored-files.md``).
+      - The measuring clients are read after each visit. Wrong answers, a lost write,
+        or more failures than the visit explains stop the run before the next node.
+      - The next run of ``site`` updates the programs of the roles ``etcd_snapshots``
+        and ``kubelet_certificates``, and restarts the timer and the approver.
+      - '``make docs`` builds one site with search from the manual and the reference
+        of roles, modules and filters.'
+      - '``site``, ``drill`` and ``reset`` accept ``-e procedure_takeover=yes``.'
+      - etcd_snapshot - the result ``keys`` is also returned as ``key_count``, which
+        Jinja can read with a dot.
+      - node_reset - returns ``software_files``, the paths that the role removes with
+        ``node_reset_packages``.
+      - reconfigure - a new ``service-account-issuer`` is introduced in two steps,
+        and removing the issuer that signs is refused.
+      - remove_node, reset - keep a copy of your static pods in ``/var/lib/quorum.kubeadm/removed-static-pods``,
+        and say so.
+      - repair - replaces a certificate that breaks its CA's name constraints, has
+        a wrong extended key usage, lacks a name that clients use, or is not valid
+        yet.
+      - restore - ``-e restore_again=yes`` begins with the snapshot although an earlier
+        restore has not ended.
+      - restore - ends by checking that every API server serves the snapshot's data.
+      - restore - warns if a member, a snapshot or an archive has newer data than
+        what is restored, unless the cluster still serves.
+      - site - ``playbooks/site.yml`` is a list of seven steps, each in one file that
+        names its roles. All machines are prepared before the endpoint is set up,
+        and the pod network is installed after the nodes have joined. A failed join
+        ends the run before that.
+      - upgrade - a host keeps the snapshots of the last two versions and those that
+        a trial or the way back to the previous minor version needs, and deletes the
+        others (``keep_versions`` of ``etcd_snapshot``). Rename a snapshot to keep
+        it. Of replaced programs, the first version and the last two are kept.
+      release_summary: A run stops at the first control plane whose API server no
+        longer serves its clients, and takes the change back where it can. Recovery
+        offers the newest data that is left. Every playbook respects other runs, trials
+        and open rotations.
+      security_fixes:
+      - Configuration files, programs, backups, snapshots and uploaded archives are
+        no longer written through a symbolic link at their temporary name.
+      - With ansible-core 2.21, the report showed the error of a task in a hook although
+        the task had ``no_log``.
+      - kubeadm_init, kubeadm_join - a user who owns the directory of ``kubeconfig``
+        could make root overwrite another file, by a symbolic link. Links in that
+        directory are no longer followed. If the directory is itself a user's link,
+        it must lead to a directory of that user. The playbooks write only below ``/root``.
+      - remove_node, reset - delete the cluster's keys and kubeconfigs from the host's
+        backups, such as the ``super-admin.conf`` that a rotation leaves there.
+      - remove_node, reset - remove the temporary copies of root's kubeconfig and
+        of HAProxy's configuration that a killed run has left.
+    fragments:
+    - certs.yml
+    - first-harm.yml
+    - limits.yml
+    - manual.yml
+    - plans.yml
+    - processes.yml
+    - repair.yml
+    - requests.yml
+    - restore.yml
+    - site-steps.yml
+    - states.yml
+    - stored-files.yml
+    - summary.yml
+    - writers.yml
+    modules:
+    - description: Record or compare the answers of an API server to its clients
+      name: api_server_answers
+      namespace: ''
+    release_date: '2026-12-31'
   0.3.0:
     changes:
       bugfixes:
