@@ -151,6 +151,8 @@ def _unfinished(facts: Facts) -> Iterator[Cause]:
         command += f" -e {TAKEOVER}=yes" if lease["run"] and facts.judge(lease["run"]) == "unknown" else ""
         ended = f"it failed: {lease['failed']}" if lease["failed"] else f"its run, started at {lease['since']}, is dead and still has the Lease"
         remedy = f"run `{command}`{' with the same options as before' * (options is None)}, which continues it"
+        if lease["failed"]:
+            remedy += ". First correct what made it fail, which may be an input or an option"
         if is_only_borrowed(lease):
             # `site` joins the nodes again that a reset has wiped.
             remedy = f"repeat quorum.kubeadm.reset, or run `{command}` to keep the cluster" if name == "reset" else f"run `{command}`, which releases the Lease"

@@ -40,11 +40,11 @@ def check_issuers(seen: Seen, findings: Findings) -> None:
     """The tokens that pods have stay in use for up to an hour, so the issuer that has signed them has to stay too."""
     manifests = [(host, file) for host, answer in seen.files.items() for file in answer["files"] if file["path"] == f"/{API_SERVER_MANIFEST}"]
     for host, file in manifests:
-        signing, wanted = token_issuers(file["there"] or "")[:1], token_issuers(file["wanted"])
-        if signing and signing[0] not in wanted:
+        accepted, wanted = token_issuers(file["there"] or ""), token_issuers(file["wanted"])
+        if accepted and accepted[0] not in wanted:
             advice = "keep it after the new one, and remove it an hour after that run"
-            findings.add(host, f"kube-apiserver would reject the tokens of all pods, whose issuer is {signing[0]}; {advice}", discardable=False)
-            both = [{"name": ISSUER_FLAG, "value": value} for value in (*wanted, *signing)]
+            findings.add(host, f"kube-apiserver would reject the tokens of all pods, whose issuer is {accepted[0]}; {advice}", discardable=False)
+            both = [{"name": ISSUER_FLAG, "value": value} for value in dict.fromkeys((*wanted, *accepted))]
             kubeadm_settings.add_lines(seen.plan, host, Edit("kube-apiserver", "extraArgs", (ISSUER_FLAG,), both), findings)
 
 

@@ -168,6 +168,8 @@ def test_a_killed_procedure_is_one_cause_with_its_command():
     lease = parse_lease(procedure_lease.lease("run", "reboot", "enters cp2", "", first, NOW))
     (cause,) = activity.diagnose(facts(lease=lease, entered="cp2", cp1={"drained": ["cp2"]}, cp2={"stopped": {"keepalived.service": "inactive"}}))
     assert cause.remedy == "run `ansible-playbook quorum.kubeadm.reboot --limit 'all:!w2' -e reboot_all=yes -e reboot_command=...`, which continues it"
+    (failed,) = activity.diagnose(facts(lease={**lease, "failed": "cp2: 401"}))
+    assert "which continues it. First correct what made it fail" in failed.remedy
     assert cause.evidence[1:] == ["cp2 is cordoned and marked as in maintenance", "HAProxy on cp1 sends no connections to cp2"]
 
 

@@ -40,6 +40,10 @@ def test_the_issuer_that_signs_cannot_be_removed(there, words):
     assert not any("discard_settings" in line for line in refused.refusal)
 
 
+def test_the_advice_keeps_every_issuer_that_is_accepted_now():
+    assert pasted(verdict([NEW, OLD], ["https://third.example.org"])) == {"group_vars/all": inputs("https://third.example.org", NEW, OLD)}
+
+
 @pytest.mark.parametrize(
     ("there", "wanted", "words"),
     [([OLD], [OLD, NEW], {}), ([OLD, NEW], [NEW, OLD], {}), ([NEW, OLD], [NEW], {}), ([OLD], [NEW], {"ignore_changed_answers": "yes"})],
