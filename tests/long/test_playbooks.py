@@ -206,7 +206,8 @@ def test_rotate_ca_replaces_the_front_proxys(cluster):
 @needs(ROTATED, SMALL)
 def test_etcd_defragment_frees_space(cluster):
     def size():
-        return int(CP1.run("stat", "--format=%s", "/var/lib/etcd/member/snap/db"))
+        """What counts against the quota. The file is no measure: the first write that needs a new page extends it by 16 MiB."""
+        return int(client.etcd("maintenance/status", {}, CP1)["dbSize"])
 
     key = base64.b64encode(b"/ballast").decode()
     for _ in range(4):
