@@ -8,12 +8,13 @@ from __future__ import annotations
 import contextlib
 import http.client
 import json
-import os
 import re
 import socket
 import ssl
 from pathlib import Path
 from typing import Any, Iterator, Mapping, NamedTuple
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.memory_files import in_memory
 
 # What a request raises when it gets no complete answer.
 FAILURES = (OSError, http.client.HTTPException)
@@ -87,12 +88,8 @@ def server_context(certificate: str) -> ssl.SSLContext:
 def present(context: ssl.SSLContext, pair: str) -> ssl.SSLContext:
     """Let a context present a certificate and its key, given as PEM."""
     # ssl reads them from a file alone.
-    descriptor = os.memfd_create("pair")
-    try:
-        os.write(descriptor, pair.encode())
-        context.load_cert_chain(f"/proc/self/fd/{descriptor}", password="")
-    finally:
-        os.close(descriptor)
+    with in_memory(pair) as path:
+        context.load_cert_chain(path, password="")
     return context
 
 

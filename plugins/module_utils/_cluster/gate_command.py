@@ -10,11 +10,11 @@ import re
 import select
 import signal
 import subprocess
-from collections.abc import Iterator
-from contextlib import contextmanager, suppress
+from contextlib import suppress
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import TOO_SLOW, environment, run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.memory_files import in_memory
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 
 KEPT_BYTES, KEPT_LINES = 2000, 20
@@ -25,15 +25,6 @@ PRELUDE = (
     "exec {__gate_errors}>&2; trap 'exit 127' USR1; "
     'command_not_found_handle() { echo "line ${BASH_LINENO[0]}: $1: command not found" >&"$__gate_errors"; kill -USR1 $$; return 127; }; '
 )
-
-
-@contextmanager
-def _in_memory(text: str) -> Iterator[str]:
-    """Yield a path to a text that is on no disk and in no command line."""
-    with os.fdopen(os.memfd_create("gate"), "w", encoding="utf-8") as file:
-        file.write(text)
-        file.flush()
-        yield f"/proc/{os.getpid()}/fd/{file.fileno()}"
 
 
 def with_server(kubeconfig: str, url: str) -> str:
@@ -69,7 +60,7 @@ def _follow(process: subprocess.Popen[bytes], output: int, deadline: Deadline, c
 
 def attempt(script: str, kubeconfig: str, seconds: float, caller: int = 1) -> tuple[int, str]:
     """Return the exit status and the last lines. `caller` is the descriptor of the connection to Ansible, which closes when a run is killed."""
-    with _in_memory(PRELUDE + script) as path, _in_memory(kubeconfig) as access:
+    with in_memory(PRELUDE + script) as path, in_memory(kubeconfig) as access:
         variables = {**environment(), "KUBECONFIG": access}
         # pylint: disable-next=ansible-bad-function  # run_command needs an AnsibleModule
         with subprocess.Popen(

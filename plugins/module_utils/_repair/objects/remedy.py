@@ -16,6 +16,7 @@ from pathlib import Path
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.memory_files import in_memory
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import wait_until
 from ansible_collections.quorum.kubeadm.plugins.module_utils._edits import addon_edits
@@ -59,9 +60,8 @@ def super_admin(kubectl: Kubectl, version: str, runner: Runner, root: Path) -> I
         if status:
             raise Refused(f"`kubeadm kubeconfig user` failed: {errors.strip()}")
         text = with_all_authorities(text, key.parent)
-    with os.fdopen(os.memfd_create("super-admin"), "wb", buffering=0) as file:
-        file.write(text.encode())
-        yield Kubectl(f"/proc/{os.getpid()}/fd/{file.fileno()}", kubectl.deadline.anew(), server=server.url)
+    with in_memory(text) as path:
+        yield Kubectl(path, kubectl.deadline.anew(), server=server.url)
 
 
 def absent(kubectl: Kubectl, names: Sequence[str]) -> list[str]:
