@@ -58,6 +58,11 @@ class Difference(NamedTuple):
     before: str
     now: Reply
 
+    @property
+    def may_pass(self) -> bool:
+        """Whether waiting may help. An aggregated API learns of a new front proxy CA by a watch, which a restart has interrupted."""
+        return self.now.is_passing or (self.question.startswith(READS_API) and self.now.status in (401, 403))
+
     def __str__(self) -> str:
         return f"{self.client} {self.question}: {_meaning(self.now) if self.now.succeeded else self.now} (before: {self.before})"
 
@@ -225,7 +230,7 @@ def lasting(look: Callable[[], list[Difference]], sleep: Callable[[float], None]
     wrong = None
     for _attempt in attempts(Deadline(PASSING, clock), PAUSE, sleep):
         found = look()
-        wrong = (wrong or Deadline(WRONG, clock)) if any(not one.now.is_passing for one in found) else None
+        wrong = (wrong or Deadline(WRONG, clock)) if any(not one.may_pass for one in found) else None
         if not found or (wrong and not wrong.left):
             break
     return found

@@ -132,6 +132,11 @@ def test_no_single_answer_decides(reply, for_seconds, lasts, took):
     assert (bool(found), sum(pauses)) == (lasts, took)
 
 
+def test_an_aggregated_api_has_a_minute_to_learn_of_a_new_ca():
+    pauses, rejected = [], comparison.Difference(ADMINISTRATOR, "reads the API metrics.k8s.io/v1beta1", "success", UNAUTHORIZED)
+    assert (comparison.lasting(lambda: [rejected], pauses.append, lambda: sum(pauses)), sum(pauses)) == ([rejected], 60)
+
+
 @pytest.mark.needs("root")
 @pytest.mark.parametrize(("peers", "asked"), [((PEER,), [PEER.address]), ((), [])])
 def test_a_repeated_visit_does_not_take_the_changed_server_as_right(monkeypatch, tmp_path, peers, asked):
