@@ -54,8 +54,6 @@ def adapt(app: Any, page: str, source: list[str]) -> None:
     source[0] = re.sub(r"(?<=\]\()[^)#\s]+", link, source[0])
     if page == root_doc:
         source[0] += navigation(source[0])
-    if "\nThis page has moved to " in source[0]:
-        app.env.metadata[page].update(orphan=True, nosearch=True)
     if not page.startswith("docs/"):
         app.env.metadata[page]["orphan"] = True
 

@@ -71,8 +71,7 @@ def test_links_resolve(page):
 def test_the_index_lists_every_page():
     """Its lists are also the navigation of the site."""
     listed = re.findall(r"(?m)^- \[.+?\]\((\S+\.md)\)", PAGES["docs/README.md"])
-    moved = {page for page in MANUAL if "\nThis page has moved to " in PAGES[page]}
-    assert sorted(f"docs/{link}" for link in listed) == sorted(set(MANUAL) - moved - {"docs/README.md"})
+    assert sorted(f"docs/{link}" for link in listed) == sorted(set(MANUAL) - {"docs/README.md"})
 
 
 @pytest.mark.needs("git")

@@ -27,7 +27,7 @@ WHO_AM_I = Request("/apis/authentication.k8s.io/v1/selfsubjectreviews", "POST", 
 DIFFERS = "does not answer its clients as before"
 NEW_TOKEN = "a token that it issues now"
 REACHES_KUBELET, CREATES_POD, READS_API = "reaches the kubelet, as for logs", "creates a pod like kube-proxy's in a dry run", "reads the API "
-POD = {
+NEW_POD = {
     "metadata": {"generateName": "quorum-dry-run-"},
     "spec": {"hostNetwork": True, "automountServiceAccountToken": True, "containers": [{"name": "pause", "image": "registry.k8s.io/pause"}]},
 }
@@ -82,7 +82,7 @@ def questions(client: str, node: str, known: Iterable[str] = ()) -> dict[str, Re
         REACHES_KUBELET: Request(f"/api/v1/nodes/{node}/proxy/healthz"),
         # Last, because one that hangs ends the connection.
         **{one: Request(f"/apis/{one.removeprefix(READS_API)}") for one in known if one.startswith(READS_API)},
-        CREATES_POD: Request("/api/v1/namespaces/kube-system/pods?dryRun=All", "POST", POD),
+        CREATES_POD: Request("/api/v1/namespaces/kube-system/pods?dryRun=All", "POST", NEW_POD),
     }
     # A pod's permissions are its own, and its requests are its owner's matter.
     return {WHO: WHO_AM_I} if client == credentials.POD else {**of_all, **(of_administrator if client == ADMINISTRATOR else {})}
@@ -183,7 +183,7 @@ def _compared(server: ApiServer, baseline: Baseline) -> Iterator[Difference]:
             yield from (Difference(client, question, answer, now[question]) for question, answer in before.items() if _meaning(now[question]) != answer)
 
 
-def _is_so_everywhere(difference: Difference, peers: Sequence[ApiServer], baseline: Baseline) -> bool:
+def _has_another_cause(difference: Difference, peers: Sequence[ApiServer], baseline: Baseline) -> bool:
     """Tell whether the cluster has changed and not this server: a permission was withdrawn, a pod was deleted, a webhook is down."""
     client, question, before, now = difference
     if question == REACHES_KUBELET:
@@ -215,7 +215,7 @@ def _of_new_token(server: ApiServer, peers: Sequence[ApiServer], baseline: Basel
 def differences(server: ApiServer, baseline: Baseline, port: int) -> list[Difference]:
     """Ask a server once. `port` is that of the other control planes."""
     peers = [ApiServer(address, port) for address in baseline["peers"]]
-    own = [one for one in _compared(server, baseline) if not _is_so_everywhere(one, peers, baseline)]
+    own = [one for one in _compared(server, baseline) if not _has_another_cause(one, peers, baseline)]
     return own or list(_of_new_token(server, peers, baseline))
 
 

@@ -18,10 +18,11 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.restoration 
 
 def warnings(facts: Facts, snapshot: Snapshot) -> Iterator[str]:
     """Not for a cluster that still serves: whoever replaces it wants older data."""
-    if any(one.quorum and not one.never_had_peers for one in seen_in(facts)):
+    seen = seen_in(facts)
+    if any(one.quorum and not one.never_had_peers for one in seen):
         return
-    members = [sources.of_member(one) for one in survivors(seen_in(facts)) if not one.empty]
-    left = sources.left(facts, [*members, *databases(seen_in(facts))], verify=False)
+    members = [sources.of_member(one) for one in survivors(seen) if not one.empty]
+    left = sources.left(facts, [*members, *databases(seen)], verify=False)
     taken = datetime.fromisoformat(snapshot["taken"]).timestamp()
     named = sources.Source(sources.SNAPSHOT, snapshot.get("url", snapshot["path"]), snapshot["host"], snapshot["revision"], taken)
     chosen = next((replace(one, revision=one.revision or named.revision) for one in left if one.place == named.place), named)
