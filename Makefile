@@ -58,15 +58,16 @@ setup-upgrade:
 
 # As root, because Ansible's workers restart containers, and have no terminal for sudo.
 test-cluster: setup-upgrade ## Run every playbook on a cluster of four containers (STEP=restore selects one)
-	lab/as_root env LAB_NETWORK=test python -B -m pytest tests/long/test_playbooks.py --exitfirst -k "$(STEP)"
+	lab/as_root env LAB_NETWORK=test python -B -m pytest tests/long/test_playbooks.py --exitfirst -k "$(or $(STEP),not additional)"
 
 # Its output is printed in one piece. The tests go first, while the cluster is small: they have timeouts, and may need sudo.
 beside-cluster: BESIDE := make --no-print-directory -j2 -O --keep-going --old-file=setup
 beside-cluster:
 	@echo "test: the other tests run meanwhile, and log to lab/.state/test.log"
 	@status=0; { tests/run_molecule keepalived || status=1; \
+	    MAKEFLAGS= tests/when_idle $(BESIDE) sanity linters docs SANITY=--short & idle=$$!; trap 'kill $$idle' INT TERM; \
 	    MAKEFLAGS= nice -n 19 $(BESIDE) unit interfaces || status=1; \
-	    MAKEFLAGS= tests/when_idle $(BESIDE) sanity linters docs || status=1; \
+	    wait $$idle || status=1; \
 	} > lab/.state/test.log 2>&1; cat lab/.state/test.log; exit $$status
 
 test-long: history setup ## Run the long tests, which take hours (TESTS="restore owner" selects some)
@@ -82,7 +83,7 @@ linters: tools
 	antsibull-changelog lint
 
 sanity: tools
-	tests/run_sanity
+	tests/run_sanity $(SANITY)
 	$(LESS_GC) tests/import_to_galaxy
 
 unit: setup ## Run the unit tests, and skip none (needs root or sudo)

@@ -17,12 +17,15 @@ jobs:
   test:
     runs-on: ubuntu-24.04
     timeout-minutes: 120
+    strategy:
+      fail-fast: false
+      matrix:
+        # The second job runs what `make test` has no time for.
+        targets: [check test, test-cluster sanity STEP=additional]
     steps:
       - name: Check out the repository
         uses: actions/checkout@v4
         with:
           persist-credentials: false
-      - name: Run the quick checks
-        run: make check
-      - name: Run all tests
-        run: make test
+      - name: Run the tests
+        run: make ${{ matrix.targets }}

@@ -1,7 +1,7 @@
 # Copyright: Quorum contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Every playbook, in its shortest real form, on one dual-stack cluster in use. `make test` runs this file.
+"""Every playbook, in its shortest real form, on one dual-stack cluster in use. `make test` runs all steps but those marked `additional`.
 
 The cluster has one control plane for as long as that will do. No assertion limits a duration.
 """
@@ -90,6 +90,17 @@ def no_bytecode_written():
     yield
     assert not W1.exists(BYTECODE)
     W1.run("mv", f"{BYTECODE}.aside", BYTECODE)
+
+
+@contextlib.contextmanager
+def edited_and_upgraded(cluster, nodes):
+    client.kubectl("set", "resources", *COREDNS, "--limits=memory=512Mi")
+    cluster.inventory.describe(UPGRADED)
+    yield
+    checks.assert_version(VERSION, nodes)
+    assert {json.loads(client.kubectl_at(node, "get", "--raw=/version"))["gitVersion"] for node in nodes if node != W1} == {f"v{VERSION}"}
+    assert client.kubectl("get", *COREDNS, "--output=jsonpath={..limits.memory}") == "512Mi"
+    assert_works(nodes)
 
 
 def etcd_voters():
@@ -231,6 +242,7 @@ def test_reconfigure_applies_a_flag_and_a_name(cluster):
     assert_works(SMALL)
 
 
+@pytest.mark.additional
 @needs(RECONFIGURED, SMALL)
 def test_reconfigure_takes_a_harmful_setting_back(cluster):
     before = CP1.checksum("/etc/kubernetes/manifests/kube-apiserver.yaml")
@@ -300,23 +312,18 @@ def test_restore_replaces_the_running_cluster(cluster, vault, tmp_path):
 
 
 @needs(RECONFIGURED, SMALL)
+def test_upgrade_keeps_an_edit(cluster):
+    with edited_and_upgraded(cluster, SMALL):
+        cluster.run("upgrade")
+
+
+@needs(UPGRADED, SMALL)
 def test_site_joins_two_control_planes(cluster):
     machines.create(CP2, CP3)
-    cluster.inventory.reset(RECONFIGURED, ALL)
+    cluster.inventory.reset(UPGRADED, ALL)
     cluster.run("site")
     assert etcd_voters() == ["cp1", "cp2", "cp3"]
     assert has_flag(CP3)
-    assert_works(ALL)
-
-
-@needs(RECONFIGURED, ALL)
-def test_upgrade_loses_no_request_and_no_edit(cluster):
-    client.kubectl("set", "resources", *COREDNS, "--limits=memory=512Mi")
-    cluster.inventory.describe(UPGRADED)
-    run_measured(cluster, "upgrade", drained=True)
-    checks.assert_version(VERSION, ALL)
-    assert {json.loads(client.kubectl_at(node, "get", "--raw=/version"))["gitVersion"] for node in (CP1, CP2, CP3)} == {f"v{VERSION}"}
-    assert client.kubectl("get", *COREDNS, "--output=jsonpath={..limits.memory}") == "512Mi"
     assert_works(ALL)
 
 
@@ -377,3 +384,10 @@ def test_reset_removes_the_cluster(cluster):
         assert {process.program for process in node.processes()} & {"kubelet", "etcd", "kube-apiserver", "haproxy", "keepalived", "agnhost"} == set()
         assert [path for path in ("/etc/kubernetes/kubelet.conf", "/etc/kubernetes/pki/ca.key", "/var/lib/etcd/member") if node.exists(path)] == []
     assert W1.exists(in_use.LEDGER)
+
+
+@pytest.mark.additional
+@needs(RECONFIGURED, ALL)
+def test_upgrade_loses_no_request_and_no_edit(cluster):
+    with edited_and_upgraded(cluster, ALL):
+        run_measured(cluster, "upgrade", drained=True)
