@@ -338,9 +338,9 @@ def test_renew_certificates_renews_those_of_one_node(cluster):
 
 @needs(UPGRADED, ALL)
 def test_drill_moves_the_virtual_ip(cluster):
-    # `make drill` has the real limits.
+    # `make drill` has the real limits, and the rate that they need. That many TLS handshakes saturate a slow machine.
     budgets = {"cluster_failover_budget": 60, "drill_write_budget": 60}
-    (fault,) = checks.assert_drill_holds(cluster, drill_faults=["haproxy_killed"], drill_repeats=1, **budgets)
+    (fault,) = checks.assert_drill_holds(cluster, drill_faults=["haproxy_killed"], drill_repeats=1, drill_rate=5, **budgets)
     assert (fault["rounds"], fault["lost_writes"]) == (1, 0)
     assert fault["moves"] >= 1
     assert_works(ALL)
