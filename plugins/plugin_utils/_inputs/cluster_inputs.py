@@ -34,6 +34,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.document_ch
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.endpoint_inputs import EndpointInputs, ProxyInputs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.maintenance_inputs import MaintenanceInputs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.network_inputs import ChartInputs, NetworkInputs
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.node_loss_inputs import NodeLossInputs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import (
     JOINED,
     ONCE,
@@ -120,7 +121,7 @@ class IdentityInputs:
 
 # A dataclass has the fields of its last base first.
 @dataclass(frozen=True)
-class ClusterInputs(MaintenanceInputs, ProxyInputs, ChartInputs, NetworkInputs, SoftwareInputs, IdentityInputs, EndpointInputs):
+class ClusterInputs(NodeLossInputs, MaintenanceInputs, ProxyInputs, ChartInputs, NetworkInputs, SoftwareInputs, IdentityInputs, EndpointInputs):
     """The inputs that are one for the whole cluster; `cluster_` stands before every name."""
 
     etcd_topology: str = option(

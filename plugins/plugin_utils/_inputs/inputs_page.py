@@ -25,6 +25,7 @@ SECTIONS = {
     "charts": "Helm charts",
     "statistics_user": "HAProxy and keepalived",
     "drain_job_timeout": "Applications in rolling procedures",
+    "node_loss_budget": "Lost machines",
     "etcd_topology": "etcd, snapshots and certificate renewal",
     "metrics_networks": "Metrics",
     "security_profile": "Security",

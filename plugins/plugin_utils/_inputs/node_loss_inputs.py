@@ -1,0 +1,53 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The inputs that bound what a lost machine costs applications."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import dataclass
+
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_kinds import Fault
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import RECONFIGURED, RECONFIGURED_NODE, option
+
+LONGEST_BUDGET = 300
+
+
+def _budget(value: int) -> Iterator[Fault]:
+    """How short it can be depends on the cluster, and is checked with it."""
+    if not 0 < value <= LONGEST_BUDGET:
+        yield f"{value} is not between 1 and {LONGEST_BUDGET}", "write seconds, such as 20, or leave it out for Kubernetes' defaults"
+
+
+@dataclass(frozen=True)
+class NodeLossInputs:
+    """Timings, reservations, DNS, the pods' way to the API, and shutdowns."""
+
+    node_loss_budget: int | None = option(
+        None,
+        "Seconds after which a lost node is NotReady and its pods have left their Services. The timings of heartbeats, evictions and leader elections "
+        "follow from it; see `docs/configuration/node-loss.md`. Not set: Kubernetes' defaults.",
+        check=_budget,
+        effective=RECONFIGURED,
+        example="20",
+    )
+    reserve_resources: bool = option(
+        False,
+        "Whether memory and CPU are reserved for the system, the kubelet and the control plane, by the size of each machine; see "
+        "`docs/configuration/node-loss.md`.",
+        effective=RECONFIGURED_NODE,
+    )
+    dns_on_every_node: bool = option(
+        False, "Whether every node runs CoreDNS and answers its own pods' queries; see `docs/configuration/dns-and-api.md`.", effective=RECONFIGURED
+    )
+    pods_use_endpoint: bool = option(
+        False,
+        "Whether the Service `kubernetes` points at the control plane endpoint instead of the API servers; see `docs/configuration/dns-and-api.md`.",
+        effective=RECONFIGURED,
+    )
+    orderly_shutdown: bool = option(
+        False,
+        "Whether a node that shuts down takes its pods out of their Services before they stop; see `docs/configuration/shutdown.md`.",
+        effective=RECONFIGURED_NODE,
+    )
