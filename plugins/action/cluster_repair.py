@@ -13,13 +13,15 @@ from typing import Any
 from ansible import constants
 from ansible.utils.display import Display
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.ansible_values import plain
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.ansible_values import plain, resolved
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction, print_lines
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.stored_results import stored
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.activity import KILLED_REPAIR
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.dead_workers import POWER_OFF
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.diagnoses import diagnose
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.text import as_results
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.repair import rounds
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.repair import power_off, rounds
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.repair.gathering import gathered
 
 PAUSE = 3
@@ -39,7 +41,12 @@ class ActionModule(ControllerAction):
         for host in last.get("step", {}).get("hosts", ()):
             results = [value for name, value in hostvars.raw_get(host).items() if name.startswith("__repair_") and isinstance(value, Mapping)]
             print_lines(line for result in results if result.get("note") for line in history.once([f"{host}: {result['note']}"]))
-        decision = rounds.decide(facts, causes, history, now) if is_confirmed else rounds.preview(facts, causes)
+        try:
+            power_off.commands(facts.named(POWER_OFF), hostvars, resolved)
+        except Refused as refused:
+            decision = rounds.Decision("fail", [f"{refused}. Nothing was changed."])
+        else:
+            decision = rounds.decide(facts, causes, history, now) if is_confirmed else rounds.preview(facts, causes)
         if decision.lines:
             Display().display("\n".join(decision.lines), color=constants.COLOR_ERROR if decision.next == "fail" else None)
         if decision.next == "wait":

@@ -36,6 +36,10 @@ options:
     description: Seconds to wait for an answer.
     type: float
     default: 3
+  advice:
+    description: What the message tells the user to do if the machine answers. By default, how to remove it.
+    type: str
+    version_added: 0.21.0
 """
 
 EXAMPLES = r"""
@@ -84,6 +88,7 @@ def main() -> None:
             "addresses": {"type": "list", "elements": "str", "required": True},
             "ports": {"type": "list", "elements": "int"},
             "timeout": {"type": "float", "default": 3},
+            "advice": {"type": "str"},
         },
         supports_check_mode=True,
     )
@@ -91,10 +96,8 @@ def main() -> None:
     there, tried = who_answers(given["addresses"], given["ports"] or [SSH, *REACHED], given["timeout"])
     if there:
         address, port = there[0]
-        module.fail_json(
-            msg=f"{given['name']} is not dead: its machine answers at {address}, port {port}. To remove it gracefully, keep it in the inventory and "
-            "reachable by SSH; otherwise power it off"
-        )
+        advice = given["advice"] or "To remove it gracefully, keep it in the inventory and reachable by SSH; otherwise power it off"
+        module.fail_json(msg=f"{given['name']} is not dead: its machine answers at {address}, port {port}. {advice}")
     module.exit_json(changed=False, tried=tried)
 
 

@@ -114,7 +114,7 @@ def _ports(spec: Mapping[str, Any]) -> list[tuple[str, int, str]]:
     return [(port.get("protocol", "TCP"), port["hostPort"], port.get("hostIP", ANY_ADDRESS)) for port in ports]
 
 
-def _tolerates(tolerations: Iterable[Mapping[str, Any]], key: str, value: str, effect: str) -> bool:
+def tolerates(tolerations: Iterable[Mapping[str, Any]], key: str, value: str, effect: str) -> bool:
     """ToleratesTaint in k8s.io/api/core/v1/toleration.go; an operator other than Equal counts as a match."""
     return any(
         one.get("effect", "") in ("", effect) and one.get("key", "") in ("", key) and (one.get("operator", "Equal") != "Equal" or one.get("value", "") == value)
@@ -220,7 +220,7 @@ class Placement:
         if question not in self._known:
             self._known[question] = self._all
             for taint, nodes in self._tainted.items():
-                self._known[question] &= self._all if _tolerates(tolerations, *taint) else ~nodes
+                self._known[question] &= self._all if tolerates(tolerations, *taint) else ~nodes
         return self._known[question]
 
     def needs(self, pod: KubernetesObject) -> Needs:
@@ -245,7 +245,7 @@ class Placement:
             requests={name: amount for name, amount in _requests(spec).items() if amount and name in self._resources},
             ports=_ports(spec),
             anti_affinity=affinity.get("podAntiAffinity", {}).get(REQUIRED, []),
-            tolerates_cordon=_tolerates(spec.get("tolerations", []), CORDON, "", "NoSchedule"),
+            tolerates_cordon=tolerates(spec.get("tolerations", []), CORDON, "", "NoSchedule"),
             tolerated=self._tolerated(spec.get("tolerations", [])),
             selected=selected,
             with_volumes=with_volumes,

@@ -11,6 +11,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_st
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import UNFINISHED_STATES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.connections import DISK_ERRORS, explain
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed, remove_command
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes import dead_workers
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.cause import CONTROL_PLANE_LINES, ETCD_LINES, NODE_LINES, Cause, Rank
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import Facts, Machine
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.former_addresses import former
@@ -62,7 +63,8 @@ def _silent(facts: Facts) -> Iterator[Cause]:
         machine, reason = facts.hosts[host], explain(said)
         gone = f"; if the machine is gone for good, run `{remove_command([host])}`" if facts.cluster and (machine.node or machine.etcd) else ""
         explains = ("Every host is reachable", *_lines(machine), *(PROXY_LINES if machine.proxy else ()))
-        yield Cause("silent", [host], "the host could not be reached or read", [reason.wrong], reason.write + gone, rank=Rank.MACHINE, explains=explains)
+        remedy = reason.write + gone + dead_workers.advice(facts, host)
+        yield Cause("silent", [host], "the host could not be reached or read", [reason.wrong], remedy, rank=Rank.MACHINE, explains=explains)
 
 
 def _in_maintenance(facts: Facts) -> dict[str, bool]:

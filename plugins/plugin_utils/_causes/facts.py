@@ -58,6 +58,11 @@ class Facts:
         read = {host: self.found[host].get("damage", {}).get(subject) for host in self.hosts if host in self.found}
         return {host: value for host, value in read.items() if value}
 
+    def named(self, word: str) -> list[str]:
+        """The hosts in a variable: a list, or a text with commas."""
+        given = self.words.get(word) or []
+        return [str(name) for name in given] if isinstance(given, (list, tuple)) else str(given).replace(",", " ").split()
+
     @property
     def command(self) -> str:
         """The command that applies the remedies."""

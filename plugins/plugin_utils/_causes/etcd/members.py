@@ -82,8 +82,7 @@ def quorums(seen: Sequence[Seen]) -> list[list[Seen]]:
 
 
 def declared_gone(facts: Facts) -> list[str]:
-    given = facts.words.get("repair_gone") or []
-    return given.replace(",", " ").split() if isinstance(given, str) else [str(name) for name in given]
+    return facts.named("repair_gone")
 
 
 def step(facts: Facts, host: str, options: Mapping[str, Any], serving: Sequence[Seen] = (), stale: bool = False) -> Step:

@@ -9,12 +9,14 @@ from collections.abc import Iterator
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.dead_workers import COMMAND, IS_OFF, POWER_OFF
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.etcd.quorum import DISCARD
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import of_situation, planned
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.membership_checks import check_there
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.visits.procedure_checks import check_words
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import TAKEOVER, Procedure
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.repair.power_off import check_named, without_command
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.repair.rounds import CONFIRM, SURVIVOR, WAIT
 
 
@@ -42,10 +44,11 @@ REPAIR = Procedure(
     playbook="quorum.kubeadm.repair",
     # A host that is silent and a procedure that is running are causes, and so no reasons to refuse the plan.
     aspects=frozenset({"description", "one cluster", "unchanged", "diagnosing"}),
-    words=(CONFIRM, SURVIVOR, DISCARD, "repair_gone", WAIT, TAKEOVER, "verify_image"),
+    words=(CONFIRM, SURVIVOR, DISCARD, "repair_gone", IS_OFF, POWER_OFF, COMMAND, WAIT, TAKEOVER, "verify_image"),
     switches=(DISCARD,),
     numbers=(WAIT,),
-    checks=(check_there, check_words, check_consents, check_name),
+    checks=(check_there, check_words, check_consents, check_name, check_named),
+    prepare=lambda request, _files: without_command(request),
     # The shared warnings would repeat symptoms of the causes in every round.
     planned=lambda situation: {**planned(situation), "warnings": []},
     tests_all_ports=True,
