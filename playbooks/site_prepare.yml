@@ -2,7 +2,7 @@
 # A building block of site.yml and restore.yml, to be imported and not run by itself.
 # Prepares the machines that are new or differ from the inventory. If the endpoint is a load balancer, the role balancer_test tests it first.
 #
-#   tasks/site/access.yml    roles firewall, metrics
+#   tasks/site/access.yml    roles firewall, metrics, orderly_shutdown
 #   tasks/site/prepare.yml   roles node, containerd
 #   tasks/site/install.yml   roles kubernetes, kubeadm_patches, control_plane_files, etcd_snapshots, snapshot_uploads, renewal_timer
 - name: Configure and test network access

@@ -58,28 +58,11 @@ import os
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import run
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import failing
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.handover import LEAVES, addresses, hand_over
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.state_file import PATH
-from ansible_collections.quorum.kubeadm.plugins.module_utils._host.machine import parse_addresses
 
 UNIT = "keepalived.service"
-# What systemd runs when HAProxy stops, of the role haproxy: it asks for the move, waits for it, and keeps the address meanwhile.
-LEAVES = "/usr/local/libexec/quorum-kubeadm/proxy-leaves"
-
-
-def addresses() -> set[str]:
-    """Return those of this host, but for the second one on the loopback by which it answers until the move is done."""
-    interfaces = parse_addresses(run(["ip", "-json", "address", "show", "scope", "global"]).stdout)
-    return {one["address"] for interface in interfaces for one in interface["addresses"]}
-
-
-def reset_connections(address: str) -> None:
-    """End the connections of an address that has just left. A watch, such as kube-proxy's, would otherwise get no events until its next keepalive."""
-    own = f"[{address}]" if ":" in address else address
-    # The kernel sends a reset only from an address that it has. Clients on this host come last, or they would connect to this host again.
-    run(["ip", "address", "add", address, "dev", "lo", "scope", "host", "valid_lft", "2", "preferred_lft", "2"])
-    run(["ss", "--kill", "--tcp", "--numeric", f"src {own} and not dst {own}"])
-    run(["ip", "address", "flush", "dev", "lo", "to", address])
-    run(["ss", "--kill", "--tcp", "--numeric", f"src {own}"])
 
 
 def main() -> None:
@@ -95,19 +78,14 @@ def main() -> None:
     given = module.params
     there = run(["systemctl", "is-enabled", "--quiet", UNIT]).rc == 0
     active = run(["systemctl", "is-active", "--quiet", UNIT]).rc == 0
-    address, before = str(ipaddress.ip_address(given["address"])), addresses()
+    address, before = str(ipaddress.ip_address(given["address"])), addresses(run)
     had, away = address in before, given["state"] == "away"
     changed = active if away else there and not active
     if not changed or module.check_mode:
         module.exit_json(changed=changed, had_address=had)
     if away and had and os.path.exists(LEAVES):
-        run([LEAVES, given["state_file"], given["address"]], extra_environment={"SERVICE_RESULT": "success"})
-        # The virtual IP of the other family moves with it.
-        moved = before - addresses()
-        if address not in moved:
-            module.fail_json(msg=f"no other host takes {given['address']}: see `journalctl -u keepalived` on the other proxies")
-        for one in sorted(moved):
-            reset_connections(one)
+        with failing(module):
+            hand_over(given["address"], given["state_file"], before, run)
     done = run(["systemctl", "stop" if away else "start", UNIT])
     if done.rc:
         module.fail_json(msg=f"{UNIT} does not {'stop' if away else 'start'}: {done.stderr.strip()}")

@@ -84,6 +84,13 @@ options:
     elements: str
     default: []
     version_added: 0.16.0
+  leave_balancers:
+    description:
+      - With O(state=drained), whether the node then gets the label C(node.kubernetes.io/exclude-from-external-load-balancers), until O(state=left).
+      - If there is a Service of type LoadBalancer, the module waits 15 seconds. If such a Service has no other node, it only warns.
+    type: bool
+    default: false
+    version_added: 0.21.0
   booted:
     description:
       - With O(state=left), when the node booted, in seconds since the epoch by its own clock.
@@ -131,6 +138,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._admission.dry_run 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused, failing
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drain import drain as unpaced
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.balancers import exclude
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.paced_drain import PacedDrain, Settings
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import local_kubectl
 
@@ -156,6 +164,7 @@ def main() -> None:
             "job_timeout": {"type": "float", "default": 60},
             "replace_first": {"type": "bool", "default": False},
             "interrupted": {"type": "list", "elements": "str", "default": []},
+            "leave_balancers": {"type": "bool", "default": False},
             "booted": {"type": "float", "default": 0},
             "timeout": {"type": "float", "default": 600},
         },
@@ -172,6 +181,9 @@ def main() -> None:
             result = drain.moved(module.check_mode)
         else:
             result = drain.enter(given["state"] == "drained", module.check_mode, given["evict_unmanaged"])
+        # Not before the drain: until then the node may have the only pod that a load balancer can reach.
+        if given["state"] == "drained" and given["leave_balancers"] and not module.check_mode and (stays := exclude(drain.look(), given["wave"], kubectl)):
+            module.warn(stays)
     for warning in drain.warnings.values():
         module.warn(warning)
     module.exit_json(**result)

@@ -15,6 +15,7 @@
     node_maintenance_drain_timeout: "{{ plan.inputs.drain_timeout }}"
     node_maintenance_job_timeout: "{{ plan.inputs.drain_job_timeout }}"
     node_maintenance_replace_first: "{{ plan.inputs.drain_replace_first }}"
+    node_maintenance_leave_balancers: "{{ plan.inputs.orderly_shutdown }}"
     node_maintenance_interrupted: "{{ admitted.down | default([]) }}"
     node_maintenance_wave: "{{ wave_nodes | default([]) }}"
     node_maintenance_run: "{{ plan.lease.run }}"

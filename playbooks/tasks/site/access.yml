@@ -23,3 +23,6 @@
 - name: Configure the metrics exporter
   ansible.builtin.import_tasks: ../nodes/metrics.yml
   when: "'metrics' in ways"
+
+- name: Configure the orderly shutdown
+  ansible.builtin.import_tasks: ../shutdown/service.yml

@@ -15,6 +15,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts, backoff, last_problem
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import MAINTENANCE, parse_node
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.daemon_pods import unready_daemon_pods, with_ready_daemon_sets
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.balancer_label import INCLUSION, excluded_for
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubernetesObject, as_list
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.node_drain import (
     CORDONED_BY,
@@ -242,7 +243,7 @@ class Drain:
         annotations = self.annotations(node)
         ours = CORDONED_BY in annotations
         others = bool(node["spec"].get("unschedulable")) and not ours
-        changed = any(name in annotations for name in MAINTENANCE_ANNOTATIONS)
+        changed = any(name in annotations for name in MAINTENANCE_ANNOTATIONS) or bool(excluded_for(node))
         if changed and not check_mode:
             deadline = self._kubectl.deadline
             unready = self.unready_daemons(annotations, booted, deadline.anew(min(DAEMONS_BEFORE_UNCORDON, deadline.seconds / 2)))
@@ -254,6 +255,8 @@ class Drain:
                     f"there again: {', '.join(map(str, unready))}. See `kubectl describe pod -n {unready[0].namespace} {unready[0].name}`. To continue "
                     f"without them, run `kubectl annotate node {self.node} {DAEMON_SETS}-` and repeat the run"
                 )
+            if excluded_for(node):
+                self._kubectl.at_least(LAST_QUESTION)("patch", "node", self.node, "--type=merge", "--patch", json.dumps(INCLUSION))
             self.await_return(annotations)
             self.patch({MAINTENANCE: None, EVICTED: None, DAEMON_SETS: None})
         return {"changed": changed, "evicted": [], "cordoned_by_others": others}

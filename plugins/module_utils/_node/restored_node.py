@@ -24,6 +24,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_st
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import client, local_endpoints, patiently
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.node_drain import CORDONED_BY, MAINTENANCE_ANNOTATIONS
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.balancer_label import EXCLUDED_FOR, INCLUSION
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.pending_drains import PENDING, is_pending
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import (
     ETCD_DATA,
@@ -336,6 +337,8 @@ def forget_the_past(kubectl: Kubectl, own_name: str) -> None:
     for name in [node["metadata"]["name"] for node in found if is_pending(node) and node["metadata"]["name"] not in gone]:
         kubectl.within()("taint", "node", name, f"{PENDING}-")
     for node in nodes:
+        if node["name"] not in gone and EXCLUDED_FOR in node["annotations"]:
+            kubectl("patch", "node", node["name"], "--type=merge", "--patch", json.dumps(INCLUSION))
         if node["name"] not in gone and MAINTENANCE in node["annotations"]:
             # As the procedure would have done that was at work on it then.
             cordoned = {"spec": {"unschedulable": None}} if CORDONED_BY in node["annotations"] else {}

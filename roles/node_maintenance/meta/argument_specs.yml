@@ -43,6 +43,11 @@ argument_specs:
         type: bool
         default: false
         version_added: 0.16.0
+      node_maintenance_leave_balancers:
+        description: Whether a drained node also leaves the load balancers of Services.
+        type: bool
+        default: false
+        version_added: 0.21.0
       node_maintenance_wave:
         description: The names of the nodes that are drained at the same time. Their drains share what each workload tolerates.
         type: list

@@ -35,6 +35,7 @@
         wave: "{{ node_maintenance_wave }}"
         job_timeout: "{{ node_maintenance_job_timeout }}"
         replace_first: "{{ node_maintenance_replace_first }}"
+        leave_balancers: "{{ node_maintenance_leave_balancers }}"
         interrupted: "{{ node_maintenance_interrupted }}"
       delegate_to: "{{ node_maintenance_serving }}"
       become: true

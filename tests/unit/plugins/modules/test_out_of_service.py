@@ -16,6 +16,7 @@ import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint import proxied_server
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint import handover as moving
 from ansible_collections.quorum.kubeadm.plugins.modules import address_handover
 
 RunModule = Callable[..., dict[str, Any]]
@@ -52,7 +53,7 @@ def handing(monkeypatch: pytest.MonkeyPatch, run_module: RunModule) -> Callable[
 
     def hand(host: Host, state: str, check_mode: bool = False, leaves: bool = True) -> dict[str, Any]:
         monkeypatch.setattr(address_handover, "run", host.run)
-        monkeypatch.setattr(address_handover, "reset_connections", lambda address: host.did.append(f"resets {address}"))
+        monkeypatch.setattr(moving, "reset_connections", lambda address, _run: host.did.append(f"resets {address}"))
         monkeypatch.setattr("os.path.exists", lambda path: leaves and path == address_handover.LEAVES)
         return run_module("address_handover", check_mode, address=VIP, state=state)
 

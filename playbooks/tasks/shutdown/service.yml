@@ -1,0 +1,8 @@
+---
+- name: Configure the shutdown service
+  ansible.builtin.include_role:
+    name: quorum.kubeadm.orderly_shutdown
+    rolespec_validate: false
+  vars:
+    orderly_shutdown_enabled: "{{ plan.inputs.orderly_shutdown }}"
+  when: "'shutdown' in ways"

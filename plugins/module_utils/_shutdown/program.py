@@ -1,0 +1,161 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The program of quorum-shutdown.service, which systemd stops while the kubelet, the proxy and the network still run."""
+
+from __future__ import annotations
+
+import contextlib
+import functools
+import ipaddress
+import re
+import signal
+import sys
+import time
+from pathlib import Path
+from typing import Iterator, Sequence
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import processes, step_records
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import run
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_of
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts, wait_until
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint import balancer_label, handover
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host import pod_processes
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import KubernetesObject
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node import static_pods
+from ansible_collections.quorum.kubeadm.plugins.module_utils._shutdown.own_node import is_ready, own_node
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import API_SERVER_MANIFEST, MANIFESTS, flag
+
+# Has the time at which the last shutdown began to stop pods, for the report of `reboot`.
+SERVED_UNTIL = "var/lib/quorum-kubeadm/served-until"
+PROXY_UNIT = "etc/systemd/system/haproxy.service.d/quorum-kubeadm.conf"
+# The priority system-node-critical. The network and the volumes of the other pods depend on such pods.
+NODE_CRITICAL = 2000001000
+# Bounds in seconds. The unit's TimeoutStopSec is above their sum.
+LABELLING, MARKING, STOPPING, ETCD = 5.0, 10.0, 30.0, 10.0
+# Seconds until every kube-proxy has followed; a kubelet may not read EndpointSlices to find out. Their controller writes 20 a second by default.
+SETTLING, FOR_EACH_POD, LONGEST_SETTLING = 5.0, 0.05, 15.0
+# Seconds for the requests that an API server has accepted before it closed its port.
+LAST_REQUESTS = 3.0
+# Seconds after a boot: for the DaemonSets, for the API, and between attempts.
+DAEMON_SETS, RETURNING, PAUSE = 60.0, 24 * 3600.0, 5.0
+
+_run = functools.partial(run, timeout=10)
+
+
+def _say(text: str) -> None:
+    sys.stdout.write(f"{text}\n")
+    sys.stdout.flush()
+
+
+@contextlib.contextmanager
+def _step(name: str) -> Iterator[None]:
+    """The machine goes down in any case, so a failure must not cost the later steps."""
+    try:
+        yield
+    except (Refused, OSError, ValueError, KeyError) as error:
+        _say(f"Could not {name}: {error}")
+
+
+def _is_shutting_down() -> bool:
+    return _run(["systemctl", "is-system-running"]).stdout.strip() == "stopping"
+
+
+def _signal_kubelet(number: int) -> None:
+    pid = _run(["systemctl", "show", "--property=MainPID", "--value", "kubelet.service"]).stdout.strip()
+    if pid.isdecimal() and int(pid):
+        processes.send([int(pid)], number)
+
+
+def _leave_services(root: Path) -> list[KubernetesObject]:
+    """Return the node's pods."""
+    if not (node := own_node(root)):
+        return []
+    deadline = Deadline(MARKING)
+    pods = node.pods(deadline)
+    ready = list(filter(is_ready, pods))
+    problems = node.leave_services(ready, deadline)
+    _say("\n".join([f"{len(ready) - len(problems)} of {len(ready)} ready pods leave their Services", *problems]))
+    if ready:
+        time.sleep(min(SETTLING + FOR_EACH_POD * len(ready), LONGEST_SETTLING))
+    return pods
+
+
+def _stop_pods(pods: Sequence[KubernetesObject], root: Path) -> dict[int, Deadline]:
+    """Signal the first process of each container, so that it closes its connections while there is a network. Return until when each is waited for."""
+    graces = {one["metadata"]["uid"]: one["spec"]["terminationGracePeriodSeconds"] for one in pods if one["spec"].get("priority", 0) < NODE_CRITICAL}
+    # This finds no static pod, whose mirror has another UID.
+    found = pod_processes.running({uid: uid for uid in graces}, root, without=[pod_processes.SANDBOX, pod_processes.MONITOR])
+    first = {pid: Deadline(min(graces[uid], STOPPING)) for pid, uid in found.items() if processes.Process(pid, root / "proc").parent() not in found}
+    processes.send(first)
+    return first
+
+
+def _stop_control_plane(root: Path) -> None:
+    """At the end of the shutdown there would be no network for etcd to hand its leadership over, or for clients to learn that a connection is closed."""
+    if manifest := text_of(root / API_SERVER_MANIFEST):
+        parts = re.findall(r"([\d.]+)(ms|s|m|h)", flag(manifest, "shutdown-delay-duration") or "")
+        delay = sum(float(number) * {"ms": 0.001, "s": 1, "m": 60, "h": 3600}[unit] for number, unit in parts)
+        # They need the API server to release a Lease.
+        for component in (static_pods.SCHEDULER, static_pods.CONTROLLER_MANAGER):
+            static_pods.end(component, 0, root)
+        if not static_pods.end(static_pods.KUBE_APISERVER, min(delay + LAST_REQUESTS, STOPPING), root):
+            # Watches would keep it for a minute. It exits at the second signal.
+            static_pods.end(static_pods.KUBE_APISERVER, 1, root)
+    if (root / MANIFESTS / "etcd.yaml").exists():
+        _say("etcd has stopped" if static_pods.end(static_pods.ETCD, ETCD, root) else "etcd is still running")
+
+
+def _hand_over_address(root: Path) -> None:
+    """HAProxy's own stop would move it too, but leave its idle connections hanging."""
+    given = re.search(rf"^ExecStop=-{handover.LEAVES} (\S+) (\S+)$", text_of(root / PROXY_UNIT), re.MULTILINE)
+    if given and str(ipaddress.ip_address(given[2])) in (before := handover.addresses(_run)):
+        handover.hand_over(given[2], given[1], before, _run)
+        _say(f"Another proxy has {given[2]}")
+
+
+def leave(root: Path) -> None:
+    """Lead all traffic away, and then stop what has served it. Whatever still runs afterwards is left to systemd."""
+    pods: list[KubernetesObject] = []
+    ending: dict[int, Deadline] = {}
+    # First: with externalTrafficPolicy Local, a node drops what arrives for an unready pod.
+    with _step("leave the load balancers"):
+        if (node := own_node(root)) and node.leave_balancers(Deadline(LABELLING)):
+            _say("The node leaves the load balancers")
+            time.sleep(balancer_label.SECONDS)
+    # It would report the pods as ready again, and restart them. Its exit would stop the API server too early, by api-server-leaves.
+    _signal_kubelet(signal.SIGSTOP)
+    with _step("take the pods out of their Services"):
+        pods = _leave_services(root)
+    with _step("record the time"):
+        step_records.mark(root / SERVED_UNTIL, str(time.time()))
+    with _step("stop the pods"):
+        ending = _stop_pods(pods, root)
+    with _step("stop the control plane"):
+        _stop_control_plane(root)
+    wait_until(lambda: not any(grace.left and processes.Process(pid, root / "proc").is_running() for pid, grace in ending.items()), Deadline(STOPPING), 0.1)
+    # systemd would let it continue before it ends.
+    _signal_kubelet(signal.SIGKILL)
+    # Last, since only HAProxy's stop keeps the address away.
+    with _step("hand over the virtual IP"):
+        _hand_over_address(root)
+    _say("The host is out of service")
+
+
+def come_back(root: Path) -> None:
+    """Return to the load balancers. The kubelet reports the pods by itself."""
+    patience = Deadline(DAEMON_SETS)
+    for _attempt in attempts(Deadline(RETURNING), PAUSE):
+        with _step("return to the load balancers"):
+            if _is_shutting_down() or not (node := own_node(root)) or node.join_balancers(Deadline(MARKING), bool(patience.left)):
+                return
+    _say("Giving up. When the API answers, run `systemctl restart quorum-shutdown`")
+
+
+def main(command: str, root: Path = Path("/")) -> None:
+    """Entry point: `start` or `stop`. To stop or restart only the unit does nothing."""
+    if command == "start":
+        come_back(root)
+    elif _is_shutting_down():
+        leave(root)

@@ -1,0 +1,2 @@
+---
+orderly_shutdown_enabled: true
