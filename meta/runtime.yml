@@ -21,11 +21,15 @@ plugin_routing:
     containerd_registries: *on_host
     control_plane_trial: *on_host
     dead_machine: *on_host
+    dns_and_api: *on_host
     dns_spread: *on_host
     drill_access: *on_host
     drill_fault: *on_host
     drill_health: *on_host
+    drill_leaders: *on_host
     drill_load: *on_host
+    drill_pod_probe: *on_host
+    drill_pods: *on_host
     drill_stalls: *on_host
     drill_timings: *on_host
     encryption_in_force: *on_host
@@ -53,6 +57,7 @@ plugin_routing:
     kubeadm_upgrade: *on_host
     kubeadm_upload: *on_host
     repair_objects: *on_host
+    repair_taint: *on_host
     kubelet_bootstrap: *on_host
     lost_node: *on_host
     maintenance_gate: *on_host

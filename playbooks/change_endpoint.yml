@@ -20,6 +20,12 @@
       when: plan.todo | length > 0 and plan.change_endpoint.pod_network_follows
       run_once: true
 
+    - name: Check that pods will still reach the API
+      ansible.builtin.import_tasks: tasks/dns_and_api/check.yml
+      vars:
+        dns_and_api: "{{ plan | quorum.kubeadm.dns_and_api_work(living.cluster, 'change_endpoint') }}"
+      when: plan.todo | length > 0
+
     - name: Test the network
       ansible.builtin.include_tasks: tasks/change_endpoint/network.yml
       when: plan.todo | length > 0

@@ -81,6 +81,6 @@
 
     - name: Print the summary
       quorum.kubeadm.cluster_summary:
-        cluster: "{{ living.cluster | default(omit) }}"
+        cluster: "{{ living.cluster | combine(hostvars[plan.primary].__visit_dns_and_api.cluster | default({})) if living.cluster is defined else omit }}"
         corrections: "{{ __site_scope.corrections }}"
       run_once: true

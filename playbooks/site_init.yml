@@ -37,6 +37,13 @@
       # A check of a restore has left what is there as it is.
       when: inventory_hostname == plan.primary and not (ansible_check_mode and plan.restore is not none)
 
+    # Before the pod network, whose pods need the Service `kubernetes`.
+    - name: Set how pods reach DNS and the API
+      ansible.builtin.import_tasks: tasks/dns_and_api/apply.yml
+      vars:
+        dns_and_api: "{{ plan | quorum.kubeadm.dns_and_api_work(living.cluster | default({}, true), 'site') }}"
+      when: inventory_hostname == plan.primary and dns_and_api | length > 0 and not (ansible_check_mode and (plan.initialise or plan.restore is not none))
+
 - name: Configure the first control plane
   hosts: "{{ hostvars | default({}) | quorum.kubeadm.hosts_in_scope('new_primary') }}"
   gather_facts: false

@@ -39,6 +39,12 @@
         __encryption: "{{ found.node.encryption | quorum.kubeadm.changed_encryption(kubeadm_files.files, __own_files, __sources | zip(__texts)) }}"
       when: kubeadm_files.files is defined and found.node.state == 'control_plane' and __encryption | length > 0
 
+    - name: Check that pods will still reach DNS and the API
+      ansible.builtin.import_tasks: ../dns_and_api/check.yml
+      vars:
+        dns_and_api: "{{ plan | quorum.kubeadm.dns_and_api_work(living.cluster, 'reconfigure') }}"
+      when: changes.todo | length > 0
+
 - name: Start the procedure
   ansible.builtin.import_playbook: ../../begin.yml
   vars:
@@ -59,6 +65,20 @@
     # Past the plan, as above.
     encryption_files: "{{ node.encryption | quorum.kubeadm.encryption_files(cluster_encryption_keys | default([], true)) }}"
     own_files: "{{ node.control_plane | ternary(cluster_files | default([], true), []) }}"
+
+- name: Set how pods reach DNS and the API
+  hosts: "{{ (groups['visited_control_planes' ~ round | default('')] | default([]))[:1] }}"
+  gather_facts: false
+  ignore_unreachable: true
+  vars:
+    plan: "{{ planned.plan }}"
+    dns_and_api: "{{ plan | quorum.kubeadm.dns_and_api_work(living.cluster, 'reconfigure') }}"
+  tasks:
+    - name: Update the objects, unless a visit has failed
+      ansible.builtin.include_tasks: ../maintenance/preparation.yml
+      vars:
+        work: ../dns_and_api/apply.yml
+      when: dns_and_api | length > 0
 
 - name: Finish the procedure
   ansible.builtin.import_playbook: ../../end.yml

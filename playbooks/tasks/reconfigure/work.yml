@@ -49,6 +49,18 @@
     rolespec_validate: false
   when: node.control_plane and plan.kubelet_certificates.requested
 
+# Before the API servers leave that Service.
+- name: Add the endpoint to the Service kubernetes
+  quorum.kubeadm.dns_and_api:
+    api: endpoint
+    addresses: "{{ dns_and_api.addresses }}"
+    port: "{{ dns_and_api.port }}"
+  vars:
+    dns_and_api: "{{ plan | quorum.kubeadm.dns_and_api_work(living.cluster, 'reconfigure') }}"
+  delegate_to: "{{ visit.serving }}"
+  when: plan.inputs.pods_use_endpoint and inventory_hostname in walk.visits.control_planes[:1]
+  register: __visit_api_service
+
 - name: Apply the configuration to the node's components
   quorum.kubeadm.kubeadm_reconfigure:
     cluster_configuration: "{{ plan.kubeadm.cluster_configuration }}"

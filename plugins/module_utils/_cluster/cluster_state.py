@@ -101,9 +101,10 @@ class Pool(TypedDict):
 
 
 class _OfSomeClusters(TypedDict, total=False):
-    """What only a cluster with an external etcd has."""
+    """What only a cluster with an external etcd has, and only one that answers."""
 
     external_etcd: ExternalEtcd
+    dns_and_api: dict[str, Any]
 
 
 class Cluster(_OfSomeClusters):

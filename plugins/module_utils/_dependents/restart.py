@@ -19,6 +19,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._dependents.cluster
 from ansible_collections.quorum.kubeadm.plugins.module_utils._dependents.report import counted, section
 from ansible_collections.quorum.kubeadm.plugins.module_utils._dependents.workload_restart import Outcome, Run, Settings, WorkloadRestart
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.pod_networks import POD_NETWORKS
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.addons import NODE_DNS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._requests.api_client import Transport
 from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads.model import Owner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads.survey import ACTIVE
@@ -71,7 +72,7 @@ class Restart:
         if owner.name in _SERVERS:
             return NETWORK_SERVERS
         # A working DNS stays up while it is restarted, so nothing has to wait for it.
-        if self._run.settings.broken and (owner.namespace, owner.name) == ("kube-system", "coredns"):
+        if self._run.settings.broken and owner.namespace == "kube-system" and owner.name in ("coredns", NODE_DNS):
             return DNS
         return OTHERS if self._view.webhooks.pods.keys().isdisjoint(map(str, self._pods[owner])) else WEBHOOKS
 

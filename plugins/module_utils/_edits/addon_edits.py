@@ -18,6 +18,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command impor
 from ansible_collections.quorum.kubeadm.plugins.module_utils._edits import fields
 from ansible_collections.quorum.kubeadm.plugins.module_utils._edits import kubeadm_objects as known
 from ansible_collections.quorum.kubeadm.plugins.module_utils._edits.fields import Edit, value_at
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.addons import FORMER_DISTRIBUTION
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError, KubernetesObject
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.manifests import objects_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_config
@@ -119,13 +120,19 @@ def find(live: Objects, patches: Path | None, runner: Runner, kubectl: Kubectl, 
     return found
 
 
+def _owners(kept: list[Edit]) -> list[Edit]:
+    """Without what DNS on every node sets in the Service, which is kept in the same way."""
+    ours = (("f:metadata", "f:annotations", f"f:{FORMER_DISTRIBUTION}"), fields.dotted("spec.trafficDistribution"))
+    return [edit for edit in kept if edit.path not in ours] if any(edit.path == ours[0] for edit in kept) else kept
+
+
 def report(live: Objects, found: Mapping[str, Edited]) -> dict[str, Any]:
     """What the controller needs, without secrets."""
     image, deployment = known.IMAGES[known.DEPLOYMENT], live.get(known.DEPLOYMENT, {})
     return {
         "objects": {
             name: {
-                "kept": [str(edit) for edit in one.kept],
+                "kept": [str(edit) for edit in _owners(one.kept)],
                 "overridden": [str(edit) for edit in one.patched if _differs(edit, one.wanted)],
                 "patch": kubeadm_config.without_secrets(fields.strategic_patch(one.patched)),
                 "scheduling": [str(edit) for edit in one.kept if edit.path[:4] in known.SCHEDULING],

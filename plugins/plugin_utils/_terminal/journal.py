@@ -20,7 +20,9 @@ SHORTEST_QUOTE = 12
 # Actions that only look at variables.
 BOOKKEEPING = ("add_host", "assert", "debug", "fail", "group_by", "include_role", "include_tasks", "include_vars", "set_fact", "validate_argument_spec")
 # Their warnings are about the cluster, whichever control plane has asked it.
-OF_THE_CLUSTER = tuple(f"quorum.kubeadm.{name}" for name in ("apply_manifests", "cluster_admission", "dns_spread", "drill_access", "recovery_exemptions"))
+OF_THE_CLUSTER = tuple(
+    f"quorum.kubeadm.{name}" for name in ("apply_manifests", "cluster_admission", "dns_and_api", "dns_spread", "drill_access", "recovery_exemptions")
+)
 
 
 @dataclass

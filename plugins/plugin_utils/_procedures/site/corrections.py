@@ -23,6 +23,7 @@ ON_HOSTS = {
 }
 POD_NETWORK = ("__calico_applied", "__manifests_applied")
 FETCHED, REVOKED, SPREAD = "__kubeadm_init_fetched", "__site_revoked", "__site_spread"
+DNS_AND_API = "__visit_dns_and_api"
 
 
 class Correction(TypedDict):
@@ -59,6 +60,7 @@ def completed(predicted: Sequence[Correction], plan: Mapping[str, Any], has_chan
         "update the kubeconfig on the controller": has_changed(plan["primary"], FETCHED),
         # With --limit, that task may have run for workers alone.
         "revoke the join credentials of an earlier run": plan["revoke"] and not plan["joining"] and any(has_changed(host, REVOKED) for host in plan["nodes"]),
+        "set how pods reach DNS and the API": has_changed(plan["primary"], DNS_AND_API),
         "spread CoreDNS over two nodes": not plan["joining"] and any(has_changed(host, SPREAD) for host in plan["nodes"]),
     }
     further = [Correction(hosts=[], changes=[change]) for change, is_made in of_cluster.items() if is_made]

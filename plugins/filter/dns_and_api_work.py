@@ -1,0 +1,52 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What a procedure does about DNS on every node and the Service `kubernetes`."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+name: dns_and_api_work
+short_description: What a procedure changes in how pods reach DNS and the API
+version_added: 0.21.0
+author: Quorum contributors (@quorum)
+description:
+  - Internal to the collection's playbooks.
+positional: cluster, procedure
+options:
+  _input:
+    description: The plan of M(quorum.kubeadm.cluster_plan).
+    type: dict
+    required: true
+  cluster:
+    description: The cluster of M(quorum.kubeadm.cluster_info); empty if there is none.
+    type: dict
+    required: true
+  procedure:
+    description: The procedure. A restore counts as V(site).
+    type: str
+    choices: [site, reconfigure, upgrade, change_endpoint]
+    required: true
+"""
+
+EXAMPLES = r"""
+dns_and_api: "{{ plan | quorum.kubeadm.dns_and_api_work(living.cluster, 'upgrade') }}"
+"""
+
+RETURN = r"""
+_value:
+  description: Arguments of M(quorum.kubeadm.dns_and_api); empty if it need not run.
+  type: dict
+"""
+
+from collections.abc import Callable
+from typing import Any
+
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node_loss.dns_and_api import work
+
+
+class FilterModule:
+    """Entry point."""
+
+    def filters(self) -> dict[str, Callable[..., Any]]:
+        return {"dns_and_api_work": work}

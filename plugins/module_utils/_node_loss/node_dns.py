@@ -1,0 +1,97 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Run CoreDNS on every node beside kubeadm's Deployment, or stop doing so."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterable, Iterator
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import wait_until
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster import daemon_rollout
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster import dns_and_api as known
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.dns_and_api import DAEMON_SET, DEPLOYMENT, SERVICE, Objects, annotation
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube import cluster_wait, dns_spread
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.addons import FORMER_DISTRIBUTION, PAUSE, scheduled_pods
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubernetesObject
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.label_selectors import selects
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.api_service import apply, dry_run
+
+TOPOLOGY = ("service.kubernetes.io/topology-mode", "service.kubernetes.io/topology-aware-hints")
+ONLY_THE_DEPLOYMENT = "add {key: quorum.kubeadm/dns, operator: DoesNotExist} to the matchExpressions of its selector"
+
+
+def obstacles(live: Objects, budgets: Iterable[KubernetesObject]) -> Iterator[str]:
+    """The owner's settings that do not work together with the DaemonSet."""
+    pod, labels = live[DEPLOYMENT]["spec"]["template"]["spec"], known.daemon_set(live[DEPLOYMENT])["spec"]["template"]["metadata"]["labels"]
+    if DAEMON_SET in live:
+        yield f"{DAEMON_SET} is not the collection's: delete it"
+    if pod.get("hostNetwork") or any(port.get("hostPort") for container in pod["containers"] for port in container.get("ports", [])):
+        yield f"{DEPLOYMENT} uses ports of the host, which two pods cannot share: remove hostNetwork and hostPort"
+    for term in pod.get("affinity", {}).get("podAntiAffinity", {}).get("requiredDuringSchedulingIgnoredDuringExecution", []):
+        if selects(term.get("labelSelector"), labels) and "pod-template-hash" not in term.get("matchLabelKeys", []):
+            yield f"{DEPLOYMENT} has a required anti-affinity that would leave it no node: {ONLY_THE_DEPLOYMENT}"
+    for name in TOPOLOGY:
+        if (annotation(live[SERVICE], name) or "").lower() == "auto":
+            yield f"{SERVICE} has the annotation {name}, which overrides trafficDistribution: remove it"
+    for budget in budgets:
+        # These two forms need the scale subresource, which a DaemonSet lacks.
+        spec = budget["spec"]
+        if selects(spec.get("selector"), labels) and ("maxUnavailable" in spec or isinstance(spec.get("minAvailable"), str)):
+            yield f"PodDisruptionBudget kube-system/{budget['metadata']['name']} cannot count a DaemonSet's pods, and would block drains: {ONLY_THE_DEPLOYMENT}"
+
+
+def _distribute(kubectl: Kubectl, value: str | None, former: str | None, check_mode: bool) -> None:
+    """To addon_edits these are edits like the owner's, so it puts them back after kubeadm."""
+    patch = json.dumps({"metadata": {"annotations": {FORMER_DISTRIBUTION: former}}, "spec": {"trafficDistribution": value}})
+    kubectl.within()("patch", *SERVICE.arguments, "--type=merge", f"--field-manager={known.MANAGER}", "--patch", patch, *dry_run(check_mode))
+
+
+def _pods(kubectl: Kubectl) -> list[KubernetesObject]:
+    return kubectl.within().objects("get", "pods", "--namespace=kube-system", f"--selector={','.join(map('='.join, known.POD_LABELS.items()))}")
+
+
+def _wait_for_rollout(kubectl: Kubectl) -> None:
+    """The pod tolerates every taint, so each Linux node that is down has one, or is about to get it."""
+    down = sum(bool(cluster_wait.unready(node)) for node in kubectl.pages("/api/v1/nodes"))
+    with daemon_rollout.passing_over(kubectl, DAEMON_SET, down):
+        missing = daemon_rollout.wait(kubectl, DAEMON_SET, down)
+    if missing:
+        raise Refused(cluster_wait.report(cluster_wait.explain(kubectl, missing), kubectl.deadline.seconds))
+
+
+def install(kubectl: Kubectl, live: Objects, waits: bool, check_mode: bool) -> bool:
+    """Return whether anything changed."""
+    if absent := [str(which) for which in (DEPLOYMENT, SERVICE) if which not in live]:
+        raise Refused(f"cluster_dns_on_every_node needs kubeadm's {' and '.join(absent)}: run `ansible-playbook quorum.kubeadm.repair`, or remove the input")
+    if not annotation(live.get(DAEMON_SET, {}), known.TEMPLATE_HASH):
+        found = list(obstacles(live, kubectl.pages("/apis/policy/v1/namespaces/kube-system/poddisruptionbudgets")))
+        if found:
+            raise Refused("\n- ".join(["CoreDNS cannot run on every node:", *found]))
+    differs = known.dns_state(live) != known.CURRENT
+    if differs:
+        apply(kubectl, [known.daemon_set(live[DEPLOYMENT])], check_mode)
+    if waits and not check_mode:
+        _wait_for_rollout(kubectl.within())
+    if differs:
+        now, former = live[SERVICE]["spec"].get("trafficDistribution", ""), annotation(live[SERVICE], FORMER_DISTRIBUTION)
+        _distribute(kubectl, known.SAME_NODE, former if now == known.SAME_NODE and former is not None else now, check_mode)
+    return differs
+
+
+def remove(kubectl: Kubectl, live: Objects, check_mode: bool) -> bool:
+    """Return whether anything changed."""
+    is_ours, former = annotation(live.get(DAEMON_SET, {}), known.TEMPLATE_HASH), annotation(live.get(SERVICE, {}), FORMER_DISTRIBUTION)
+    if is_ours and not live.get(DEPLOYMENT, {}).get("status", {}).get("availableReplicas"):
+        raise Refused(f"{DEPLOYMENT} has no available pod, so DNS could stop without {DAEMON_SET}: scale the Deployment up, or delete the DaemonSet yourself")
+    if former is not None:
+        now = live[SERVICE]["spec"].get("trafficDistribution")
+        _distribute(kubectl, (former or None) if now == known.SAME_NODE else now, None, check_mode)
+    if is_ours:
+        kubectl.within()("delete", *DAEMON_SET.arguments, "--ignore-not-found", *dry_run(check_mode))
+    # Until now it did not matter whether the Deployment's pods share a node.
+    if is_ours and not check_mode and wait_until(lambda: not scheduled_pods(_pods(kubectl)), kubectl.deadline.anew(), PAUSE):
+        dns_spread.spread(kubectl.within(), new_nodes=False)
+    return bool(known.dns_state(live))

@@ -1,0 +1,136 @@
+#!/usr/bin/python
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Set how pods reach DNS and the API."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: dns_and_api
+short_description: Set how pods reach DNS and the API
+version_added: 0.21.0
+author: Quorum contributors (@quorum)
+description:
+  - Manages the DaemonSet C(coredns-node), C(trafficDistribution) of the Service C(kube-dns), and the endpoints of the Service C(kubernetes).
+  - Runs on a control plane, and asks its API server. In check mode, each write is a dry run on that server.
+extends_documentation_fragment:
+  - quorum.kubeadm.attributes.changes
+  - quorum.kubeadm.internal
+options:
+  dns:
+    description: Whether every node runs the pod of CoreDNS's Deployment. If it is omitted, DNS stays as it is.
+    type: bool
+  api:
+    description:
+      - What the Service C(kubernetes) points at. If it is omitted, the Service stays as it is.
+      - With V(servers), the endpoint stays in the Service, with a warning, unless all API servers have listed themselves.
+    type: str
+    choices: [endpoint, servers]
+  addresses:
+    description: The IP address of the endpoint, or those of the API servers.
+    type: list
+    elements: str
+  port:
+    description: Their port.
+    type: int
+  check_policies:
+    description: Whether to fail if a NetworkPolicy allows the Service's present addresses, but not the new ones.
+    type: bool
+    default: false
+  exempt:
+    description: Whether the writes are exempt from admission rules, whose webhooks may need DNS or the API.
+    type: bool
+    default: false
+  wait:
+    description: Whether to wait until the DaemonSet is rolled out on the nodes that are Ready.
+    type: bool
+    default: true
+  timeout:
+    description: Seconds to wait for a request, and for the rollout to advance.
+    type: float
+    default: 300
+"""
+
+EXAMPLES = r"""
+- name: Run CoreDNS on every node, and send pods to the virtual IP
+  quorum.kubeadm.dns_and_api:
+    dns: true
+    api: endpoint
+    addresses: [192.0.2.10]
+    port: 16443
+"""
+
+RETURN = r"""
+cluster:
+  description: The key C(dns_and_api) of the cluster that M(quorum.kubeadm.cluster_info) returns, after the changes.
+  returned: success
+  type: dict
+"""
+
+from collections.abc import Mapping
+from typing import Any
+
+from ansible.module_utils.basic import AnsibleModule
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused, failing
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster import dns_and_api as known
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import local_kubectl
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss import api_service, node_dns
+from ansible_collections.quorum.kubeadm.plugins.module_utils._recovery import exemptions
+
+
+def converge(params: Mapping[str, Any], kubectl: Kubectl, check_mode: bool) -> dict[str, Any]:
+    """The API first: CoreDNS is not ready without it."""
+    live, changed = known.read(kubectl), False
+    targets = [(address, params["port"]) for address in params["addresses"] or []]
+    if params["api"] and params["check_policies"]:
+        api_service.check_policies(kubectl, live, targets)
+    if params["api"] == "endpoint":
+        changed = api_service.point_at(kubectl, live, targets[0], check_mode)
+    elif params["api"] == "servers":
+        changed = api_service.release(kubectl, live, len(targets), check_mode)
+    if params["dns"] is not None:
+        changed |= node_dns.install(kubectl, live, params["wait"], check_mode) if params["dns"] else node_dns.remove(kubectl, live, check_mode)
+    return {"changed": changed, "cluster": {"dns_and_api": known.state(known.read(kubectl) if changed and not check_mode else live)}}
+
+
+def converge_exempt(params: Mapping[str, Any], kubectl: Kubectl) -> dict[str, Any]:
+    try:
+        exemptions.exempt(kubectl)
+        result = converge(params, kubectl, check_mode=False)
+    finally:
+        removed = exemptions.set_condition(kubectl.within(), "")
+    if removed.errors:
+        raise Refused("\n".join([f"Remove the match condition {exemptions.CONDITION} from these with `kubectl edit`:", *removed.errors]))
+    return result
+
+
+def main() -> None:
+    """Entry point."""
+    module = AnsibleModule(
+        argument_spec={
+            "dns": {"type": "bool"},
+            "api": {"type": "str", "choices": ["endpoint", "servers"]},
+            "addresses": {"type": "list", "elements": "str"},
+            "port": {"type": "int"},
+            "check_policies": {"type": "bool", "default": False},
+            "exempt": {"type": "bool", "default": False},
+            "wait": {"type": "bool", "default": True},
+            "timeout": {"type": "float", "default": 300},
+        },
+        required_by={"api": ["addresses", "port"]},
+        supports_check_mode=True,
+    )
+    with failing(module):
+        params, kubectl = module.params, local_kubectl(Deadline(module.params["timeout"]))
+        result = converge_exempt(params, kubectl) if params["exempt"] and not module.check_mode else converge(params, kubectl, module.check_mode)
+    if params["api"] == "servers" and result["cluster"]["dns_and_api"]["api"][str(known.OWN_SLICE)] and not module.check_mode:
+        module.warn("The endpoint stays in the Service kubernetes until all API servers are in it: run quorum.kubeadm.reconfigure on all control planes.")
+    module.exit_json(**result)
+
+
+if __name__ == "__main__":
+    main()

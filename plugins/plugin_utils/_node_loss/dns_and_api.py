@@ -1,0 +1,168 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""cluster_dns_on_every_node and cluster_pods_use_endpoint: what is refused, what differs, and what each procedure does about it.
+
+`inputs` are as in the plan, and `cluster` is what cluster_info has returned, or empty.
+"""
+
+from __future__ import annotations
+
+import ipaddress
+from collections.abc import Iterator, Mapping
+from typing import Any
+
+import yaml
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster import dns_and_api as known
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import API_SERVER
+from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.objects import catalogue
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import as_address
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import ENDPOINT_TYPES
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import without_secrets
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas import feature_gates
+
+Values = Mapping[str, Any]
+DNS_INPUT, API_INPUT = "cluster_dns_on_every_node", "cluster_pods_use_endpoint"
+RECONCILER = "endpoint-reconciler-type"
+GATE, GATE_ON_SINCE = "PreferSameTrafficDistribution", 34
+
+
+def dns_state(cluster: Values) -> str:
+    return str(cluster.get("dns_and_api", {}).get("dns", ""))
+
+
+def _listed(cluster: Values) -> Mapping[str, str]:
+    return dict(cluster.get("dns_and_api", {}).get("api", {}))
+
+
+def _own_target(cluster: Values) -> str:
+    return _listed(cluster).get(str(known.OWN_SLICE), "")
+
+
+def _reconciler(configuration: Values) -> str | None:
+    flags = (configuration.get("apiServer") or {}).get("extraArgs") or []
+    # A mapping until v1beta3.
+    return (flags if isinstance(flags, Mapping) else {flag["name"]: flag["value"] for flag in flags}).get(RECONCILER)
+
+
+def lacks_reconciler(cluster: Values) -> bool:
+    """Whether kubeadm-config tells API servers not to list themselves."""
+    text = str(cluster.get("documents", {}).get("cluster") or "")
+    return RECONCILER in text and _reconciler(yaml.safe_load(text)) == "none"
+
+
+def adopted(cluster: Values) -> dict[str, bool]:
+    """The inputs that describe a cluster."""
+    return {"dns_on_every_node": bool(dns_state(cluster)), "pods_use_endpoint": bool(_own_target(cluster)) and lacks_reconciler(cluster)}
+
+
+def _family(inputs: Values) -> int:
+    return ipaddress.ip_network(inputs["service_subnets"][0]).version
+
+
+def endpoint(inputs: Values) -> tuple[str, int] | None:
+    """The address and port at which the pods of every node reach the endpoint, if there is one that the Service can list."""
+    kind = ENDPOINT_TYPES[inputs["endpoint_type"]]
+    names = ["endpoint_address", "endpoint_second_address"] if kind.floating else ["endpoint_name"] if kind.needs_hairpin else []
+    for address in filter(None, (as_address(inputs[name]) for name in names)):
+        if address.version == _family(inputs) and not (address.is_loopback or address.is_link_local):
+            return str(address), inputs["endpoint_port"] or kind.port
+    return None
+
+
+def _check_dns(situation: Situation) -> Iterator[Problem]:
+    inputs = situation.inputs
+    skipped = [phase for host in situation.control_planes for phase in host.inputs.kubeadm_node_config.get("skipPhases", ())]
+    if (inputs.kubeadm_config.get("dns") or {}).get("disabled") or catalogue.is_skipped(catalogue.DNS, skipped):
+        yield Problem(DNS_INPUT, "copies kubeadm's CoreDNS, which dns.disabled or skipPhases turns off", "remove one of the two settings")
+    gates = (feature_gates.of_control_planes(inputs.kubeadm_config), inputs.kube_proxy_config.get("featureGates") or {})
+    if situation.kubernetes_minor < GATE_ON_SINCE:
+        yield Problem(DNS_INPUT, f"needs Kubernetes 1.{GATE_ON_SINCE}, in which a Service can prefer the same node", "leave it out until you have upgraded")
+    elif any(one.get(GATE) is False for one in gates):
+        yield Problem(DNS_INPUT, f"needs the feature gate {GATE}, which is turned off", "remove one of the two settings")
+
+
+def _why_no_endpoint(inputs: Values) -> str:
+    kind = ENDPOINT_TYPES[inputs["endpoint_type"]]
+    if kind.floating or kind.needs_hairpin:
+        return f"needs a routable IPv{_family(inputs)} address in cluster_endpoint_{'address' if kind.floating else 'name'}, which the Service can list"
+    why = "pods on a control plane may not reach the load balancer" if kind.balanced else "it has no address that pods can reach"
+    return f"does not work with the endpoint type {inputs['endpoint_type']}: {why}"
+
+
+def check_dns_and_api(situation: Situation) -> Iterator[Problem]:
+    inputs, target = situation.inputs, _own_target(situation.request.cluster or {})
+    yield from _check_dns(situation) if inputs.dns_on_every_node else ()
+    # A refused input has its default, which says nothing about the owner's endpoint.
+    if not (inputs.pods_use_endpoint or target) or any(name.startswith(("cluster_endpoint", "cluster_service_subnets")) for name in situation.refused_inputs):
+        return
+    values, moves = without_secrets(inputs), target and "new endpoint" in situation.request.procedure.aspects
+    first = "first run `ansible-playbook quorum.kubeadm.reconfigure` with the old endpoint and without this input"
+    if not inputs.pods_use_endpoint:
+        yield from [Problem(API_INPUT, f"is not set, but pods still reach the API at {target}", first)] if moves else []
+    elif not endpoint(values):
+        yield Problem(API_INPUT, _why_no_endpoint(values), first if moves else "leave it out")
+    elif (own := _reconciler(inputs.kubeadm_config)) not in (None, "none"):
+        yield Problem(API_INPUT, f"needs {RECONCILER} none, but cluster_kubeadm_config has {own}", "remove one of the two settings")
+
+
+def warn_of_dns_and_api(situation: Situation) -> Iterator[str]:
+    """Once, when an input is switched on."""
+    inputs, cluster = situation.inputs, situation.request.cluster
+    switches = "new settings" in situation.request.procedure.aspects
+    if not (switches or situation.request.procedure.gives_steps):
+        return
+    lacks_proxy = situation.lacks_kube_proxy or (inputs.kubeadm_config.get("proxy") or {}).get("disabled")
+    if inputs.dns_on_every_node and lacks_proxy and not dns_state(cluster or {}):
+        yield f"{DNS_INPUT}: queries stay on their node only if what replaces kube-proxy implements trafficDistribution: {known.SAME_NODE}."
+    if inputs.pods_use_endpoint and switches and cluster and not _own_target(cluster) and (target := endpoint(without_secrets(inputs))):
+        yield (
+            f"{API_INPUT}: pods will reach the API at {known.host_port(*target)}. Policies of the pod network's own kinds must allow that, and "
+            "Prometheus will no longer find the API servers in the Service kubernetes."
+        )
+
+
+def api_differences(inputs: Values, cluster: Values) -> list[tuple[str, str, str]]:
+    if not inputs.get("pods_use_endpoint"):
+        return [(str(known.OWN_SLICE), _own_target(cluster), "")] if _own_target(cluster) else []
+    wanted = known.host_port(*target) if (target := endpoint(inputs)) else ""
+    return [(name, there, wanted) for name, there in _listed(cluster).items() if wanted and there != wanted]
+
+
+def differences(inputs: Values, cluster: Values) -> list[tuple[str, str, str]]:
+    """For drift: the subject, what is there, and what is wanted."""
+    words = {known.CURRENT: "on", known.OUTDATED: "an earlier pod template", known.INCOMPLETE: "partly on", "": "off"}
+    there, wanted = dns_state(cluster), known.CURRENT if inputs.get("dns_on_every_node") else ""
+    new = "that of the Deployment coredns" if wanted and there == known.OUTDATED else words[wanted]
+    return [*([("DNS on every node", words[there], new)] if "dns_and_api" in cluster and there != wanted else []), *api_differences(inputs, cluster)]
+
+
+def to_endpoint(inputs: Values) -> dict[str, Any]:
+    target = endpoint(inputs) if inputs["pods_use_endpoint"] else None
+    return {"api": "endpoint", "addresses": [target[0]], "port": target[1]} if target else {}
+
+
+def _leaves_old_nodes(plan: Values, cluster: Values, version: str) -> bool:
+    """Whether a Ready node has another version after this run, and so may lack the image of the new CoreDNS."""
+    old = {node["name"] for node in cluster["nodes"] if node["ready"] and node["version"] != version}
+    return bool(old) and any(node["name"] in old and host not in plan["todo"] for host, node in plan["nodes"].items())
+
+
+def work(plan: Values, cluster: Values, procedure: str) -> dict[str, Any]:
+    """The arguments of the module dns_and_api in a procedure; empty if it need not run."""
+    inputs, dns = plan["inputs"], dns_state(cluster)
+    api, rollout = to_endpoint(inputs), {"dns": True, "wait": inputs["pod_network"] != "none" or bool(dns)}
+    if procedure == "upgrade":
+        return rollout if dns and "trial" not in plan and not _leaves_old_nodes(plan, cluster, plan["upgrade"]["version"]) else {}
+    if procedure == "change_endpoint":
+        return api if api and (_own_target(cluster) or lacks_reconciler(cluster)) else {}
+    if procedure == "reconfigure":
+        back = {"api": "servers", "addresses": [one["address"] for one in plan["backends"]], "port": API_SERVER} if _own_target(cluster) else {}
+        return {**(api or back), **(rollout if inputs["dns_on_every_node"] else {"dns": False} if dns else {})}
+    # site and restore remove nothing, and restart no API server. They wait for CoreDNS later, when there is a pod network.
+    is_new = plan["initialise"] or plan["restore"] is not None
+    follows = inputs["dns_on_every_node"] and (is_new or dns != known.OUTDATED)
+    return {**(api if api and (is_new or lacks_reconciler(cluster)) else {}), **({"dns": True, "wait": False} if follows else {})}
