@@ -63,7 +63,7 @@ def test_the_word_is_offered_only_for_a_node_that_is_not_ready():
 def plan_without_w2(**differs):
     made = world()
     del made["found"]["w2"]
-    return make_plan(replace(request(**made, procedure="repair", **differs), silent=SILENT))
+    return make_plan(replace(request(**made, procedure="repair", **differs), found=made["found"], silent=SILENT))
 
 
 @pytest.mark.parametrize(
