@@ -32,6 +32,7 @@
             drill_ca_certificate: "{{ hostvars[plan.primary].found.node.ca_certificate }}"
             drill_cluster_name: "{{ plan.inputs.name }}"
             drill_budget: "{{ plan.inputs.failover_budget }}"
+            drill_node_loss_budget: "{{ plan.inputs.node_loss_budget or 0 }}"
             drill_namespace: "{{ plan.inputs.probe_namespace }}"
             drill_labels: "{{ plan.inputs.probe_labels }}"
             drill_nodes: "{{ plan.nodes }}"

@@ -14,6 +14,7 @@ from ansible.utils.display import Display
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic
 from ansible_collections.quorum.kubeadm.plugins.module_utils._compat.drill_names import FAULT_ALIASES, current_fault, with_aliases, without_aliases
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill import pod_view
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_analysis import analyse
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_faults import FAULTS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_overload import connections, summary
@@ -33,6 +34,7 @@ class ActionModule(ControllerAction):
         "load": {"type": "list", "elements": "list", "default": []},
         "stalls": {"type": "list", "elements": "list", "default": []},
         "alerts": {"type": "list", "elements": "dict"},
+        "pods": {"type": "list", "elements": "dict", "default": []},
         "problem": {"type": "str", "default": ""},
     }
 
@@ -42,6 +44,8 @@ class ActionModule(ControllerAction):
         events = [(str(one[0]), float(one[1])) for one in arguments["events"]]
         figures = {host: with_aliases(analyse(lines, events)) for host, lines in records.items()}
         loaded = connections(arguments["load"]) if fault.load else None
+        view = scene.get("pods")
+        pods = pod_view.of_round(view, arguments["pods"], records.get(view["host"], []), events) if view else None
         kept = {
             "fault": arguments["fault"],
             "repeat": repeat,
@@ -52,6 +56,7 @@ class ActionModule(ControllerAction):
             "figures": figures,
             "records": records,
             **({"connections": loaded, "load": arguments["load"]} if loaded else {}),
+            **({"pods": pods} if pods else {}),
             **({"stalls": arguments["stalls"]} if arguments["stalls"] else {}),
             **({} if arguments["alerts"] is None else {"alerts": arguments["alerts"]}),
         }
@@ -64,6 +69,9 @@ class ActionModule(ControllerAction):
                 f"watch stalled for {one['watch_stalled']:.2f} s, no write for {one['writes_stalled']:.2f} s, seen from {host}",
                 color=constants.COLOR_ERROR if bad else constants.COLOR_OK,
             )
+        if pods:
+            colour = constants.COLOR_WARN if pods["problems"] else constants.COLOR_OK
+            Display().display(f"{fault.title}, {repeat}, from a pod: {pod_view.summary(pods)}", color=colour)
         if loaded:
             Display().display(f"{fault.title}, {repeat}: {summary(loaded)}", color=constants.COLOR_ERROR if loaded["problems"] else constants.COLOR_OK)
         return {"changed": True, "figures": figures}

@@ -15,7 +15,7 @@ from ansible.utils.display import Display
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic
 from ansible_collections.quorum.kubeadm.plugins.module_utils._compat.drill_names import current_fault, current_round, with_aliases, without_aliases
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill import drill_alerts, drill_moves
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill import drill_alerts, drill_moves, pod_view
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_analysis import Row, columns, doubt, row, table
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_faults import FAULTS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_page import page
@@ -37,6 +37,8 @@ class ActionModule(ControllerAction):
         "timings": {"type": "dict", "default": {}},
         "budget": {"type": "float", "default": 1.0},
         "write_budget": {"type": "float", "default": 2.0},
+        "node_loss_budget": {"type": "float", "default": 0},
+        "pod_limits": {"type": "dict", "default": {}},
         "cluster": {"type": "str", "default": ""},
     }
 
@@ -46,6 +48,12 @@ class ActionModule(ControllerAction):
         rounds = [current_round(one) for one in stored]
         timings = Timings.of({**together(without_aliases(one["timings"]) for one in arguments["configured"]), **without_aliases(arguments["timings"])})
         computed = {case.fault: case for case in worst_cases(timings)}
+        pods = {
+            name: pod_view.of_fault(fault, views, arguments["node_loss_budget"], arguments["pod_limits"])
+            for name, fault in FAULTS.items()
+            if (views := [one["pods"] for one in rounds if one["fault"] == name and "pods" in one])
+        }
+        failing = {name: one["problems"] for name, one in pods.items() if one["required"]}
         rows: list[Row] = []
         for fault in FAULTS.values():
             of_it = [one for one in rounds if one["fault"] == fault.name]
@@ -62,7 +70,7 @@ class ActionModule(ControllerAction):
                         planned=fault.planned,
                         undisturbed=fault.undisturbed,
                         rounds=[list(one["figures"].values()) for one in of_it if drill_alerts.has_limit(one)],
-                        wrong=list(dict.fromkeys(said for one in of_it for said in _problems(one) if said)),
+                        wrong=[*dict.fromkeys(said for one in of_it for said in _problems(one) if said), *failing.get(fault.name, ())],
                     )
                 )
                 if rows[-1]["moves"]:
@@ -71,15 +79,21 @@ class ActionModule(ControllerAction):
         # Programs find a fault under the name by which they asked for it.
         asked = {current_fault(one["fault"]): one["fault"] for one in stored}
         alerts = {one["fault"]: {"alerts": one["alerts"]} for one in rounds if "alerts" in one}
-        faults = [with_aliases({**one, "fault": asked[one["fault"]], **alerts.get(one["fault"], {})}) for one in rows]
+        seen = {name: {"pods": one} for name, one in pods.items()}
+        faults = [with_aliases({**one, "fault": asked[one["fault"]], **alerts.get(one["fault"], {}), **seen.get(one["fault"], {})}) for one in rows]
         summary = {"cluster": arguments["cluster"], "timings": with_aliases(timings.__dict__), "faults": faults, "doubt": doubted}
         atomic.write(directory / "drill.json", json.dumps(summary, indent=2) + "\n", mode=None)
         computed_from = {name: case.computed_from for name, case in computed.items()}
-        atomic.write(directory / "drill.html", page(arguments["cluster"], rows, rounds, computed_from, doubted), mode=None)
+        atomic.write(directory / "drill.html", page(arguments["cluster"], rows, rounds, computed_from, doubted, pod_view.cells(pods)), mode=None)
         for index, line in enumerate(table(rows)):
             Display().display(line, color=None if index == 0 else constants.COLOR_OK if rows[index - 1]["held"] else constants.COLOR_ERROR)
         # docs/reference/failover.md has the whole of it.
         Display().display("In seconds. The limit is for the outage, or for writes (w). The client can measure up to 0.1 s more than is computed.")
+        if pods:
+            Display().display("\n".join(["", *columns([pod_view.HEADS, *pod_view.cells(pods)], left=(0, 1)), pod_view.LEGEND]))
+        for name, view in pods.items():
+            if view["problems"] and not view["required"]:
+                Display().warning(f"{FAULTS[name].title}: {'; '.join(view['problems'])}")
         if alerts:
             lines = columns([drill_alerts.HEADS, *drill_alerts.cells(rounds)], left=(0, 1, 3))
             Display().display("\n".join(["", *lines, drill_alerts.LEGEND]))

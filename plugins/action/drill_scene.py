@@ -10,7 +10,9 @@ from typing import Any
 from ansible_collections.quorum.kubeadm.plugins.module_utils._compat.drill_names import FAULT_ALIASES, current_fault, with_aliases
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_faults import FAULTS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import RefusedValue
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_scene import set_scene
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.pod_view import view_of
 
 
 class ActionModule(ControllerAction):
@@ -27,6 +29,9 @@ class ActionModule(ControllerAction):
         "probes": {"type": "list", "elements": "str", "default": []},
         "probe_count": {"type": "int", "default": 1},
         "commands": {"type": "dict", "default": {}},
+        "worker": {"type": "str", "default": ""},
+        "pod_view": {"type": "str", "choices": ["auto", "required", "never"], "default": "auto"},
+        "node_loss_budget": {"type": "float", "default": 0},
     }
 
     def work(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
@@ -41,5 +46,12 @@ class ActionModule(ControllerAction):
             probe_count=arguments["probe_count"],
             commands=arguments["commands"],
             foreign_proxies=arguments["foreign_proxies"],
+            worker=arguments["worker"],
         )
-        return {"changed": False, "failed": bool(scene["problems"]), "msg": "; ".join(scene["problems"]) or "all is well", "scene": with_aliases(scene)}
+        try:
+            pods = view_of(FAULTS[current_fault(arguments["fault"])], scene, arguments["nodes"], arguments["pod_view"], arguments["node_loss_budget"])
+        except RefusedValue as error:
+            pods = {}
+            scene["problems"].append(str(error))
+        shown = with_aliases({**scene, "pods": pods})
+        return {"changed": False, "failed": bool(scene["problems"]), "msg": "; ".join(scene["problems"]) or "all is well", "scene": shown}

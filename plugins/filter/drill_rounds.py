@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
 from ansible.errors import AnsibleFilterError
@@ -13,7 +13,7 @@ from ansible.errors import AnsibleFilterError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._compat.drill_names import current_fault
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import RefusedValue
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_alerts import UNLIMITED, UNLIMITED_ROUND
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_scene import rounds_of
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_scene import check_targets, rounds_of
 
 DOCUMENTATION = r"""
 name: drill_rounds
@@ -25,7 +25,7 @@ description:
   - Each fault once, and then all of them again. Fails when it does not know one of them.
 options:
   _input:
-    description: What to break, in this order. Empty for every fault but those of overload.
+    description: What to break, in this order. Empty for every fault but those of overload and of a lost machine.
     type: list
     elements: str
     required: true
@@ -43,6 +43,15 @@ options:
     type: bool
     default: false
     version_added: 0.12.0
+  nodes:
+    description: The nodes by their names in the inventory. If there are any, it fails for a fault that has no target among them.
+    type: dict
+    version_added: 0.21.0
+  worker:
+    description: The inventory name of the worker that the faults of a worker hit. Empty for the last one.
+    type: str
+    default: ""
+    version_added: 0.21.0
 """
 
 EXAMPLES = r"""
@@ -60,11 +69,15 @@ _value:
 """
 
 
-def drill_rounds(faults: Sequence[str], repeats: int = 1, stacked_etcd: bool = True, alerts: bool = False) -> list[tuple[int, str]]:
+def drill_rounds(
+    faults: Sequence[str], repeats: int = 1, stacked_etcd: bool = True, alerts: bool = False, nodes: Mapping[str, Any] | None = None, worker: str = ""
+) -> list[tuple[int, str]]:
     """The rounds, each with its number and its fault."""
     asked = {current_fault(fault): fault for fault in faults}
     try:
         rounds = rounds_of([current_fault(fault) for fault in faults], int(repeats), stacked_etcd)
+        if nodes:
+            check_targets(list(asked), nodes, worker)
     except RefusedValue as error:
         raise AnsibleFilterError(str(error)) from error
     if alerts and (1, UNLIMITED) in rounds:

@@ -62,6 +62,11 @@ options:
     description: Whether to return before it breaks, since the connection to this host breaks with it.
     type: bool
     default: false
+  early:
+    description: With O(state=ended), whether a fault that was injected for longer is reverted once it has lasted O(hold) seconds.
+    type: bool
+    default: false
+    version_added: 0.21.0
   directory:
     description: Where its records are kept, on a file system in memory.
     type: path
@@ -118,6 +123,14 @@ def packet_filter() -> str:
     return next((program for program in ("nft", "iptables") if shutil.which(program, path=SEARCH_PATH)), "tc")
 
 
+def end_early(guard: Background, hold: float) -> None:
+    """Revert a fault that has lasted so long. A command that shuts a machine down may still be running."""
+    for one in guard.wait(MENDING, lambda found: any(one[0] == "broken" for one in found)):
+        if one[0] == "broken":
+            time.sleep(max(0.0, min(hold, one[1] + hold - time.time())))
+    guard.end(MENDING)
+
+
 def main() -> None:
     """Break, wait, or mend."""
     module = AnsibleModule(
@@ -131,6 +144,7 @@ def main() -> None:
             "hold": {"type": "float", "default": 6},
             "quiet": {"type": "float", "default": 0},
             "returns_first": {"type": "bool", "default": False},
+            "early": {"type": "bool", "default": False},
             "directory": {"type": "path", "default": "/run/quorum-drill"},
         },
         required_if=[("state", "present", ("fault",))],
@@ -155,6 +169,8 @@ def main() -> None:
             records = guard.wait_started(seconds, lambda found: any(one[0] == wanted for one in found))
             changed = True
         elif options["state"] == "ended":
+            if options["early"]:
+                end_early(guard, options["hold"])
             records = guard.wait(seconds, lambda found: any(one[0] == "mended" for one in found))
         else:
             changed = bool(guard.ids())

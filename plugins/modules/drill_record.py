@@ -58,6 +58,12 @@ options:
     description: What went wrong in the round beside what was measured.
     type: str
     default: ""
+  pods:
+    description: The round's results of M(quorum.kubeadm.drill_pods) and M(quorum.kubeadm.drill_pod_probe).
+    type: list
+    elements: dict
+    default: []
+    version_added: 0.21.0
 """
 
 EXAMPLES = r"""

@@ -45,6 +45,16 @@ options:
     description: What the report calls the cluster.
     type: str
     default: ""
+  node_loss_budget:
+    description: The seconds within which the Services of a lost worker must recover; 0 for no limit.
+    type: float
+    default: 0
+    version_added: 0.21.0
+  pod_limits:
+    description: Limits in seconds for a lost machine, by C(api), C(dns), C(service), C(single), C(deployment) and C(watch).
+    type: dict
+    default: {}
+    version_added: 0.21.0
 """
 
 EXAMPLES = r"""

@@ -56,6 +56,22 @@ options:
     description: The user's commands by what they do, with C({host}) for the target.
     type: dict
     default: {}
+  worker:
+    description: The inventory name of the worker that the faults of a worker hit. Empty for the last one.
+    type: str
+    default: ""
+    version_added: 0.21.0
+  pod_view:
+    description: Whether a fault of the endpoint is also measured from a pod; with V(auto), if there is a O(node_loss_budget).
+    type: str
+    choices: [auto, required, never]
+    default: auto
+    version_added: 0.21.0
+  node_loss_budget:
+    description: The seconds within which the Services of a lost worker must recover; 0 for no limit.
+    type: float
+    default: 0
+    version_added: 0.21.0
 """
 
 EXAMPLES = r"""
@@ -108,6 +124,10 @@ scene:
       description: Whether a move of the virtual IP fails the round.
       type: bool
       version_added: 0.15.0
+    pods:
+      description: Where the pods run, and what is measured from them; empty for no pods.
+      type: dict
+      version_added: 0.21.0
     load:
       description: The options C(lists) and C(direct_lists) for M(quorum.kubeadm.drill_load); empty for a fault without load.
       type: dict

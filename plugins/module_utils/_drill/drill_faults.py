@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from typing import Any, Callable, Literal, Mapping, NamedTuple, Optional, Sequence, Tuple, Union
 
-Target = Literal["active_router", "api_server", "api_servers", "control_plane", "etcd_leader", "etcd_majority"]
+Target = Literal["active_router", "api_server", "api_servers", "control_plane", "etcd_leader", "etcd_majority", "leader", "worker"]
 Notice = Literal["failed", "moves", "cut"]
 Step = Mapping[str, Any]
 
@@ -158,6 +158,15 @@ class Fault(NamedTuple):
     load: Optional[Load] = None
     """With load, requests may be as late as they like, and no connection may be cut. It burdens the whole cluster, so it runs only when it is named."""
 
+    @property
+    def lasts(self) -> bool:
+        """Whether a machine stays away until applications have recovered without it. That evicts the owner's pods, so it runs only when it is named."""
+        return self.target in ("leader", "worker")
+
+
+# Without a word to anybody, like a power cut; and it comes up again.
+RESET = Recipe([{"write": "/proc/sysrq-trigger", "text": "b"}], [])
+
 
 FAULTS = {
     fault.name: fault
@@ -190,8 +199,7 @@ FAULTS = {
             "active_router_powered_off",
             "active router powered off",
             "active_router",
-            # Without a word to anybody, like a power cut; and it comes up again.
-            Recipe([{"write": "/proc/sysrq-trigger", "text": "b"}], []),
+            RESET,
             "power_off",
             "power_on",
             loses_host=True,
@@ -302,6 +310,20 @@ FAULTS = {
             hold=60,
             load=Load(lists=0, direct_lists=2),
         ),
+        Fault("leader_powered_off", "control plane with all leaders powered off", "leader", RESET, "power_off", "power_on", loses_host=True),
+        Fault("worker_powered_off", "worker powered off", "worker", RESET, "power_off", "power_on", loses_host=True),
+        Fault(
+            "worker_frozen",
+            "worker frozen",
+            "worker",
+            # The drill's own pods run CoreDNS.
+            Recipe([_signal("STOP", *OF_THE_CLUSTER, "coredns")], [_signal("CONT", *OF_THE_CLUSTER, "coredns")]),
+            "freeze",
+            "thaw",
+            loses_host=True,
+        ),
+        Fault("worker_cut_off", "worker cut off below IP", "worker", _cut_off, "cut_off", "reconnect", loses_host=True),
+        Fault("worker_shut_down", "worker shut down", "worker", Recipe([_run("systemctl", "reboot")], []), "reboot", "boot", loses_host=True),
     )
 }
 """Every fault in the order in which a drill breaks them. The one home of what each is; the documentation of modules and the role take theirs from it."""

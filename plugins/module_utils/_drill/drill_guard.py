@@ -11,6 +11,7 @@ A step is one of
 
     {"argv": [...], "stdin": "..."}          run a command; `keep`: under which name its output is kept, `give`: which kept output it gets
     {"signal": "STOP", "processes": [...]}   send a signal to all processes of these names; with "gone": seconds, wait until they are gone
+    {"signal": "STOP", "ids": [...]}         the same for these processes
     {"write": path, "text": "..."}           write into a file of the kernel
     {"append": path, "text": "..."}          write at the end of a file; {"restore": path} makes it again what it was
     {"spin": 2}                              keep every processor busy with so many processes each, at normal priority; 0 ends them
@@ -141,7 +142,7 @@ class Guard:
         if "unless_running" in step and processes([step["unless_running"]]):
             return
         if "signal" in step:
-            found = running(step["processes"])
+            found = step["ids"] if "ids" in step else running(step["processes"])
             send(found, getattr(signal, f"SIG{step['signal']}"))
             self.wait_gone(found, float(step.get("gone", 0)))
         elif "limit" in step:

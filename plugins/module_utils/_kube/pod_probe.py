@@ -217,12 +217,17 @@ def run(kubectl: Kubectl, places: Sequence[Place], settings: Settings) -> Dict[s
     return {**found, "left_behind": ". ".join(left), "error": found["error"] or ". ".join(left)}
 
 
-def _create(kubectl: Kubectl, place: Place, settings: Settings) -> None:
-    account, *pods = _account_and_pods(place, settings.nodes, settings.image)
+def check_not_selected(kubectl: Kubectl, place: Place) -> None:
+    """Raise NotAdmitted if an object in an existing namespace selects the labels that pods get there."""
     for other in [] if place.temporary else kubectl.objects("get", "services,replicationcontrollers,replicasets.apps", f"--namespace={place.namespace}"):
         selector = other["spec"].get("selector") or {}
-        if selector and selects(selector if other["kind"] == "ReplicaSet" else {"matchLabels": selector}, account["metadata"]["labels"]):
+        if selector and selects(selector if other["kind"] == "ReplicaSet" else {"matchLabels": selector}, place.metadata("")["labels"]):
             raise NotAdmitted(f"the {other['kind']} {other['metadata']['name']} would take the pods for its own, because it selects their labels")
+
+
+def _create(kubectl: Kubectl, place: Place, settings: Settings) -> None:
+    account, *pods = _account_and_pods(place, settings.nodes, settings.image)
+    check_not_selected(kubectl, place)
     # One pod before the others: a dead webhook may take half a minute to reject each.
     for part in (place.namespace_objects(), [account, *pods[:1]], [*pods[1:], *(_service(place, family) for family in settings.families)]):
         create(kubectl, part)

@@ -65,6 +65,7 @@ def expectation(fault: str, by_command: bool, on_control_plane: bool, stacked_me
         **dict.fromkeys(("api_server_killed", "api_server_restarted", "api_server_slow"), (nothing, api_server)),
         **dict.fromkeys(("active_router_cut_off", "cable_pulled"), (machine, daemons)),
         **dict.fromkeys(("active_router_powered_off", "active_router_rebooted"), (machine if by_command else nothing, machine | daemons)),
+        **{name: (nothing, machine | daemons) for name, one in FAULTS.items() if one.lasts},
         "active_router_frozen": (machine if by_command else daemons, daemons),
         "api_server_hung": (api_server, nothing),
         "api_servers_overloaded": (nothing, {API_DOWN, *api_server}),

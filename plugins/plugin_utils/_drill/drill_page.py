@@ -9,7 +9,7 @@ import math
 from html import escape
 from typing import Any, Iterable, Mapping, NamedTuple, Sequence
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill import drill_alerts
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill import drill_alerts, pod_view
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_analysis import Row, costs, outage_of, requests_of, windows
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_overload import summary
 
@@ -208,14 +208,16 @@ TERMS = (
 )
 
 
-def _alerts(rounds: Sequence[Mapping[str, Any]]) -> str:
-    rows = "".join(f"<tr>{''.join(f'<td>{escape(cell)}</td>' for cell in row)}</tr>" for row in drill_alerts.cells(rounds))
-    heads = "".join(f"<th>{head}</th>" for head in drill_alerts.HEADS)
-    table = f'<div class="scroll alerts"><table><thead><tr>{heads}</tr></thead><tbody>{rows}</tbody></table></div>'
-    return f'<h2>Alerts</h2>{table}<p class="soft">{drill_alerts.LEGEND}</p>' if rows else ""
+def _section(title: str, style: str, names: Sequence[str], cells: Sequence[Sequence[str]], legend: str) -> str:
+    rows = "".join(f"<tr>{''.join(f'<td>{escape(cell)}</td>' for cell in row)}</tr>" for row in cells)
+    heads = "".join(f"<th>{head}</th>" for head in names)
+    table = f'<div class="{style}"><table><thead><tr>{heads}</tr></thead><tbody>{rows}</tbody></table></div>'
+    return f'<h2>{title}</h2>{table}<p class="soft">{escape(legend)}</p>' if rows else ""
 
 
-def page(cluster: str, rows: Sequence[Row], rounds: Sequence[Mapping[str, Any]], computed_from: Mapping[str, str], doubt: str) -> str:
+def page(
+    cluster: str, rows: Sequence[Row], rounds: Sequence[Mapping[str, Any]], computed_from: Mapping[str, str], doubt: str, pods: Sequence[Sequence[str]] = ()
+) -> str:
     """The whole page; `doubt`: what speaks against its figures."""
     held = [one for one in rows if one["held"]]
     title = f"{len(held)} of {len(rows)} faults held their budget"
@@ -233,7 +235,8 @@ def page(cluster: str, rows: Sequence[Row], rounds: Sequence[Mapping[str, Any]],
         *(_line(one, scale) for one in rows),
         "</tbody></table></div><p class='soft'>Seconds. Bar: worst measured; solid mark: computed; dashed mark: the limit.</p>",
         "<dl>" + "".join(f"<dt>{name}</dt><dd>{meaning}</dd>" for name, meaning in TERMS) + "</dl>",
-        _alerts(rounds),
+        _section("The view from a pod", "scroll", pod_view.HEADS, pods, pod_view.LEGEND),
+        _section("Alerts", "scroll alerts", drill_alerts.HEADS, drill_alerts.cells(rounds), drill_alerts.LEGEND),
         '<div class="key"><b>In the pictures</b><span><i class="dot" style="background:var(--point)"></i>answered</span><span><i class="dot" '
         'style="background:var(--slow)"></i>answered late</span><span><i class="dot" style="background:var(--bad)"></i>failed</span>'
         "<span>shaded: the outage</span><span>address: to which machine this client's packets went</span></div>",

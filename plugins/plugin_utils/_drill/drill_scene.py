@@ -16,7 +16,7 @@ UnknownFault = RefusedValue
 
 
 def rounds_of(faults: Sequence[str], repeats: int, stacked_etcd: bool = True) -> list[tuple[int, str]]:
-    """Each fault once, and then all of them again, each round with its number; without faults, all that need no load.
+    """Each fault once, and then all of them again, each round with its number; without faults, all that need no load and evict no pod.
 
     Raises RefusedValue for a name that none of them has.
     """
@@ -27,7 +27,7 @@ def rounds_of(faults: Sequence[str], repeats: int, stacked_etcd: bool = True) ->
     impossible = [] if stacked_etcd else [fault.name for fault in FAULTS.values() if fault.target.startswith("etcd_")]
     if set(faults) & set(impossible):
         raise RefusedValue(f"drill_faults: {', '.join(impossible)} need a stacked etcd; leave them out")
-    chosen = faults or [fault.name for fault in FAULTS.values() if fault.load is None and fault.name not in impossible]
+    chosen = faults or [fault.name for fault in FAULTS.values() if fault.load is None and not fault.lasts and fault.name not in impossible]
     return [(repeat, fault) for repeat in range(1, repeats + 1) for fault in chosen]
 
 
@@ -76,11 +76,34 @@ def active_routers(proxies: Mapping[str, Mapping[str, Any]]) -> list[str]:
     return [host for host, proxy in proxies.items() if proxy["holds_vip"]]
 
 
-def targets_of(fault: Fault, repeat: int, active_router: str, etcd_leader: str, nodes: Mapping[str, Mapping[str, Any]]) -> list[str]:
+def worker_of(nodes: Mapping[str, Mapping[str, Any]], named: str) -> str:
+    """Always the same worker, so that the owner's pods are evicted once. Raises RefusedValue if there is none."""
+    workers = [host for host, node in nodes.items() if not node["control_plane"]]
+    if not workers:
+        raise RefusedValue("drill_faults: this cluster has no worker; leave the faults of a worker out")
+    if named and named not in workers:
+        raise RefusedValue(f"drill_worker: {named} is not a worker; write an inventory name, such as {workers[-1]}")
+    return named or workers[-1]
+
+
+def check_targets(faults: Sequence[str], nodes: Mapping[str, Mapping[str, Any]], worker: str) -> None:
+    """Raise RefusedValue if the cluster cannot spare the machine for one of these faults."""
+    targets = {FAULTS[fault].target for fault in faults}
+    if "worker" in targets:
+        worker_of(nodes, worker)
+    if "leader" in targets and sum(node["control_plane"] for node in nodes.values()) < 3:
+        raise RefusedValue("drill_faults: leader_powered_off needs three control planes; leave it out")
+
+
+def targets_of(fault: Fault, repeat: int, active_router: str, etcd_leader: str, nodes: Mapping[str, Mapping[str, Any]], worker: str = "") -> list[str]:
     """The hosts on which a fault falls. API servers take turns, so that no kubelet waits ever longer before it starts one again."""
     if fault.target == "active_router":
         return [active_router] if active_router else []
     control_planes = [host for host, node in nodes.items() if node["control_plane"]]
+    if fault.target == "worker":
+        return [worker_of(nodes, worker)]
+    if fault.target == "leader":
+        return [active_router if active_router in control_planes else control_planes[(repeat - 1) % len(control_planes)]]
     if fault.target == "api_servers":
         return control_planes
     if fault.target == "api_server":
@@ -126,12 +149,13 @@ def set_scene(
     probe_count: int,
     commands: Mapping[str, Sequence[str]],
     foreign_proxies: bool = False,
+    worker: str = "",
 ) -> Scene:
     """Everything that a round needs to know. With problems in it, it may not begin."""
     what = FAULTS[fault]
     problems = proxy_problems(found, proxies, None if foreign_proxies else sum(node["control_plane"] for node in nodes.values()))
     active_router = (active_routers(found) or [""])[0]
-    targets = targets_of(what, repeat, active_router, etcd_leader, nodes)
+    targets = targets_of(what, repeat, active_router, etcd_leader, nodes, worker)
     target = targets[0] if targets else ""
     watching = probes_of(probes, probe_count, targets, active_router, nodes, proxies)
     if not targets and what.target != "active_router":

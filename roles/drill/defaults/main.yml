@@ -15,7 +15,7 @@ drill_foreign_proxies: false
 drill_stacked_etcd: true
 drill_timings: {}
 
-# Empty for all but those of overload.
+# Empty for all but those of overload and of a lost machine.
 drill_faults: []
 drill_repeats: 3
 # Seconds.
@@ -51,3 +51,10 @@ drill_endpoint_second_address: ""
 
 drill_prometheus: ""
 drill_cluster_name: kubernetes
+
+drill_worker: ""
+drill_pod_view: auto
+# Seconds.
+drill_node_loss_budget: 0
+drill_pod_limits: {}
+drill_longest_hold: 600

@@ -60,7 +60,7 @@ argument_specs:
         type: dict
         default: {}
       drill_faults:
-        description: What to break, in this order, by the names in C(docs/operations/drill.md). Empty for all faults but those of overload.
+        description: What to break, in this order, by the names in C(docs/operations/drill.md). Empty for all but the faults of overload and lost machines.
         type: list
         elements: str
         default: []
@@ -205,3 +205,50 @@ argument_specs:
         description: The value of the label cluster on the cluster's targets in that Prometheus.
         type: str
         default: kubernetes
+      drill_worker:
+        description: The inventory name of the worker that the faults of a worker hit. Empty for the last one.
+        type: str
+        default: ""
+        version_added: 0.21.0
+      drill_pod_view:
+        description: >-
+          Whether the faults of the endpoint are also measured from a pod. C(auto) does so if there is a budget for a lost node, and only warns. With
+          C(required), a false alarm fails the drill. C(never) leaves it out.
+        type: str
+        choices: [auto, required, never]
+        default: auto
+        version_added: 0.21.0
+      drill_node_loss_budget:
+        description: The seconds within which the Services of a lost worker must recover; 0 for no limit.
+        type: float
+        default: 0
+        version_added: 0.21.0
+      drill_pod_limits:
+        description: Limits in seconds for a lost machine, by C(api), C(dns), C(service), C(single), C(deployment) and C(watch).
+        type: dict
+        default: {}
+        version_added: 0.21.0
+        options:
+          api:
+            description: For the Service C(kubernetes).
+            type: float
+          dns:
+            description: For DNS queries.
+            type: float
+          service:
+            description: For a Service with a second replica.
+            type: float
+          single:
+            description: For a single replica.
+            type: float
+          deployment:
+            description: For the first pod of a Deployment.
+            type: float
+          watch:
+            description: For an open watch.
+            type: float
+      drill_longest_hold:
+        description: Seconds after which a lost machine returns even if applications have not recovered, at most 600.
+        type: float
+        default: 600
+        version_added: 0.21.0

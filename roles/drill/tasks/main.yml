@@ -48,7 +48,10 @@
         fallback: true
         existing_namespace: "{{ drill_namespace }}"
         labels: "{{ drill_labels }}"
-        seconds: "{{ [86400, 600 + __drill_rounds | length * (drill_recovery + drill_hold + (900 if drill_prometheus else 60))] | min | int }}"
+        seconds: >-
+          {{ [86400, 600 + __drill_rounds | length * (drill_recovery + drill_hold + (900 if drill_prometheus or __drill_long else 60))] | min | int }}
+      vars:
+        __drill_long: "{{ drill_faults | select('match', 'worker_|leader_') | length > 0 }}"
       delegate_to: "{{ __drill_control_planes | first }}"
       become: true
       no_log: true
@@ -98,6 +101,15 @@
   always:
     - name: Clean up, and report even if that fails
       block:
+        - name: Delete the drill's pods
+          quorum.kubeadm.drill_pods:
+            state: absent
+            namespace: "{{ __drill_access.namespace }}"
+            timeout: 60
+          delegate_to: "{{ __drill_control_planes | first }}"
+          become: true
+          when: __drill_placed is defined
+
         - name: Revoke the probes' credentials
           quorum.kubeadm.drill_access:
             state: absent
@@ -114,5 +126,7 @@
             timings: "{{ drill_timings }}"
             budget: "{{ drill_budget }}"
             write_budget: "{{ drill_write_budget }}"
+            node_loss_budget: "{{ drill_node_loss_budget }}"
+            pod_limits: "{{ drill_pod_limits }}"
             cluster: "{{ drill_endpoint_name }}:{{ drill_endpoint_port }}"
           when: __drill_directory.path is defined

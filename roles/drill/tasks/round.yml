@@ -2,6 +2,10 @@
 - name: Round | Select the hosts
   ansible.builtin.include_tasks: scene.yml
 
+- name: Round | Prepare the view from a pod
+  ansible.builtin.include_tasks: pods_before.yml
+  when: __drill_scene.pods | length > 0
+
 - name: Round | Inject the fault, revert it and measure
   block:
     - name: Round | Start measuring keepalived's stalls
@@ -27,6 +31,20 @@
       become: true
       loop: "{{ __drill_scene.probes }}"
 
+    - name: Round | Start measuring from a pod
+      quorum.kubeadm.drill_pod_probe:
+        client: "{{ __drill_placed.client }}"
+        ca_certificate: "{{ drill_ca_certificate }}"
+        token: "{{ __drill_access.token }}"
+        namespace: "{{ __drill_access.namespace }}"
+        object: "{{ __drill_scene.pods.host | lower | regex_replace('[_:]+', '-') }}"
+        seconds: "{{ __drill_longest_round }}"
+      delegate_to: "{{ __drill_scene.pods.host | default(inventory_hostname) }}"
+      become: true
+      when: __drill_scene.pods | length > 0 and __drill_placed.client is defined
+      register: __drill_pod_started
+      failed_when: __drill_scene.pods.required and __drill_pod_started is not changed
+
     - name: Round | Start the load
       quorum.kubeadm.drill_load:
         address: "{{ drill_endpoint_address }}"
@@ -45,13 +63,13 @@
     - name: Round | Inject the fault
       quorum.kubeadm.drill_fault:
         fault: "{{ drill_fault }}"
-        interface: "{{ drill_proxies[__drill_scene.target].interface | default(omit) }}"
+        interface: "{{ drill_proxies[__drill_scene.target].interface | default(drill_nodes[__drill_scene.target].interface) | default(omit) }}"
         break_command: "{{ __drill_scene.break_command }}"
         mend_command: "{{ __drill_scene.mend_command }}"
-        lead: "{{ drill_lead }}"
-        hold: "{{ __drill_hold }}"
+        lead: "{{ __drill_lead }}"
+        hold: "{{ __drill_longest_hold }}"
         quiet: "{{ drill_quiet }}"
-        returns_first: "{{ __drill_returns }}"
+        returns_first: "{{ __drill_returns or __drill_lasts }}"
         directory: "{{ __drill_where_directory }}"
       delegate_to: "{{ item }}"
       become: "{{ __drill_own_means }}"
@@ -61,16 +79,21 @@
         inventory_dir: "{{ hostvars[hostvars[inventory_hostname].__drill_set.scene.target].inventory_dir }}"  # noqa: var-naming[read-only]
       register: __drill_broken
 
+    - name: Round | Keep the machine away until applications have recovered
+      ansible.builtin.include_tasks: pods_recover.yml
+      when: __drill_lasts
+
     - name: Round | Wait until the target host is reachable
       ansible.builtin.wait_for_connection:
         delay: "{{ __drill_leaves | ternary((drill_lead + __drill_hold + 1) | int, 0) }}"
-        timeout: "{{ drill_recovery }}"
+        timeout: "{{ drill_recovery | int + (__drill_longest_hold | int if __drill_lasts and __drill_leaves else 0) }}"
       delegate_to: "{{ __drill_scene.target }}"
       when: __drill_scene.loses_host
 
     - name: Round | Wait until the fault is reverted
       quorum.kubeadm.drill_fault:
         state: ended
+        early: "{{ __drill_lasts }}"
         lead: "{{ drill_lead }}"
         hold: "{{ __drill_hold }}"
         quiet: "{{ drill_quiet }}"
@@ -106,6 +129,10 @@
       when: __drill_scene.load | length > 0
       register: __drill_loaded
 
+    - name: Round | Finish the view from a pod
+      ansible.builtin.include_tasks: pods_after.yml
+      when: __drill_scene.pods | length > 0
+
     - name: Round | Stop the probes
       quorum.kubeadm.drill_probe:
         state: absent
@@ -140,6 +167,7 @@
         measured: "{{ __drill_measured.results }}"
         load: "{{ __drill_loaded.records | default([]) }}"
         stalls: "{{ __drill_stalls.records | default([]) }}"
+        pods: "{{ [__drill_placed, __drill_pod_started | default({}), __drill_pod_measured, __drill_alarms] if __drill_scene.pods else [] }}"
         problem: "{{ __drill_problem | default(__drill_alerts.problem) | default('') }}"
 
 - name: Round | Fail if the cluster did not recover

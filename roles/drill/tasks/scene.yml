@@ -12,6 +12,10 @@
     probes: "{{ drill_probes }}"
     probe_count: "{{ drill_probe_count }}"
     commands: "{{ __drill_commands }}"
+    worker: "{{ drill_worker }}"
+    # Pods that did not work in one round are not waited for again.
+    pod_view: "{{ 'never' if __drill_pod_started is defined and __drill_pod_started is not changed else drill_pod_view }}"
+    node_loss_budget: "{{ drill_node_loss_budget }}"
   register: __drill_set
 
 - name: Hosts | Check that Prometheus is ready for the fault

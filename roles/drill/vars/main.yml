@@ -1,5 +1,7 @@
 ---
-__drill_rounds: "{{ drill_faults | quorum.kubeadm.drill_rounds(drill_repeats, drill_stacked_etcd, drill_prometheus | default('') | length > 0) }}"
+__drill_rounds: >-
+  {{ drill_faults | quorum.kubeadm.drill_rounds(drill_repeats, drill_stacked_etcd, drill_prometheus | default('') | length > 0,
+                                                drill_nodes | default({}), drill_worker | default('')) }}
 __drill_control_planes: "{{ drill_nodes | dict2items | selectattr('value.control_plane') | map(attribute='key') }}"
 __drill_addresses: "{{ dict(drill_proxies.values() | map(attribute='address') | zip(drill_proxies.keys())) }}"
 
@@ -18,8 +20,14 @@ __drill_commands:
   pass_vrrp: "{{ drill_pass_vrrp_command }}"
 __drill_scene: "{{ __drill_set.scene }}"
 __drill_hold: "{{ [drill_hold, __drill_scene.hold, __drill_alerts.hold | default(0)] | map('float') | max }}"
-__drill_longest_round: "{{ [3600, drill_lead + __drill_hold + 2 * drill_recovery] | min }}"
-__drill_events: "{{ __drill_mended.results[0].events or __drill_broken.results[0].events }}"
+__drill_lasts: "{{ __drill_scene.pods.lasts | default(false) }}"
+# A lost machine returns when applications have recovered, and after this time at the latest.
+__drill_longest_hold: >-
+  {{ [__drill_hold, [600, drill_longest_hold | float, __drill_scene.pods.patience + __drill_placed.client.toleration] | min if __drill_lasts else 0] | max }}
+# The task that waits for them must not start in the moment of the fault.
+__drill_lead: "{{ [drill_lead | float, 3] | max if __drill_lasts else drill_lead }}"
+__drill_longest_round: "{{ [3600, __drill_lead + __drill_longest_hold + 2 * drill_recovery] | min }}"
+__drill_events: "{{ __drill_mended.results[0].events or __drill_broken.results[0].events | default([]) }}"
 __drill_own_means: "{{ __drill_scene.break_command | length == 0 }}"
 # A host that loses its connection by its own means says nothing more.
 __drill_leaves: "{{ __drill_own_means and __drill_scene.loses_host }}"

@@ -8,7 +8,7 @@ drill_cut_off_command: ["{{ lab_cable }}", "off", "quorum-{host}"]
 drill_reconnect_command: ["{{ lab_cable }}", "on", "quorum-{host}"]
 drill_pull_cable_command: ["{{ lab_cable }}", pull, "quorum-{host}"]
 drill_plug_cable_command: ["{{ lab_cable }}", plug, "quorum-{host}"]
-drill_reboot_command: [docker, stop, --time=30, "quorum-{host}"]
+drill_reboot_command: [docker, stop, --time=110, "quorum-{host}"]
 drill_boot_command: [docker, start, "quorum-{host}"]
 # The nodes have no packet filter.
 drill_block_vrrp_command: ["{{ lab_cable }}", block, "quorum-{host}"]

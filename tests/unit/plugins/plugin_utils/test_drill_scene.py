@@ -129,7 +129,8 @@ def test_every_fault_has_means(fault: str, packet_filter: str) -> None:
     steps = [*recipe.breaks, *recipe.mends]
     assert all({"argv", "signal", "write", "append", "restore", "spin", "limit", "starve", "lift"} & set(step) for step in steps)
     # What stays broken until it is mended has something that mends it; machines that boot again need nothing.
-    assert recipe.mends or fault in ("active_router_powered_off", "active_router_rebooted", "etcd_leader_killed")
+    booting = ("active_router_powered_off", "active_router_rebooted", "leader_powered_off", "worker_powered_off", "worker_shut_down")
+    assert recipe.mends or fault in (*booting, "etcd_leader_killed")
     assert [step["append"] for step in recipe.breaks if "append" in step] == [step["restore"] for step in recipe.mends if "restore" in step]
 
 
@@ -157,7 +158,7 @@ def test_commands_make_a_recipe() -> None:
 
 def test_the_model_knows_every_fault_and_the_drill_every_row() -> None:
     moves = {"haproxy_reloaded", "keepalived_reloaded", "api_server_restarted"}
-    drilled = {name for name, fault in FAULTS.items() if name not in moves and not fault.undisturbed}
+    drilled = {name for name, fault in FAULTS.items() if name not in moves and not fault.undisturbed and not fault.lasts}
     # A hung API server is one fault, and two waits.
     assert {case.fault for case in worst_cases(Timings())} == drilled | {"api_server_hung_watches"}
 
@@ -227,7 +228,8 @@ def test_etcd_is_asked() -> None:
 def test_rounds() -> None:
     assert rounds_of(["haproxy_hung", "cable_pulled"], 2) == [(1, "haproxy_hung"), (1, "cable_pulled"), (2, "haproxy_hung"), (2, "cable_pulled")]
     overload = ["api_server_slow", "api_servers_overloaded", "etcd_disk_slow", "control_plane_starved"]
-    assert [fault for _repeat, fault in rounds_of([], 1)] + overload == list(FAULTS)
+    machines = ["leader_powered_off", "worker_powered_off", "worker_frozen", "worker_cut_off", "worker_shut_down"]
+    assert [fault for _repeat, fault in rounds_of([], 1)] + overload + machines == list(FAULTS)
     with pytest.raises(UnknownFault, match="drill_faults: there is no fault holder_frozen; there are haproxy_killed, "):
         rounds_of(["holder_frozen"], 1)
 

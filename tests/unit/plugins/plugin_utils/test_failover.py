@@ -59,7 +59,7 @@ def test_every_fault_has_one_row() -> None:
 
 def test_rows_are_of_faults_that_the_drill_knows() -> None:
     """All but the planned moves and what nobody may notice; one fault has two rows, since watches on its server wait longer than new requests."""
-    bounded = {fault.name for fault in drill_faults.FAULTS.values() if not (fault.planned or fault.undisturbed)}
+    bounded = {fault.name for fault in drill_faults.FAULTS.values() if not (fault.planned or fault.undisturbed or fault.lasts)}
     assert {*FAULTS} - {"api_server_hung_watches"} == bounded | {"active_router_drained"}
 
 

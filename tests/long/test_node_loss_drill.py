@@ -1,0 +1,102 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What a lost machine costs applications, by the drill; and that nothing else is taken for a lost machine. `--rounds` replaces the ten rounds."""
+
+from __future__ import annotations
+
+import json
+import time
+
+import pytest
+from harness import client, machines, node_loss
+from harness.checks import assert_drill_holds
+from harness.commands import ROOT, STATE
+from harness.inventory import PREVIOUS, VERSION
+
+# The kernel would close the connections of a killed container, which a machine without power cannot do.
+POWER_OFF = ["sh", "-c", '"$0" off "$1" && docker kill "$1"', str(ROOT / "lab/cable"), machines.NETWORK.containers + "{host}"]
+# The endpoint has tests of its own, and its client at the usual rate would take the CPU time that the recovery needs.
+DRILL = {"drill_rate": 5, "drill_power_off_command": POWER_OFF}
+LIMITS = {
+    "leader_powered_off": {"dns": 0, "api": 1, "deployment": 15},
+    **{fault: {"dns": 0, "api": 0, "single": 30} for fault in ("worker_powered_off", "worker_frozen", "worker_cut_off")},
+    "worker_shut_down": {"dns": 0, "api": 0, "service": 0},
+}
+POWERED_OFF = ["leader_powered_off", "worker_powered_off"]
+OTHER_FAULTS = {
+    "proxies": "haproxy_killed haproxy_hung keepalived_killed vrrp_blocked active_router_drained haproxy_reloaded keepalived_reloaded",
+    "servers": "api_server_killed api_server_hung api_server_restarted etcd_leader_killed etcd_leader_frozen etcd_without_quorum",
+    "machines": "active_router_powered_off active_router_frozen active_router_cut_off cable_pulled active_router_rebooted",
+    "overload": "active_router_busy api_server_slow api_servers_overloaded etcd_disk_slow control_plane_starved",
+}
+
+
+def assert_within_limits(cluster, fault, rounds, **variables):
+    (row,) = assert_drill_holds(cluster, drill_faults=[fault], drill_repeats=rounds, drill_pod_limits=LIMITS[fault], **DRILL, **variables)
+    assert (row["rounds"], row["pods"]["rounds_with_lost_dns"], row["pods"]["false_alarms"]) == (rounds, rounds, 0)
+    assert {name for name, one in row["pods"]["streams"].items() if one["recovered"]} >= {*LIMITS[fault], "service", "watch"}
+
+
+def ready_since():
+    return {name: client.ready_condition(node)["lastTransitionTime"] for name, node in client.nodes().items()}
+
+
+@node_loss.needs
+@pytest.mark.parametrize("fault", LIMITS)
+def test_a_lost_machine_costs_seconds(cluster, pytestconfig, fault):
+    assert_within_limits(cluster, fault, pytestconfig.option.rounds or 10)
+    assert "quorum-drill" not in client.names("namespaces")
+
+
+@node_loss.needs
+@pytest.mark.parametrize("part", OTHER_FAULTS)
+def test_no_other_fault_raises_a_false_alarm(cluster, part):
+    faults = OTHER_FAULTS[part].split()
+    rows = assert_drill_holds(cluster, drill_faults=faults, drill_repeats=1, drill_hold=2 * node_loss.BUDGET, drill_pod_view="required", **DRILL)
+    assert [row["pods"]["false_alarms"] for row in rows] == [0] * len(faults)
+
+
+@node_loss.needs
+def test_a_restarted_kubelet_stays_ready(cluster):
+    before = ready_since()
+    for node in node_loss.NODES:
+        node.run("systemctl", "restart", "kubelet.service")
+        time.sleep(node_loss.BUDGET)
+    assert ready_since() == before
+
+
+@pytest.mark.needs({**node_loss.ON, **PREVIOUS}, node_loss.NODES)
+def test_an_upgrade_raises_no_false_alarm(cluster):
+    """A control plane has no API server to report to during its own visit."""
+    before = ready_since()
+    cluster.inventory.describe(node_loss.ON)
+    cluster.run("upgrade")
+    assert {name for name, since in ready_since().items() if since != before[name]} <= {node.name for node in machines.CONTROL_PLANES}
+    events = client.get("events", "--all-namespaces", "--field-selector=reason=TaintManagerEviction")["items"]
+    assert [one["message"] for one in events if one["message"].startswith("Marking")] == []
+
+
+@pytest.mark.needs(node_loss.OFF, node_loss.NODES, reusable=True)
+@pytest.mark.parametrize("fault", POWERED_OFF)
+def test_with_kubernetes_defaults_it_costs_much_more(cluster, pytestconfig, fault):
+    """A round of a worker lasts over six minutes."""
+    (row,) = assert_drill_holds(cluster, drill_faults=[fault], drill_repeats=pytestconfig.option.rounds or 3, **DRILL)
+    streams = row["pods"]["streams"]
+    assert all(one["recovered"] for one in streams.values())
+    assert streams["service"]["median"] > 3 * node_loss.BUDGET
+
+
+@pytest.mark.skipif(not (STATE / f"bundles/{VERSION}/manifests/calico.yaml").exists(), reason="the lab's bundle has no Calico; see docs/development/lab.md")
+@pytest.mark.needs({**node_loss.ON, "cluster_pod_network": "calico", "cluster_pod_network_manifests": []}, node_loss.NODES)
+def test_under_calico_with_a_network_policy(cluster):
+    own = [{"podSelector": {}}]
+    api = {"to": [{"ipBlock": {"cidr": f"{machines.NETWORK.addresses}10/32"}}], "ports": [{"port": 16443}]}
+    dns = {"to": [{"namespaceSelector": {}, "podSelector": {"matchLabels": {"k8s-app": "kube-dns"}}}]}
+    spec = {"podSelector": {}, "ingress": [{"from": own}], "egress": [{"to": own}, api, dns]}
+    policy = {"apiVersion": "networking.k8s.io/v1", "kind": "NetworkPolicy", "metadata": {"name": "closed"}, "spec": spec}
+    client.kubectl("create", "namespace", "closed")
+    client.kubectl("create", "--namespace=closed", "--filename=-", stdin=json.dumps(policy))
+    for fault in POWERED_OFF:
+        assert_within_limits(cluster, fault, 1, cluster_probe_namespace="closed")
+    assert client.names("deployments,services,roles", "--namespace=closed") == []
