@@ -5,11 +5,16 @@
 
 from __future__ import annotations
 
+import contextlib
 import subprocess
+import time
 from datetime import datetime, timezone
 from typing import Any
 
+from ansible.errors import AnsibleError
 from ansible.plugins.action.reboot import ActionModule as Reboot
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._shutdown.program import SERVED_UNTIL
 
 OPTIONS = {
     "command": {"type": "list", "elements": "str", "required": True},
@@ -22,16 +27,26 @@ class ActionModule(Reboot):  # type: ignore[misc]  # the base class is untyped
     """All but the command is Ansible's own: above all its wait for another boot, which outlives connections that break."""
 
     _VALID_ARGS = frozenset(OPTIONS)
+    _began = 0.0
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         _validation, arguments = self.validate_argument_spec(argument_spec=OPTIONS)
         self._task.args.update(arguments)
         result: dict[str, Any] = super().run(tmp, task_vars)
+        if self._began and result.get("rebooted") and not result.get("failed"):
+            result["down"] = [self._served_until(), time.time()]
         return result
+
+    def _served_until(self) -> float:
+        """By the controller's clock. Without a record of this shutdown, nothing is known to have served after the command."""
+        with contextlib.suppress(AnsibleError, ValueError):
+            now, recorded = map(float, self._low_level_execute_command(f"date +%s.%N; cat /{SERVED_UNTIL}")["stdout"].split()[-2:])
+            return max(self._began, time.time() - max(0.0, now - recorded))
+        return self._began
 
     def perform_reboot(self, task_vars: dict[str, Any], distribution: dict[str, Any]) -> dict[str, Any]:
         """Run the command, where there is one, and tell whether the reboot has begun."""
-        command = self._task.args["command"]
+        command, self._began = self._task.args["command"], time.time()
         if not command:
             result: dict[str, Any] = super().perform_reboot(task_vars, distribution)
             return result

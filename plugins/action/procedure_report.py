@@ -13,6 +13,7 @@ from ansible import constants
 from ansible.utils.display import Display
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction, print_lines
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.stored_results import stored_once
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_analysis import Record
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure_report import Visit, costs, failure_reasons, lines, shifted
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._report.applications import applications, of_the_api
@@ -31,6 +32,12 @@ def visits_of(hosts: Iterable[str], variables: Mapping[str, Mapping[str, Any]]) 
         )
         for host, facts in told.items()
     ]
+
+
+def machines_off(hosts: Iterable[str], variables: Mapping[str, Mapping[str, Any]]) -> dict[str, tuple[float, float]]:
+    """When the role reboot had each node down."""
+    down = {host: variables[host].get("__reboot_done", {}).get("down") for host in hosts}
+    return {str(stored_once(variables, "planned")["plan"]["visits"][host]["name"]): (span[0], span[1]) for host, span in down.items() if span}
 
 
 def records_of(measured: Iterable[Mapping[str, Any]]) -> dict[str, list[Record]]:
@@ -58,7 +65,8 @@ class ActionModule(ControllerAction):
         visits = visits_of(arguments["visited"], task_vars["hostvars"])
         found = costs(visits, of_the_api(records), arguments["clients"])
         in_table = {host for row in found["visits"] for host in row["hosts"]}
-        served = applications([visit for visit in visits if visit.hosts[0] in in_table], records)
+        off = machines_off((visit.hosts[0] for visit in visits), task_vars["hostvars"])
+        served = applications([visit for visit in visits if visit.hosts[0] in in_table], records, off)
         for row in (*found["visits"], found["total"]):
             row["interrupted"] = served.interrupted(row["hosts"])
         shown, effects = lines(found), served.lines() if records else []

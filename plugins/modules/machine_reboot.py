@@ -50,6 +50,14 @@ rebooted:
   description: Whether the machine was rebooted.
   returned: always
   type: bool
+down:
+  description:
+    - When the machine stopped serving and when it answered again, in seconds since the epoch by the controller's clock.
+    - The first is the time of the command, unless the service of the role P(quorum.kubeadm.orderly_shutdown#role) has recorded a later one.
+  returned: after a reboot
+  type: list
+  elements: float
+  version_added: 0.21.0
 elapsed:
   description: Seconds that it took.
   returned: always

@@ -5,6 +5,7 @@
 
 ["i", t, version, {key: state}]        all Services, at that resource version; a key is "namespace/name family"
 ["e", t, version, {key: state}, live]  those that have changed; live: told of as it happened, and not after a break
+["ep", t, version, {uid: move}, all]   of a slice: its key, the nodes that have got a ready pod, and those that have none any more; all: a new list
 ["a", start, end]                      no change in this time was missed
 ["f", t, why]                          the EndpointSlices could not be read
 """
@@ -42,6 +43,7 @@ class Slice(NamedTuple):
     key: str
     state: int
     version: str
+    nodes: frozenset[str] = frozenset()
 
 
 def slice_of(document: Mapping[str, Any]) -> Slice | None:
@@ -58,7 +60,15 @@ def slice_of(document: Mapping[str, Any]) -> Slice | None:
     # kube-proxy falls back to these (CategorizeEndpoints); DNS, by which a headless Service is used, does not.
     elif "service.kubernetes.io/headless" not in labels and any(one.get("serving", True) and one.get("terminating") for one in conditions):
         state = TERMINATING
-    return Slice(f"{metadata['namespace']}/{name} {document['addressType']}", state, metadata["resourceVersion"])
+    pods = [one for one in document.get("endpoints") or [] if one.get("targetRef", {}).get("kind") == "Pod" and one.get("nodeName")]
+    nodes = frozenset(one["nodeName"] for one in pods if one.get("conditions", {}).get("ready", True))
+    return Slice(f"{metadata['namespace']}/{name} {document['addressType']}", state, metadata["resourceVersion"], nodes)
+
+
+def _move(old: Slice | None, new: Slice | None) -> tuple[str, list[str], list[str]] | None:
+    before, after = (one.nodes if one else frozenset() for one in (old, new))
+    named = new or old
+    return (named.key, sorted(after - before), sorted(before - after)) if named and before != after else None
 
 
 class Slices:
@@ -120,6 +130,7 @@ class ServiceWatch:
             self._client.record("i", self._client.now(), int(self._version), changes)
         elif changes:
             self._client.record("e", self._client.now(), int(self._version), changes, False)
+        self._client.record("ep", self._client.now(), int(self._version), {uid: _move(None, one) for uid, one in found.items() if one.nodes}, True)
         self._listed = True
         self.tried.set()
 
@@ -135,7 +146,10 @@ class ServiceWatch:
             raise Refused(f"{document.get('code')} {document.get('message')}")
         self._version = document["metadata"]["resourceVersion"]
         if event["type"] != "BOOKMARK":
-            changes = self._slices.update({document["metadata"]["uid"]: None if event["type"] == "DELETED" else slice_of(document)})
+            uid, new = document["metadata"]["uid"], None if event["type"] == "DELETED" else slice_of(document)
+            if move := _move(self._slices.known.get(uid), new):
+                self._client.record("ep", self._client.now(), int(self._version), {uid: move}, False)
+            changes = self._slices.update({uid: new})
             if changes:
                 now = self._client.now()
                 self._client.record("e", now, int(self._version), changes, now - self._resumed > BREAK)

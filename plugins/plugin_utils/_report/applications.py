@@ -10,6 +10,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import NamedTuple
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_analysis import Record
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.late_requests import Span
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure_report import OUTSIDE, Segment, Visit, merged, shifted
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._report.periods import Period
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._report.services import Services, service_lines, services
@@ -57,8 +58,8 @@ def _segments(records: Mapping[str, Sequence[Record]]) -> list[Segment]:
     return segments
 
 
-def applications(visits: Iterable[Visit], records: Mapping[str, Sequence[Record]]) -> Applications:
+def applications(visits: Iterable[Visit], records: Mapping[str, Sequence[Record]], off: Mapping[str, Span] | None = None) -> Applications:
     """`records`: of each client, in the controller's time."""
     segments, walk = _segments(records), merged(visits)
     until = max((segment.end or segment.records[0][1] for segment in segments), default=0.0)
-    return Applications(services([one for segment in segments for one in segment.records], walk, until), urls(segments, walk, until))
+    return Applications(services([one for segment in segments for one in segment.records], walk, until, off), urls(segments, walk, until))

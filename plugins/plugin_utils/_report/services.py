@@ -6,14 +6,15 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterable, Iterator, Sequence
-from typing import TypedDict
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from typing import NotRequired, TypedDict
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.service_watch import BREAK, DOWN, GONE, READY, TERMINATING
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import abridged
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_analysis import Record
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.late_requests import Span, joined
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure_report import Visit
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._report.dead_endpoints import dead_endpoints
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._report.periods import Period, gaps, in_short, period, when
 
 SHOWN = 10
@@ -33,6 +34,8 @@ class Outage(Period):
     ongoing: bool
     exact: bool
     """Whether all of it was observed."""
+    machine_off: NotRequired[str]
+    """If given, the time is instead one with a ready endpoint on this node, which was off."""
 
 
 class Services(TypedDict):
@@ -80,12 +83,31 @@ def _outages(name: str, families: Sequence[History], end: float, blind: Sequence
             "down_during": list(dict.fromkeys(host for part in parts for host in period(part, visits)["visit"])),
             "down_at_end": span[1] == end and any(history[-1][1] == DOWN and any(state == READY for _start, state in history) for history in families),
             "ongoing": span[1] == end and any(history[-1][1] in (DOWN, TERMINATING) for history in families),
-            "exact": not any(start <= span[1] and span[0] <= until + BREAK for start, until in blind),
+            "exact": _was_observed(span, blind),
         }
 
 
-def services(records: Sequence[Record], visits: Sequence[Visit], until: float) -> Services:
-    """Join what all clients have seen. `until`: when the last of them stopped measuring."""
+def _was_observed(span: Span, blind: Sequence[Span]) -> bool:
+    return not any(start <= span[1] and span[0] <= until + BREAK for start, until in blind)
+
+
+def _on_machines_off(records: Sequence[Record], off: Mapping[str, Span], blind: Sequence[Span], visits: Sequence[Visit]) -> Iterator[Outage]:
+    for (name, node), span in sorted(dead_endpoints(records, off).items()):
+        whole = period(span, visits)
+        yield {
+            **whole,
+            "service": name,
+            "not_ready_seconds": 0.0,
+            "down_during": whole["visit"],
+            "down_at_end": False,
+            "ongoing": False,
+            "exact": _was_observed(span, blind),
+            "machine_off": node,
+        }
+
+
+def services(records: Sequence[Record], visits: Sequence[Visit], until: float, off: Mapping[str, Span] | None = None) -> Services:
+    """Join what all clients have seen. `until`: when the last of them stopped measuring. `off`: when each node rebooted."""
     # Resource versions give the order, whatever the clocks say and however late a client was told.
     changes = sorted((one for one in records if one[0] in ("i", "e")), key=lambda one: (one[2], one[1]))
     if not changes:
@@ -100,11 +122,12 @@ def services(records: Sequence[Record], visits: Sequence[Visit], until: float) -
     removed = {name for name, families in named.items() if all(history[-1][1] == GONE for history in families)}
     at_first = {key.split()[0] for key in changes[0][3]} - {key.split()[0] for key, state in changes[0][3].items() if state == READY}
     never = {name for name, families in named.items() if all(state != READY for history in families for _start, state in history)}
+    outages = [one for name, families in named.items() for one in _outages(name, families, end, blind, visits)]
     return Services(
         observed=True,
         complete=not blind,
         problem="",
-        outages=sorted((one for name, families in named.items() for one in _outages(name, families, end, blind, visits)), key=lambda one: one["began"]),
+        outages=sorted([*outages, *_on_machines_off(records, off or {}, blind, visits)], key=lambda one: one["began"]),
         unobserved=[period(span, visits) for span in blind],
         from_start=sorted(at_first | (never - removed)),
         removed=sorted(removed - never),
@@ -113,7 +136,9 @@ def services(records: Sequence[Record], visits: Sequence[Visit], until: float) -
 
 def _line(one: Outage) -> str:
     down, not_ready = f"{one['seconds']:.1f} s", f"{one['not_ready_seconds']:.1f} s"
-    if not one["seconds"] and one["not_ready_seconds"]:
+    if "machine_off" in one:
+        what = f"kept an endpoint on {one['machine_off']}, which was off, for {down} {when(one)}."
+    elif not one["seconds"] and one["not_ready_seconds"]:
         what = f"had only terminating endpoints for {not_ready} {when(one)}."
     else:
         part = Period(began=one["began"], ended=one["ended"], seconds=one["seconds"], visit=one["down_during"])
@@ -132,6 +157,8 @@ def service_lines(found: Services) -> Iterator[str]:
     if rest := outages[SHOWN:]:
         names = abridged(list(dict.fromkeys(one["service"] for one in rest)), NAMED)
         yield f"And {len(rest)} more, for up to {max(one['seconds'] for one in rest):.1f} s: {names}. The JSON result has all."
+    if any("machine_off" in one for one in outages):
+        yield "Requests to a machine that is off fail. cluster_orderly_shutdown removes its endpoints first: see docs/configuration/shutdown.md."
     if found["unobserved"]:
         yield f"Services were not observed {in_short(found['unobserved'])}."
     if found["removed"]:

@@ -132,3 +132,15 @@ def test_a_url_that_fails_from_the_start_marks_no_visit():
         "URL http://shop/: 0 failed, 0 failed twice, of 70 requests from w3; slowest 0.10 s; no outage.",
         "URL http://shop/ was not measured for 10.0 s from 00:00:10 UTC, during the visit of w1.",
     ]
+
+
+@pytest.mark.parametrize(("changes", "seconds"), [([], [15]), ([(30, False), (33, True)], [10]), ([(15, False), (33, True)], []), ([(38, False)], [15])])
+def test_an_endpoint_on_a_machine_that_is_off_is_a_failure(changes, seconds):
+    moves = [["ep", moment, moment, {"uid": [SHOP, ["node-1"] * ready, ["node-1"] * (not ready)]}, False] for moment, ready in changes]
+    records = client()
+    records[3:3] = [["ep", 0, 0, {"uid": [SHOP, ["node-1", "node-3"], []]}, True], *moves]
+    facts = {"visit_began": 10, "visit_ended": 40, "__reboot_done": {"down": [20, 35]}, "planned": {"plan": {"visits": {"w1": {"name": "node-1"}}}}}
+    result = report({"w1": facts}, measured=[{"item": host, "records": "\n".join(map(json.dumps, records))} for host in ("w2", "w3")])
+    assert [one["seconds"] for one in result["cost"]["services"]["outages"]] == seconds
+    assert result["lines"][1][0] == ("!" if seconds else "✓")
+    assert result["application_lines"][0].startswith("Service a/shop kept an endpoint on node-1, which was off, for" if seconds else NONE)

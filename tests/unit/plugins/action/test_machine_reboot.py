@@ -17,6 +17,7 @@ from .conftest import run_action
 
 def reboot(command: list[str], seconds: int = 10, **stubs: Any) -> dict[str, Any]:
     stubs = {"get_distribution": lambda _: {}, "get_system_boot_time": lambda _: "1", "validate_reboot": lambda *_, **__: {"rebooted": True}, **stubs}
+    stubs.setdefault("_low_level_execute_command", lambda _: {"stdout": ""})
     return run_action(machine_reboot, {"command": command, "reboot_timeout": seconds}, **stubs)
 
 
@@ -41,6 +42,12 @@ def test_why_a_machine_cannot_be_rebooted(command: list[str], said: str) -> None
 
 
 def test_without_a_command_the_machine_reboots_itself() -> None:
-    shut_down = MagicMock(return_value={"rc": 0})
+    shut_down = MagicMock(return_value={"rc": 0, "stdout": ""})
     assert reboot([], get_shutdown_command=lambda *_: "shutdown", get_shutdown_command_args=lambda _: "-r", _low_level_execute_command=shut_down)["rebooted"]
-    assert shut_down.call_args.args == ("shutdown -r",)
+    assert shut_down.call_args_list[0].args == ("shutdown -r",)
+
+
+@pytest.mark.parametrize(("printed", "since"), [("5070.0\r\n5010.0", 140), ("5070.0\n10.0", 100), ("5070.0\ncat: No such file or directory", 100)])
+def test_a_machine_is_down_from_the_command_or_from_its_own_record(monkeypatch: Any, printed: str, since: int) -> None:
+    monkeypatch.setattr(machine_reboot, "time", MagicMock(time=MagicMock(side_effect=[100, 200, 200])))
+    assert reboot(["true"], _low_level_execute_command=lambda _: {"stdout": printed})["down"] == [since, 200]

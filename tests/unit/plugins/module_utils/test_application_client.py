@@ -79,7 +79,7 @@ def tls(directory):
     return context, pem
 
 
-def observe(directory, server):
+def observe(directory, server, off=()):
     (context, pem), file = tls(directory), io.StringIO()
 
     async def run():
@@ -91,7 +91,8 @@ def observe(directory, server):
     asyncio.run(run())
     records = [json.loads(line) for line in file.getvalue().splitlines()]
     assert of("r", records)[0][3] is None and of("u0", records) and "hush" not in file.getvalue()
-    return applications([], {"w1": records}).services
+    began = of("i", records)[0][1] if off else 0
+    return applications([], {"w1": records}, dict.fromkeys(off, (began + 1, began + 15))).services
 
 
 def test_a_service_is_down_once_its_terminating_pod_no_longer_serves(tmp_path):
@@ -110,6 +111,12 @@ def test_breaks(tmp_path, script, lists, unobserved):
     server = Replay([2], script)
     assert [int(one["seconds"]) for one in observe(tmp_path, server)["unobserved"]] == unobserved
     assert sum(path.endswith("continue=") for path in server.asked) == lists
+
+
+def test_an_endpoint_counts_on_its_node_until_it_is_unready(tmp_path):
+    node = SHOP[0]["object"]["endpoints"][0]["nodeName"]
+    found = observe(tmp_path, Replay([4, *SHOP]), off=[node])["outages"]
+    assert [(one["machine_off"], round(one["seconds"])) for one in found if "machine_off" in one and one["service"] == "default/shop"] == [(node, 3)]
 
 
 def test_the_api_is_measured_without_the_permission(tmp_path):
