@@ -16,7 +16,7 @@ import time
 
 import pytest
 import yaml
-from harness import guests, machines, wording
+from harness import guests, ingress, machines, wording
 from harness.checks import assert_changed_nothing
 from harness.client import ready_condition
 from harness.commands import AS_ROOT, ROOT, command, report
@@ -233,6 +233,49 @@ def crowd(count):
 
 def version():
     return items("nodes")[0]["status"]["nodeInfo"]["kubeletVersion"]
+
+
+@contextlib.contextmanager
+def reconfigured(cluster, **inputs):
+    take_over(cluster, guests.running_kind() or PLAIN)
+    try:
+        cluster.run("reconfigure", **inputs)
+        yield
+    finally:
+        cluster.run("reconfigure")
+
+
+def test_a_shutdown_outside_the_playbooks_loses_no_request(cluster):
+    with reconfigured(cluster, cluster_orderly_shutdown=True), ingress.installed(kubectl, CP1), ingress.losing_no_request(CP1):
+        # systemd runs this when all processes are gone, so the machine serves nothing for a minute.
+        delay = "/usr/lib/systemd/system-shutdown/stay-off"
+        W1.write(delay, "#!/bin/sh\nsleep 60\n")
+        W1.run("chmod", "+x", delay)
+        before = W1.boot_id()
+        W1.run("systemd-run", "--on-active=2", "systemctl", "reboot")
+        wait_for("another boot", lambda: W1.boot_id() != before, seconds=900, pause=10)
+        W1.run("rm", delay)
+        guests.wait_until_ready()
+
+
+def test_a_pod_that_takes_all_memory_leaves_its_node_ready(cluster):
+    def ready():
+        (condition,) = map(ready_condition, items("nodes", "--field-selector=metadata.name=w1"))
+        return condition["status"], condition["lastTransitionTime"]
+
+    image = next(yaml.safe_load_all(ingress.MANIFEST))["spec"]["template"]["spec"]["containers"][0]["image"]
+    with reconfigured(cluster, cluster_reserve_resources=True):
+        before, daemons = ready(), W1.start_times(*DAEMONS)
+        hungry = ("/agnhost", "stress", "--mem-total=64Gi", "--mem-alloc-size=16Mi", "--mem-alloc-sleep=10ms")
+        kubectl("run", "hungry", f"--image={image}", "--restart=Never", '--overrides={"spec": {"nodeName": "w1"}}', "--command", "--", *hungry)
+        try:
+            reasons = "--output=jsonpath={.status.reason} {.status.containerStatuses[0].state.terminated.reason}"
+            wait_for("its end", lambda: re.search("Evicted|OOMKilled", kubectl("get", "pod/hungry", reasons)), seconds=900, pause=5)
+            # Longer than the grace period of a silent node.
+            time.sleep(60)
+            assert (ready(), W1.start_times(*DAEMONS)) == (before, daemons)
+        finally:
+            kubectl("delete", "pod/hungry")
 
 
 def pods_of_cp1():

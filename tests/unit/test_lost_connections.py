@@ -50,6 +50,7 @@ INPUTS = {
     "drain_timeout": 1,
     "drain_job_timeout": 1,
     "drain_replace_first": False,
+    "orderly_shutdown": False,
     "pod_network_timeout": 1,
     "pod_subnets": [],
     "containerd_version": "2.3.9",

@@ -1,0 +1,7 @@
+---
+minor_changes:
+  - >-
+    ``cluster_orderly_shutdown`` takes a node out of load balancers and its pods out of their Services at every shutdown, whoever starts it. A drained node
+    leaves load balancers during its visit.
+bugfixes:
+  - reboot - the report lists an endpoint that stays ready on a machine that is off, as a DaemonSet's does, in ``services.outages``. It reported no outage.
