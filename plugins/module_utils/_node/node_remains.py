@@ -72,7 +72,7 @@ STORED = {
         Stored("etc/cni/net.d/*", "configuration of the pod network, Calico's token", secret=True),
     ),
     "node": (
-        Stored(STATE, "settings and status of services, records of visits and measuring clients", "the last run of each"),
+        Stored(STATE, "settings and status of services, records of visits, shutdowns and measuring clients", "the last run of each"),
         Stored(f"{STATE}/api-health/client.pem {STATE}/answers-before-visit.json", "credentials for checks of the API server", secret=True),
         Stored(f"{UPLOAD_SETTINGS} {STATE}/snapshot-uploads/staging", "the bucket's login, the archive being uploaded", "one archive", secret=True),
         Stored("root/.kube/.config.quorum etc/haproxy/.trial-????????", "temporary copies", "one for each killed run", secret=True),
@@ -83,6 +83,7 @@ STORED = {
         Stored(f"{STORE}/metrics/etcd_snapshots.prom var/lib/systemd/timers/stamp-quorum-*", "when the timers last ran"),
         Stored(f"usr/local/libexec/quorum-kubeadm {SYSTEMD}/quorum-*", "the collection's services and timers, Helm"),
         Stored(f"{SYSTEMD}/{KUBELET}.d/20-quorum-kubeadm.conf {STANDALONE_KUBELET}", "the kubelet's drop-ins for the API server and etcd"),
+        Stored(f"{SYSTEMD}/{KUBELET}.d/25-quorum-kubeadm-heartbeat.conf", "the kubelet's timeouts for `cluster_node_loss_budget`"),
         Stored(f"{MODULES} etc/sysctl.d/00-00-quorum-kubeadm.conf {SYSCTLS}", "kernel modules and parameters"),
         Stored("etc/NetworkManager/conf.d/90-quorum-kubeadm.conf", "keeps NetworkManager off the pods' interfaces"),
         Stored("etc/systemd/network/05-quorum-kubeadm.network etc/systemd/networkd.conf.d/90-quorum-kubeadm.conf", "the same for systemd-networkd"),
