@@ -23,9 +23,10 @@ options:
     description:
       - V(recorded) writes O(record), and copies C(/etc/hosts) to C(/var/lib/quorum.kubeadm/backups).
       - V(unused) waits until neither the kubelet nor a pod on the host network is connected to one of O(peers), and fails if one stays.
+      - V(disconnected) resets the connections that the host has accepted at O(peers), if C(ss) and the kernel can. Added in 0.21.0.
       - V(absent) takes the record's virtual addresses off the interfaces, and removes the record.
     type: str
-    choices: [recorded, unused, absent]
+    choices: [recorded, unused, disconnected, absent]
     required: true
   record:
     description: The keys C(since), C(servers), C(addresses) and C(virtual), as the plan has them.
@@ -80,6 +81,9 @@ def work(params: Mapping[str, Any], check_mode: bool, runner: Runner, root: Path
         if not check_mode and (users := last_problem(lambda: ", ".join(connected(params["peers"], root)), Deadline(params["timeout"]), 1.0)):
             raise Refused(f"the old endpoint stays, since it still has connections from {users}: point them at the new one, or restart them")
         return False
+    if params["state"] == "disconnected":
+        words = ["ss", "--tcp", "--numeric", "--no-header", *([] if check_mode else ["--kill"]), "state", "established", "src"]
+        return bool("".join(runner([*words, peer]).stdout for peer in params["peers"]))
     wanted = params["record"] if params["state"] == "recorded" else None
     if wanted == there or check_mode:
         return bool(wanted != there)
@@ -97,7 +101,7 @@ def main() -> None:
     """Entry point."""
     module = AnsibleModule(
         argument_spec={
-            "state": {"type": "str", "choices": ["recorded", "unused", "absent"], "required": True},
+            "state": {"type": "str", "choices": ["recorded", "unused", "disconnected", "absent"], "required": True},
             "record": {"type": "dict", "default": {}},
             "peers": {"type": "list", "elements": "str", "default": []},
             "timeout": {"type": "float", "default": 30},

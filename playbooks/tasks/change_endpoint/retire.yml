@@ -1,4 +1,11 @@
 ---
+# A connection to an address that has vanished hangs for 45 seconds, and an operator would lose its Lease.
+- name: Make pods reconnect to the new endpoint
+  quorum.kubeadm.old_endpoint:
+    state: disconnected
+    peers: "{{ change.hosts[plan.primary].old_peers }}"
+  when: plan.inputs.pods_use_endpoint
+
 - name: Stop the daemons of the old endpoint
   quorum.kubeadm.old_proxy:
     name: "{{ item.name }}"

@@ -52,6 +52,20 @@
     todo: "{{ changes.todo }}"
     written_objects: "{{ changes.shared }}"
 
+- name: Prepare the Service kubernetes
+  hosts: "{{ (groups['visited_control_planes' ~ round | default('')] | default([]))[:1] }}"
+  gather_facts: false
+  ignore_unreachable: true
+  vars:
+    plan: "{{ planned.plan }}"
+    dns_and_api: "{{ plan | quorum.kubeadm.dns_and_api_work(living.cluster, 'reconfigure') | dict2items | rejectattr('key', 'eq', 'dns') | items2dict }}"
+  tasks:
+    - name: Add the endpoint before the API servers leave
+      ansible.builtin.include_tasks: ../maintenance/preparation.yml
+      vars:
+        work: ../dns_and_api/apply.yml
+      when: plan.inputs.pods_use_endpoint
+
 - name: Reconfigure one node at a time
   ansible.builtin.import_playbook: ../../visits.yml
   vars:

@@ -49,18 +49,6 @@
     rolespec_validate: false
   when: node.control_plane and plan.kubelet_certificates.requested
 
-# Before the API servers leave that Service.
-- name: Add the endpoint to the Service kubernetes
-  quorum.kubeadm.dns_and_api:
-    api: endpoint
-    addresses: "{{ dns_and_api.addresses }}"
-    port: "{{ dns_and_api.port }}"
-  vars:
-    dns_and_api: "{{ plan | quorum.kubeadm.dns_and_api_work(living.cluster, 'reconfigure') }}"
-  delegate_to: "{{ visit.serving }}"
-  when: plan.inputs.pods_use_endpoint and inventory_hostname in walk.visits.control_planes[:1]
-  register: __visit_api_service
-
 - name: Apply the configuration to the node's components
   quorum.kubeadm.kubeadm_reconfigure:
     cluster_configuration: "{{ plan.kubeadm.cluster_configuration }}"
@@ -74,9 +62,21 @@
     # The other control planes get the same settings.
     canary: "{{ inventory_hostname in walk.visits.control_planes[:1] }}"
     files: "{{ files | map(attribute='path') }}"
+    node_loss_budget: "{{ plan.inputs.node_loss_budget | default(0, true) }}"
     # Nothing restarts after this, so the return to service need not compare again.
     forget_answers: true
   register: __visit_reconfigured
+
+# The last reconciler has emptied them, and the workers' visits can take hours.
+- name: Write the Endpoints of the Service kubernetes
+  quorum.kubeadm.dns_and_api:
+    api: endpoint
+    addresses: "{{ dns_and_api.addresses }}"
+    port: "{{ dns_and_api.port }}"
+  vars:
+    dns_and_api: "{{ plan | quorum.kubeadm.dns_and_api_work(living.cluster, 'reconfigure') }}"
+  when: plan.inputs.pods_use_endpoint and inventory_hostname in walk.visits.control_planes[-1:]
+  register: __visit_api_service
 
 # Not before: a node that joins follows it.
 - name: Update the cluster's ConfigMaps

@@ -10,7 +10,7 @@ import json
 from collections.abc import Mapping
 from typing import Any
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.addons import DNS, FORMER_DISTRIBUTION, NODE_DNS
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.addons import DNS, FORMER_DISTRIBUTION, NODE_DNS, NODE_DNS_LABEL
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubernetesObject, Reference, as_list
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import url_host
 
@@ -22,7 +22,7 @@ OWN_SLICE = Reference("EndpointSlice", "default", "kubernetes-endpoint")
 OF_API = (OWN_SLICE, ENDPOINTS, SLICE)
 API_VERSIONS = {"Deployment": "apps/v1", "DaemonSet": "apps/v1", "EndpointSlice": "discovery.k8s.io/v1"}
 MANAGER, TEMPLATE_HASH, SAME_NODE = "quorum.kubeadm", "quorum.kubeadm/template-hash", "PreferSameNode"
-POD_LABELS = {"k8s-app": DNS, "quorum.kubeadm/dns": "node"}
+POD_LABELS = {"k8s-app": DNS, NODE_DNS_LABEL: "node"}
 CURRENT, OUTDATED, INCOMPLETE = "current", "outdated", "incomplete"
 
 Objects = Mapping[Reference, KubernetesObject]

@@ -12,7 +12,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import wait_until
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster import dns_and_api as known
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.dns_and_api import ENDPOINTS, OWN_SLICE, SLICE, Objects, targets
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubernetesObject, as_list
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import ANSWER, Kubectl, KubectlError, KubernetesObject, as_list
 
 # Seconds. An API server reconciles every ten.
 RECONCILED, PAUSE = 25, 2.0
@@ -67,9 +67,19 @@ def check_policies(kubectl: Kubectl, live: Objects, new: Sequence[Target]) -> No
         raise Refused(f"These NetworkPolicies would cut their pods off from the API: {', '.join(names)}. Let them also allow egress to {places}.")
 
 
+def _require_answer(kubectl: Kubectl, place: str) -> None:
+    try:
+        kubectl.within(4 * ANSWER)("get", "--raw=/version", f"--server=https://{place}", "--tls-server-name=kubernetes", f"--request-timeout={ANSWER}s")
+    except KubectlError as error:
+        advice = "Check the endpoint with quorum.kubeadm.verify, or move to a new one with quorum.kubeadm.change_endpoint."
+        raise Refused(f"The Service kubernetes stays as it is, because this cluster does not answer at {place}: {error}\n{advice}") from None
+
+
 def point_at(kubectl: Kubectl, live: Objects, endpoint: Target, check_mode: bool) -> bool:
     """Return whether anything changed."""
     differing = [wanted for which, wanted in known.api_objects(*endpoint).items() if targets(live.get(which, {})) != targets(wanted)]
+    if not check_mode and targets(live.get(OWN_SLICE, {})) != [endpoint]:
+        _require_answer(kubectl, known.host_port(*endpoint))
     if differing:
         apply(kubectl, differing, check_mode)
     return bool(differing)

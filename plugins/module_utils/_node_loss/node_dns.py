@@ -14,13 +14,13 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster import dae
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster import dns_and_api as known
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.dns_and_api import DAEMON_SET, DEPLOYMENT, SERVICE, Objects, annotation
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube import cluster_wait, dns_spread
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.addons import FORMER_DISTRIBUTION, PAUSE, scheduled_pods
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.addons import FORMER_DISTRIBUTION, NODE_DNS_LABEL, PAUSE, scheduled_pods
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubernetesObject
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.label_selectors import selects
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.api_service import apply, dry_run
 
 TOPOLOGY = ("service.kubernetes.io/topology-mode", "service.kubernetes.io/topology-aware-hints")
-ONLY_THE_DEPLOYMENT = "add {key: quorum.kubeadm/dns, operator: DoesNotExist} to the matchExpressions of its selector"
+ONLY_THE_DEPLOYMENT = f"add {{key: {NODE_DNS_LABEL}, operator: DoesNotExist}} to the matchExpressions of its selector"
 
 
 def obstacles(live: Objects, budgets: Iterable[KubernetesObject]) -> Iterator[str]:
@@ -50,7 +50,7 @@ def _distribute(kubectl: Kubectl, value: str | None, former: str | None, check_m
 
 
 def _pods(kubectl: Kubectl) -> list[KubernetesObject]:
-    return kubectl.within().objects("get", "pods", "--namespace=kube-system", f"--selector={','.join(map('='.join, known.POD_LABELS.items()))}")
+    return kubectl.within().objects("get", "pods", "--namespace=kube-system", f"--selector={NODE_DNS_LABEL}")
 
 
 def _wait_for_rollout(kubectl: Kubectl) -> None:

@@ -16,6 +16,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base import yaml_r
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import FAILURES
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_if_readable
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.addons import NODE_DNS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import CLIENT, administrators_context
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import CertificateError, der_certificate
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.objects import catalogue as known
@@ -83,7 +84,7 @@ def _has_other_proxy(get: Get) -> bool:
 def _has_other_dns(get: Get) -> bool:
     selector = get(known.path(known.DNS_SERVICE)).get("spec", {}).get("selector", {"k8s-app": "kube-dns"})
     paths = (f"/apis/apps/v1/{kind}?labelSelector=k8s-app+in+(kube-dns,coredns)" for kind in ("deployments", "daemonsets"))
-    return selector.get("k8s-app") != "kube-dns" or any(_items(get, path) for path in paths)
+    return selector.get("k8s-app") != "kube-dns" or any(one.get("metadata", {}).get("name") != NODE_DNS for path in paths for one in _items(get, path))
 
 
 def _has_other_service(get: Get, labels: dict[str, str]) -> bool:

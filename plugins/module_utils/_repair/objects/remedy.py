@@ -110,8 +110,11 @@ def create(kubectl: Kubectl, objects: dict[str, KubernetesObject]) -> None:
         if name in (known.PROXY_ACCOUNT, known.PROXY_CONFIG):
             # All at once: their rules stay in the kernel, and a rollout would stop at a node that is down.
             kubectl.within()("delete", "pods", IN_SYSTEM, f"--selector=k8s-app={addons.PROXY}", "--wait=false")
-        elif name == known.DNS_ACCOUNT and known.WORKLOADS[known.DNS] not in objects:
-            kubectl.within()("rollout", "restart", "deployment/coredns", IN_SYSTEM)
+        elif name == known.DNS_ACCOUNT:
+            # Those of DNS on every node. The Deployment's serve meanwhile.
+            kubectl.within()("delete", "pods", IN_SYSTEM, f"--selector={addons.NODE_DNS_LABEL}", "--wait=false")
+            if known.WORKLOADS[known.DNS] not in objects:
+                kubectl.within()("rollout", "restart", "deployment/coredns", IN_SYSTEM)
         try:
             # Under another manager, every field would count as the owner's edit.
             kubectl.within()("create", "--raw", f"{known.collection(name)}?fieldManager=kubeadm", "-f", "-", stdin=json.dumps(document))

@@ -11,7 +11,7 @@ from typing import Any
 
 import yaml
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import EXPORTER
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import API_SERVER, EXPORTER
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import url_host
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
@@ -21,6 +21,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.metrics imp
 RULES_SOURCE = Path(__file__).resolve().parents[4] / "roles/metrics/files/rules.yml"
 HEADER = "# Written by quorum.kubeadm.monitoring: changes made here are overwritten.\n"
 CONFIGURATION, RULES, DASHBOARD, TOKEN, MANIFESTS = "prometheus.yml", "rules.yml", "dashboard.json", "token", "manifests.yml"
+API_SERVERS, PROVIDER = "api-servers.yml", "quorum"
 PURPOSES = {
     CONFIGURATION: "start Prometheus with it, or copy its entries into yours",
     RULES: "the alert rules",
@@ -74,6 +75,17 @@ def for_prometheus(situation: Situation) -> dict[str, str]:
     }
 
 
+def _api_servers(situation: Situation) -> str:
+    """A Service for the chart to scrape in the place of `kubernetes`, through which each scrape would reach another server. It looks only in `default`."""
+    metadata = {"name": "quorum-api-servers", "namespace": "default", "labels": {"component": "apiserver", "provider": PROVIDER}}
+    ports, addresses = [{"name": "https", "port": API_SERVER}], [{"ip": str(host.address)} for host in situation.control_planes]
+    return _yaml(
+        {"apiVersion": "v1", "kind": "Service", "metadata": metadata, "spec": {"clusterIP": "None", "ports": ports}},
+        # Kubernetes mirrors it into an EndpointSlice, so both kinds of discovery work.
+        {"apiVersion": "v1", "kind": "Endpoints", "metadata": metadata, "subsets": [{"addresses": addresses, "ports": ports}]},
+    )
+
+
 def for_operator(situation: Situation, release: str) -> dict[str, str]:
     """kube-prometheus-stack scrapes the four components by itself, and selects objects by the name of its release."""
     metadata = {"name": "quorum-kubeadm", "labels": {"release": release}}
@@ -88,4 +100,4 @@ def for_operator(situation: Situation, release: str) -> dict[str, str]:
             "data": {"quorum-kubeadm.json": json.dumps(dashboard())},
         },
     )
-    return {MANIFESTS: manifests}
+    return {MANIFESTS: manifests, **({API_SERVERS: _api_servers(situation)} if situation.inputs.pods_use_endpoint else {})}

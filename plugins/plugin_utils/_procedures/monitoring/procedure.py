@@ -56,7 +56,11 @@ def planned(situation: Situation) -> dict[str, Any]:
 def closing(situation: Situation) -> list[str]:
     directory = _directory(situation)
     if _release(situation):
-        return ["Apply the manifests in the namespace of kube-prometheus-stack:", f"  kubectl apply --namespace NAMESPACE -f {directory / files.MANIFESTS}"]
+        lines = ["Apply the manifests in the namespace of kube-prometheus-stack:", f"  kubectl apply --namespace NAMESPACE -f {directory / files.MANIFESTS}"]
+        if situation.inputs.pods_use_endpoint:
+            value = f"kubeApiServer.serviceMonitor.selector.matchLabels.provider={files.PROVIDER}"
+            lines += [f"To scrape each API server, set the chart's value {value}, and run:", f"  kubectl apply -f {directory / files.API_SERVERS}"]
+        return lines
     return [f"Files for Prometheus and Grafana, in {directory}:", *aligned(([name], purpose) for name, purpose in files.PURPOSES.items())]
 
 

@@ -1,0 +1,150 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""DNS on every node and the API through the endpoint: switching them loses no request, and they survive the other procedures."""
+
+from __future__ import annotations
+
+import contextlib
+import json
+
+import pytest
+from harness import checks, client, node_loss, repair
+from harness.commands import AS_ROOT, FILES, report
+from harness.inventory import PREVIOUS
+from harness.machines import CONTROL_PLANES, NETWORK, W1
+from harness.waiting import wait_for
+
+SYSTEM, VIP = "--namespace=kube-system", f"{NETWORK.addresses}10"
+OFF = {"cluster_dns_on_every_node": False, "cluster_pods_use_endpoint": False}
+# In the network of the pod, and in the directory of its token.
+IN_POD = """
+pid=$(crictl inspect --output=go-template --template='{{.info.pid}}' "$(crictl ps --quiet --name='^asking$')")
+cd "/proc/$pid/root/var/run/secrets/kubernetes.io/serviceaccount"
+exec nsenter --net --target="$pid" python3 "$@" /run/asked
+"""
+CLIENTS = {"ask_api.py": ("10.96.0.1", "443", "."), "ask_dns.py": ("10.96.0.10",)}
+
+
+def slices(service):
+    return client.get("endpointslices", "--all-namespaces", f"--selector=kubernetes.io/service-name={service}")["items"]
+
+
+def api_targets():
+    return {
+        one["metadata"]["name"]: [(entry["addresses"][0], one["ports"][0]["port"]) for entry in one["endpoints"] or []] for one in slices("kubernetes")
+    }
+
+
+def nodes_with_own_dns():
+    ready = [entry for one in slices("kube-dns") for entry in one["endpoints"] or [] if entry["conditions"]["ready"]]
+    return {hint["name"] for entry in ready for hint in entry.get("hints", {}).get("forNodes", [])}
+
+
+def assert_on(address=VIP):
+    assert api_targets() == {name: [(address, 16443)] for name in ("kubernetes", "kubernetes-endpoint")}
+    wait_for("DNS on every node", nodes_with_own_dns, accept=lambda seen: seen == {node.name for node in node_loss.NODES}, seconds=60)
+    first, second = (one["spec"]["template"]["spec"]["containers"] for one in client.get("deployment/coredns", "daemonset/coredns-node", SYSTEM)["items"])
+    assert first == second
+
+
+@contextlib.contextmanager
+def a_pod_loses_no_request(cluster):
+    image = next(name for name in W1.run("ctr", "--namespace=k8s.io", "images", "list", "--quiet").split() if "/pause:" in name)
+    client.kubectl("run", "asking", f"--image={image}", '--overrides={"spec": {"nodeName": "w1"}}')
+    running = []
+    try:
+        client.kubectl("wait", "pod/asking", "--for=condition=Ready", "--timeout=90s", "--request-timeout=0")
+        W1.run("rm", "-f", "/run/asked")
+        for name, words in CLIENTS.items():
+            W1.write(f"/run/{name}", (FILES / name).read_text())
+            running.append(cluster.start_command(name, AS_ROOT, "docker", "exec", W1.container, "sh", "-ec", IN_POD, "sh", f"/run/{name}", *words))
+        yield
+    finally:
+        W1.write("/run/asked", "")
+        try:
+            results = [json.loads(one.succeeds(60).output) for one in running]
+        finally:
+            client.kubectl("delete", "pod/asking", "--wait=false")
+        report(f"the pod's answers: {results}")
+    assert [list(one) for one in results] == [["201"], ["rcode 0"]]
+
+
+@node_loss.needs
+def test_site_builds_both_and_adopt_finds_them(cluster, tmp_path):
+    assert_on()
+    checks.assert_converged(cluster, node_loss.NODES)
+    (tmp_path / "password").write_text("lab")
+    cluster.run("adopt", f"--vault-password-file={tmp_path / 'password'}", adopt_to=tmp_path / "adopted")
+    written = "".join(path.read_text() for path in (tmp_path / "adopted").rglob("*.yml"))
+    assert [name for name in OFF if f"{name}: true" not in written] == []
+    assert "endpoint-reconciler-type" not in written
+
+
+@node_loss.needs
+def test_switching_off_and_on_loses_no_request(cluster):
+    with a_pod_loses_no_request(cluster):
+        try:
+            cluster.run("reconfigure", **OFF)
+            assert api_targets() == {"kubernetes": [(node.address, 6443) for node in CONTROL_PLANES]}
+            assert "coredns-node" not in client.names("daemonsets", SYSTEM)
+            assert nodes_with_own_dns() == set()
+        finally:
+            cluster.run("reconfigure")
+        assert_on()
+
+
+@node_loss.needs
+def test_a_network_policy_that_would_cut_pods_off_is_refused(cluster):
+    spec = {"podSelector": {"matchLabels": {"app": "operator"}}, "egress": [{"to": [{"ipBlock": {"cidr": f"{VIP}/32"}}]}]}
+    policy = {"apiVersion": "networking.k8s.io/v1", "kind": "NetworkPolicy", "metadata": {"name": "only-api"}, "spec": spec}
+    client.kubectl("apply", "--filename=-", stdin=json.dumps(policy))
+    try:
+        checks.assert_changed_nothing(cluster.fails("reconfigure", **OFF).says("default/only-api"))
+    finally:
+        client.kubectl("delete", "networkpolicy/only-api")
+
+
+@node_loss.needs
+def test_repair_brings_deleted_objects_back(cluster):
+    client.kubectl("delete", "endpoints/kubernetes", "endpointslice/kubernetes", "endpointslice/kubernetes-endpoint")
+    client.kubectl("delete", "daemonset/coredns-node", SYSTEM)
+    repair.repaired(cluster, "pods cannot reach the API", "no longer stay on their node")
+    assert_on()
+
+
+@node_loss.needs
+def test_the_service_follows_another_endpoint(cluster):
+    other = f"{NETWORK.addresses}40"
+    with a_pod_loses_no_request(cluster):
+        try:
+            cluster.run("change_endpoint", cluster_endpoint_address=other)
+            assert_on(other)
+        finally:
+            cluster.run("change_endpoint")
+    assert_on()
+
+
+@node_loss.needs
+def test_both_survive_a_restore(cluster):
+    cluster.run("restore", restore="cp1:/var/lib/etcd/member/snap/db", restore_over="kubernetes")
+    assert_on()
+    checks.assert_healthy(cluster, node_loss.NODES)
+
+
+@node_loss.needs
+def test_both_survive_a_rotation(cluster):
+    cluster.run("rotate_ca", rotate="all")
+    cluster.run("rotate_ca", rotate_finish="yes", restart_pods="yes")
+    assert_on()
+    checks.assert_healthy(cluster, node_loss.NODES)
+
+
+@pytest.mark.needs({**node_loss.ON, **PREVIOUS}, node_loss.NODES)
+def test_an_upgrade_gives_every_node_the_new_coredns_with_the_owners_edit(cluster):
+    client.kubectl("set", "resources", "deployment/coredns", SYSTEM, "--limits=memory=512Mi")
+    cluster.inventory.describe(node_loss.ON)
+    cluster.run("upgrade")
+    assert_on()
+    assert client.kubectl("get", "daemonset/coredns-node", SYSTEM, "--output=jsonpath={..limits.memory}") == "512Mi"
+    checks.assert_healthy(cluster, node_loss.NODES)
