@@ -18,7 +18,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.ansible_va
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.host_action import HostAction
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.connections import diagnosed, said
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import CHOSEN_BY
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_questions import NAMES, questions
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_questions import NAMES, needs_pod_demands, questions
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.registry import PROCEDURES
 
 MODULE = "quorum.kubeadm.node_info"
@@ -51,8 +51,9 @@ class ActionModule(HostAction):
         variables = task_vars or {}
         procedure = str(variables.get(CHOSEN_BY, ""))
         words = PROCEDURES[procedure].words if procedure in PROCEDURES else ()
+        inputs = resolved(variables, (name for name in NAMES if name in variables), self._templar.template)
         asked = questions(
-            resolved(variables, (name for name in NAMES if name in variables), self._templar.template),
+            inputs,
             procedure,
             host=str(variables.get("inventory_hostname", "")),
             words={word: str(variables[word]) for word in words if word in variables},
@@ -70,4 +71,6 @@ class ActionModule(HostAction):
             node["clock_ahead"] = [node["clock"] - time.time(), node["clock"] - began]
         if procedure in PROCEDURES and "volumes" in PROCEDURES[procedure].aspects:
             result["volumes"] = True
+        if needs_pod_demands(inputs, procedure, node or {}):
+            result["demands"] = True
         return {**result, **told, "drains": procedure in PROCEDURES and PROCEDURES[procedure].drains}

@@ -52,6 +52,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Failed, Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.api_server import restart_with, with_flags
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import BusyError, exclusively
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet_server
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.backups import keep_copy
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import API_SERVER_MANIFEST
 
@@ -64,12 +65,13 @@ def main() -> None:
     path, seconds = ROOT / API_SERVER_MANIFEST, 0.0
     try:
         # The next run waits for this lock, and so does not take a restart for a failure.
-        with exclusively(ROOT):
+        with exclusively(ROOT) as runner:
             there = path.read_text(encoding="utf-8")
             wanted = with_flags(there, {name: str(value or "") for name, value in module.params["flags"].items()})
             if wanted != there and not module.check_mode:
                 keep_copy(path)
-                seconds = restart_with(wanted, ROOT)
+                with kubelet_server.kept_ready(runner, ROOT):
+                    seconds = restart_with(wanted, ROOT)
     except Failed as error:
         module.fail_json(msg=str(error), restored=error.restored)
     except Refused as error:

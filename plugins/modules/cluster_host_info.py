@@ -44,6 +44,11 @@ volumes:
   returned: for a procedure that can lose them
   type: bool
   version_added: 0.14.0
+demands:
+  description: Whether the plan needs the requests and tolerations of the pods.
+  returned: when it does
+  type: bool
+  version_added: 0.21.0
 drains:
   description: Whether the procedure of this run drains nodes, and so needs facts about pods and PodDisruptionBudgets.
   returned: always

@@ -39,6 +39,11 @@ options:
     type: bool
     default: false
     version_added: 0.17.0
+  pod_demands:
+    description: Whether to read the pods of all namespaces, and return a summary of their requests and tolerations.
+    type: bool
+    default: false
+    version_added: 0.21.0
   drained_nodes:
     description: The only nodes that RV(cluster.drain_facts) has to cover; all by default. If they are a small part of the cluster, only their pods are read.
     type: list
@@ -210,6 +215,17 @@ cluster:
       type: dict
       version_added: 0.17.0
       sample: {users: {git_repo: [Deployment default/site]}, problem: ""}
+    pod_demands:
+      description:
+        - C(tolerations) says how many C(pods) stay on an unreachable node for how many C(seconds), with the first C(names).
+        - C(nodes) has what is C(free) on each node, and the requests of its C(static) and its C(newest) pods, in thousandths of CPUs and bytes.
+      returned: with O(pod_demands)
+      type: dict
+      version_added: 0.21.0
+    dns_and_api:
+      description: C(dns) is the state of DNS on every node, empty without it. C(api) has what each object of the Service C(kubernetes) lists.
+      type: dict
+      version_added: 0.21.0
     certificates_uploaded:
       description: Whether the control planes' certificates are stored in the cluster.
       type: bool
@@ -229,6 +245,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube import operators
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError, KubernetesObject
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.topology_spread import strict_constraints
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.pod_demands import pod_demands
 from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads import feature_use
 from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads.survey import ACTIVE
 
@@ -282,6 +299,7 @@ def main() -> None:
             "drain_facts": {"type": "bool", "default": False},
             "local_volumes": {"type": "bool", "default": False},
             "feature_use": {"type": "bool", "default": False},
+            "pod_demands": {"type": "bool", "default": False},
             "drained_nodes": {"type": "list", "elements": "str", "default": []},
             "obstacles_only": {"type": "bool", "default": False},
             "timeout": {"type": "float", "default": 15},
@@ -299,6 +317,9 @@ def main() -> None:
             answer["cluster"]["drain_facts"] = drain_facts(patient, module.params["obstacles_only"], module.params["drained_nodes"])
         if module.params["feature_use"]:
             answer["cluster"]["feature_use"] = feature_use.read(local_kubectl(Deadline(PODS_TIMEOUT)))
+        if module.params["pod_demands"]:
+            patient = local_kubectl(Deadline(PODS_TIMEOUT))
+            answer["cluster"]["pod_demands"] = pod_demands(all_nodes(patient), patient.pages("/api/v1/pods", ACTIVE, PODS_PAGE))
         if module.params["local_volumes"]:
             answer["cluster"]["local_volumes"] = read_local_volumes(local_kubectl(Deadline(module.params["timeout"])), answer["cluster"]["nodes"])
     except (KubectlError, NoControlPlane, OSError) as error:

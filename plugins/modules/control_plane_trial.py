@@ -71,7 +71,7 @@ from typing import Any
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Failed, Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import answer
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node import static_pods, upgrade_trial
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet_server, static_pods, upgrade_trial
 from ansible_collections.quorum.kubeadm.plugins.module_utils._proof import comparison
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.config_files import SilentModule
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state import emulation
@@ -85,7 +85,7 @@ def difference(component: str, before: str, after: str) -> str:
     return "".join(difflib.unified_diff(before.splitlines(keepends=True), after.splitlines(keepends=True), path, path, n=0))
 
 
-def work(params: Mapping[str, Any], check_mode: bool, _runner: Runner, root: Path = ROOT) -> dict[str, Any]:
+def work(params: Mapping[str, Any], check_mode: bool, runner: Runner, root: Path = ROOT) -> dict[str, Any]:
     """Change the manifests, or raise Refused before anything is changed, or Stopped."""
     there = {name: text for name, text in upgrade_trial.manifests(root).items() if not params["only_unhealthy"] or static_pods.why_unhealthy(name, root)}
     if params["state"] == "present":
@@ -97,7 +97,8 @@ def work(params: Mapping[str, Any], check_mode: bool, _runner: Runner, root: Pat
         # What a killed run has put on trial has not been seen to work either.
         previous = {name: there[name] if name in changed else emulation.reverted(there[name]) for name in wanted}
         fallback, check = (wanted, lambda: None) if params["only_unhealthy"] else (previous, lambda: comparison.check(root))
-        upgrade_trial.replace_components(wanted, fallback, params["timeout"], root, keep_slow=params["state"] == "absent", check=check)
+        with kubelet_server.kept_ready(runner, root, when=static_pods.KUBE_APISERVER in changed):
+            upgrade_trial.replace_components(wanted, fallback, params["timeout"], root, keep_slow=params["state"] == "absent", check=check)
     return {
         "changed": bool(changed),
         "images": [emulation.image(wanted[name]) for name in changed],

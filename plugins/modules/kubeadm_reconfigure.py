@@ -70,6 +70,12 @@ options:
     type: bool
     default: false
     version_added: 0.20.0
+  node_loss_budget:
+    description:
+      - The budget for a lost node, in seconds, for which the kubelet gets a drop-in with shorter timeouts if it is among O(components).
+      - V(0) removes the drop-in. By default it stays as it is.
+    type: int
+    version_added: 0.21.0
 seealso:
   - module: quorum.kubeadm.kubeadm_files
   - module: quorum.kubeadm.kubeadm_upload
@@ -110,6 +116,7 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import Any, Callable, Mapping, TypedDict
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.heartbeats import DROP_IN, drop_in
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet_server, static_pods
 from ansible_collections.quorum.kubeadm.plugins.module_utils._proof import canary, comparison
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state import kept_files
@@ -154,6 +161,9 @@ def planned(params: Mapping[str, Any], work: Path, runner: Runner, root: Path = 
     node = described(params)
     version = own_version(runner)
     wanted = [file for file in compare(render(node, version, work, run_in), root) if component_of(file["path"]) in params["components"]]
+    budget, there = params.get("node_loss_budget"), text_of(root / DROP_IN)
+    if budget is not None and KUBELET in params["components"] and there != drop_in(budget):
+        wanted.append({"path": f"/{DROP_IN}", "there": there or None, "wanted": drop_in(budget)})
     return Change(wanted, documents(node, version, None) if params["certificate"] else [])
 
 
@@ -173,7 +183,8 @@ def reconfigure(params: Mapping[str, Any], change: Change, check_mode: bool, run
         if any("/etcd:3.7." in (image(file["wanted"]) or "").replace(":v", ":") for file in change.files if component_of(file["path"]) == static_pods.ETCD):
             raft_log.prepare_for_3_7(root)
         kept_files.keep(kept_by(change, params["files"], root), root)
-        with kubelet_server.elsewhere(runner, root, when=static_pods.ETCD in started):
+        loses_server = static_pods.KUBE_APISERVER in started and kubelet_server.has_budget(root)
+        with kubelet_server.elsewhere(runner, root, when=static_pods.ETCD in started or loses_server):
             if static_pods.ETCD in started:
                 last_check.wait_until_spare(root)
             before = partial(try_api_server, change, root, warn) if params.get("canary") else lambda: None
@@ -201,6 +212,7 @@ def main() -> None:
             "resumed": {"type": "bool", "default": True},
             "components": {"type": "list", "elements": "str", "choices": [*COMPONENTS, KUBELET], "default": []},
             "certificate": {"type": "bool", "default": False},
+            "node_loss_budget": {"type": "int"},
             "canary": {"type": "bool", "default": False},
             "forget_answers": {"type": "bool", "default": False},
             "files": {"type": "list", "elements": "path", "default": []},

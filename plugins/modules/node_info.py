@@ -293,6 +293,20 @@ node:
           P(quorum.kubeadm.kubelet_certificates#role), empty where there is none.
       type: dict
       sample: {requested: true, required: true, approver: active}
+    orderly_shutdown:
+      description: Whether the service of the role P(quorum.kubeadm.orderly_shutdown#role) is installed.
+      type: bool
+      version_added: 0.21.0
+    heartbeats:
+      description:
+        - The C(budget) for a lost node that the kubelet is set up for, or 0, and the duration of its C(lease), in seconds.
+        - On a control plane, the C(flags) that decide when a node is lost and its pods are evicted.
+      type: dict
+      version_added: 0.21.0
+    reserved:
+      description: C(systemReserved) and C(kubeReserved) of the kubelet's configuration, where it has them.
+      type: dict
+      version_added: 0.21.0
     token_issuers:
       description: The issuers whose service account tokens its API server accepts. It signs as the first.
       type: list
@@ -537,7 +551,9 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.address_movers import read_movers
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.facts import read_endpoint_use, read_old_endpoint
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import firewall, hosts_file, machine, node_settings, registries
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.heartbeats import read_heartbeats
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.upgrade_trial import read_trial
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.reserved import read_reserved
 from ansible_collections.quorum.kubeadm.plugins.module_utils._rotation.progress import read_progress
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software import daemons, package_proxy, repository_keys
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state import encryption_at_rest
@@ -574,7 +590,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._host.pod_interface
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.restored_node import BEGUN, data_revision, find, read_record, restore_facts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.scheduled_snapshots import read_scheduled
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import STARTING, is_starting, outdated, why_unhealthy
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.settings_files import METRICS_UNIT
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.settings_files import METRICS_UNIT, SHUTDOWN_UNIT
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.upgrade_facts import read_upgrade_facts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import read_etcd_facts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.readers import read_damage
@@ -840,6 +856,8 @@ def node(
         "kubelet_serving": read_serving(runner, root),
         "outdated_components": outdated(root),
         "token_issuers": token_issuers(text_of(root / API_SERVER_MANIFEST)),
+        "heartbeats": read_heartbeats(root),
+        "reserved": read_reserved(root),
         "encryption": encryption_at_rest.read(root),
         "api_ready": serves,
         "api_problem": problem,
@@ -857,6 +875,7 @@ def node(
         "snapshots": read_scheduled(runner, root),
         "renewal": read_renewal(runner, root),
         "uploads": read_uploads(runner, root),
+        "orderly_shutdown": (root / SHUTDOWN_UNIT.lstrip("/")).exists(),
         "exposes_metrics": (root / METRICS_UNIT.lstrip("/")).exists(),
         "snapshot": find(root, snapshot) if snapshot else None,
         "etcd": read_etcd_facts(root),

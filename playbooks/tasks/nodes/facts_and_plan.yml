@@ -32,6 +32,7 @@
         drain_facts: "{{ found.drains }}"
         drained_nodes: "{{ ansible_play_hosts | quorum.kubeadm.node_names(hostvars, elsewhere.results) if found.drains else [] }}"
         obstacles_only: true
+        pod_demands: "{{ found.demands | default(false) }}"
         feature_use: "{{ found.node.upgrade | default(none) is not none }}"
       delegate_to: "{{ serving | first | default(inventory_hostname) }}"
       run_once: true

@@ -14,6 +14,13 @@
   # Also where those of an earlier run are to go.
   when: (node.patches + found.node.patches) | length > 0 and inventory_hostname in plan.nodes
 
+# On a member, reconfigure does that, in step with the controller managers.
+- name: Shorten the kubelet's timeouts for the node loss budget
+  quorum.kubeadm.config_files:
+    files: "{{ plan.inputs.node_loss_budget | quorum.kubeadm.heartbeat_files }}"
+    restart_units: [kubelet.service]
+  when: plan.inputs.node_loss_budget is not none and node.step != 'none' and inventory_hostname in plan.nodes
+
 - name: Write the control plane files
   ansible.builtin.import_tasks: ../nodes/control_plane_files.yml
   when: plan.restore is none

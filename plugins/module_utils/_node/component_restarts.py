@@ -15,6 +15,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command impor
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import (
     COMPONENTS,
     ETCD,
+    KUBE_APISERVER,
     has,
     outdated,
     start_anew,
@@ -30,7 +31,7 @@ def bring_up(timeout: int, check_mode: bool, runner: Runner, root: Path = ROOT, 
     old = outdated(root)
     if check_mode:
         return old
-    with kubelet_server.elsewhere(runner, root, when=ETCD in old):
+    with kubelet_server.elsewhere(runner, root, when=ETCD in old or (KUBE_APISERVER in old and kubelet_server.has_budget(root))):
         if keep_quorum and ETCD in old:
             last_check.wait_until_spare(root)
         _bring_up(old, timeout, root)

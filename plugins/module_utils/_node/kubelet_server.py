@@ -19,6 +19,7 @@ from typing import Callable, Iterator, Optional
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic, yaml_reader
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.heartbeats import DROP_IN
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import has_mounted_host_paths, static_pods_of, why_not_ready
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import CONTROL_PLANE_LABEL, parse_node
@@ -72,6 +73,11 @@ def another_ready(kubectl: Kubectl, own: ApiServer, root: Path, not_ready: NotRe
     return next((server for server in (ApiServer(address, own.port) for address in others) if not_ready(root, server) is None), None)
 
 
+def has_budget(root: Path) -> bool:
+    """Tell whether the kubelet needs another server while its API server restarts too: with a budget for a lost node, the node would become NotReady."""
+    return (root / DROP_IN).exists()
+
+
 @contextlib.contextmanager
 def elsewhere(runner: Runner, root: Path, when: bool, kubectl: Kubectl | None = None, not_ready: NotReady = why_not_ready) -> Iterator[None]:
     """Let the kubelet of this control plane talk to another API server meanwhile, where there is one. `when` not, only make good what a killed run has left."""
@@ -87,6 +93,11 @@ def elsewhere(runner: Runner, root: Path, when: bool, kubectl: Kubectl | None = 
         yield
     finally:
         _point(own.url, None, runner, root)
+
+
+def kept_ready(runner: Runner, root: Path, when: bool = True) -> contextlib.AbstractContextManager[None]:
+    """Like `elsewhere`, for a restart of the API server without etcd."""
+    return elsewhere(runner, root, when) if has_budget(root) else contextlib.nullcontext()
 
 
 def _point(own: str, other: str | None, runner: Runner, root: Path) -> bool:

@@ -11,6 +11,7 @@ from typing import Iterable, NamedTuple, Sequence
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Failed, Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import last_check
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.heartbeats import DROP_IN
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet, kubelet_serving, static_pods
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state import kept_files
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
@@ -31,7 +32,7 @@ RELOAD = 25.0
 
 def component_of(path: str) -> str:
     """Return the component that reads a file of kubeadm's."""
-    return KUBELET if path.lstrip("/") in KUBELET_FILES.values() else Path(path).stem
+    return KUBELET if path.lstrip("/") in (*KUBELET_FILES.values(), DROP_IN) else Path(path).stem
 
 
 class Change(NamedTuple):
@@ -103,7 +104,7 @@ class Trial:
         self._write(files)
         if files:
             kubelet_serving.keep_serving(self.root)
-            kubelet.restart(self.runner)
+            self._restart_kubelet([file["path"].lstrip("/") for file in files])
             started.append(KUBELET)
         kubelet.wait_up(self.timeout, self.runner, self.root)
         kubelet_serving.wait_signed(self.timeout, self.root)
@@ -121,7 +122,20 @@ class Trial:
 
     def _write(self, files: Sequence[Difference]) -> None:
         for file in files:
-            atomic.write(self.root / file["path"].lstrip("/"), file["wanted"], 0o600, atomic.ROOT)
+            path = self.root / file["path"].lstrip("/")
+            if path != self.root / DROP_IN:
+                atomic.write(path, file["wanted"], 0o600, atomic.ROOT)
+            elif file["wanted"]:
+                # Packages have their drop-in below /usr.
+                path.parent.mkdir(mode=0o755, exist_ok=True)
+                atomic.write(path, file["wanted"], 0o644, atomic.ROOT)
+            else:
+                path.unlink(missing_ok=True)
+
+    def _restart_kubelet(self, changed: Sequence[str]) -> None:
+        if DROP_IN in changed and (done := self.runner(["systemctl", "daemon-reload"])).rc != 0:
+            raise NotUp(f"systemd does not read the kubelet's drop-in: {done.stderr.strip()}")
+        kubelet.restart(self.runner)
 
     def _put_back(self) -> str:
         """Give the node its old settings back, and return why it does not come up with them; nothing where it does."""
@@ -130,7 +144,7 @@ class Trial:
         changed = {component_of(path) for path in back}
         try:
             if KUBELET in changed:
-                kubelet.restart(self.runner)
+                self._restart_kubelet(back)
             for component in (one for one in COMPONENTS if static_pods.has(one, self.root)):
                 if component in changed:
                     static_pods.wait_up(component, before[component], self.timeout, self.root)

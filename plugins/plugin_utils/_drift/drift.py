@@ -31,6 +31,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.node_marks
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import split_endpoint
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.installation import KUBELET_CONFIG
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import runs_pods
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node_loss import dns_and_api, timings
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render import api_server_files, encryption
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas import api_server_fields
 
@@ -136,9 +137,10 @@ def _together(found: Sequence[Difference]) -> dict[str, list[str]]:
 def compare(seen: Seen) -> Drift:
     """Find all differences."""
     found = [*_versions(seen), *_shared(seen)]
+    found += [Difference(name, "", there, wanted, "reconfigure") for name, there, wanted in dns_and_api.differences(seen.plan["inputs"], seen.cluster)]
     for host in seen.members:
         found += [*_files(host, seen), *_processes(host, seen), *_names(host, seen), *_labels(host, seen), *_taints(host, seen), *_encryption(host, seen)]
-        found += _own_files(host, seen)
+        found += [*_own_files(host, seen), *(Difference(*one, "reconfigure") for one in timings.kubelet_drift(host, seen.plan, seen.found[host]))]
     return Drift(
         differences=sorted(found, key=lambda one: (PROCEDURES.index(one.procedure), one.subject)),
         not_compared={host: str(seen.files[host]["problem"]) for host in seen.members if host in seen.files and seen.files[host]["problem"]},

@@ -49,5 +49,4 @@ class NodeLossInputs:
     orderly_shutdown: bool = option(
         False,
         "Whether a node that shuts down takes its pods out of their Services before they stop; see `docs/configuration/shutdown.md`.",
-        effective=RECONFIGURED_NODE,
     )

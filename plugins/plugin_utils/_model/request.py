@@ -16,6 +16,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.ad
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.facts import EndpointUse, OldEndpoint
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.scheduled_snapshots import ScheduledSnapshots
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.machine import Interface, Route, System
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.heartbeats import Heartbeats
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.kubelet_serving import KubeletServing
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certificates import Certificate
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.restored_node import FoundSnapshot, Record, RestorableKeys
@@ -113,6 +114,8 @@ class Node(Membership):
     kubelet_serving: KubeletServing
     outdated_components: list[str]
     token_issuers: NotRequired[list[str]]
+    heartbeats: NotRequired[Heartbeats]
+    reserved: NotRequired[dict[str, dict[str, str]]]
     encryption: EncryptionAtRest
     images: dict[str, str]
     trial: NotRequired[dict[str, ComponentTrial]]
@@ -132,6 +135,7 @@ class Node(Membership):
     snapshots: ScheduledSnapshots
     renewal: NotRequired[Renewal]
     uploads: NotRequired[Uploads]
+    orderly_shutdown: NotRequired[bool]
     exposes_metrics: NotRequired[bool]
     snapshot: FoundSnapshot | None
     etcd: NotRequired[EtcdFacts]

@@ -79,6 +79,9 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.etcd.topolog
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import Aspect, Check, Procedure
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Postponed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node_loss import dns_and_api
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node_loss.budget_checks import check_budget, check_shutdown, warn_of_budget
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node_loss.reservations import check_reservations
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.earlier_runs import warn_of_nodes_left
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.registry import refused_words
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.firewall_rules import check_firewall, warn_of_firewalls
@@ -138,9 +141,15 @@ CHECKS: tuple[tuple[Aspect, Check], ...] = (
     ("building", check_removed_flags),
     ("building", check_static_pods),
     ("building", check_leases),
+    ("building", check_budget),
+    ("building", check_shutdown),
+    ("new settings", check_reservations),
+    # An upgrade applies the patches too.
+    ("machines", check_reservations),
     ("building", check_validity),
     ("building", check_certificates_dir),
     ("building", check_kube_proxy),
+    ("building", dns_and_api.check_dns_and_api),
     ("building", check_marks),
     ("building", check_kubelet_config),
     ("building", check_kernel_defaults),
@@ -286,9 +295,11 @@ def warnings_of(situation: Situation) -> list[str]:
     warnings += endpoint_checks.warn_of_clouds(situation)
     warnings += endpoint_checks.warn_of_proxies(situation)
     warnings += _eviction_warnings(situation) if "new settings" in situation.request.procedure.aspects else []
+    warnings += warn_of_budget(situation) if "new settings" in situation.request.procedure.aspects else []
     warnings += warn_of_firewalls(situation) if situation.request.procedure.gives_steps else []
     warnings += warn_of_metrics(situation) if situation.request.procedure.gives_steps else []
     warnings += package_checks.warn_of_upload_packages(situation) if situation.request.procedure.gives_steps else []
+    warnings += dns_and_api.warn_of_dns_and_api(situation)
     warnings += warn_of_files(situation)
     warnings += warn_of_authorities(situation)
     warnings += warn_of_manifests(situation)

@@ -37,6 +37,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure im
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Postponed, Request
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation, look
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.upgrade import minor
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node_loss import reservations, timings
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan import etcd_plan
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.check_order import WITHOUT_CLUSTER, checks_of, run_checks, warnings_of
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.endpoint_plan import _balancer, _clients, _proxies
@@ -168,7 +169,7 @@ def _patches(situation: Situation, kubelets: dict[str, Document]) -> dict[str, l
     for host in situation.nodes:
         deviation = kubeadm_patches.deviation(kubelets[host.host], kinds)
         own = [patch for patch in given if host.control_plane or kubeadm_patches.is_of_kubelet(patch)]
-        patches[host.host] = [*own, *([kubeadm_patches.of_kubelet(deviation)] if deviation else [])]
+        patches[host.host] = [*own, *([kubeadm_patches.of_kubelet(deviation)] if deviation else []), *reservations.patches(host, given, situation)]
     return patches
 
 
@@ -212,6 +213,7 @@ def _ways(situation: Situation, balancer: Balancer, places: Mapping[str, list[Pl
             "packages": node["packages_interrupted"],
             "firewall": inputs.firewall != "none" or bool(node["firewall"]),
             "metrics": bool(inputs.metrics_networks or node.get("exposes_metrics")),
+            "shutdown": bool(inputs.orderly_shutdown or node.get("orderly_shutdown")),
             "ports": inputs.port_test != "skip" and bool(places.get(host)),
             "balancer": balancer["test"] != "skip" and situation.hosts[host].node,
         }
@@ -287,7 +289,7 @@ def _plan(request: Request) -> Plan:
     shared = Plan(
         inputs=without_secrets(inputs)
         | {"calico_version": situation.calico_version or inputs.calico_version, "endpoint_name": situation.endpoint_host}
-        | {"pod_network_manifests": bundle_checks.manifests(situation)},
+        | {"pod_network_manifests": bundle_checks.manifests(situation), "node_loss_budget": timings.step(situation).budget},
         endpoint=Endpoint(
             port=situation.endpoint_port,
             host_port=situation.endpoint_host_port,

@@ -22,7 +22,7 @@ NAMES = tuple(
     PREFIX + name
     for name in (
         "endpoint_name endpoint_address endpoint_type containerd_source kernel_modules sysctls kubelet_config kubeadm_config "
-        "kube_proxy_config pod_network calico_encapsulation endpoint_second_address"
+        "kube_proxy_config pod_network calico_encapsulation endpoint_second_address node_loss_budget reserve_resources"
     ).split()
 )
 
@@ -57,3 +57,12 @@ def questions(variables: Mapping[str, Any], procedure: str, host: str = "", word
         "etcd_revision": False,
         **row.questions(host, words or {}),
     }
+
+
+def needs_pod_demands(variables: Mapping[str, Any], procedure: str, node: Mapping[str, Any]) -> bool:
+    """Whether the requests and tolerations of all pods are worth reading. `node` is what was found on the host, which may have a former budget."""
+    if procedure not in ("reconfigure", "upgrade", "verify"):
+        return False
+    inputs = read_inputs({"": variables}).cluster
+    has_budget = bool(inputs.node_loss_budget or node.get("heartbeats", {}).get("budget"))
+    return (has_budget and procedure != "upgrade") or (inputs.reserve_resources and procedure != "verify")

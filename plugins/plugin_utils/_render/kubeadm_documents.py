@@ -15,6 +15,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model import insta
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.authorities.chain import root_ca_file
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import ETCD_PREFLIGHT, Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node_loss import timings
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render import api_server_files, etcd_documents, token_issuers
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.kubelet_certificates import kubelet_certificates
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.kubeadm_fields import merged
@@ -51,6 +52,7 @@ def with_local_etcd(situation: Situation) -> Document:
     flags = _arguments(
         shutdown_delay_duration=SHUTDOWN_DELAY if graceful else None,
         shutdown_watch_termination_grace_period=WATCH_TERMINATION if graceful else None,
+        endpoint_reconciler_type="none" if inputs.pods_use_endpoint else None,
         kubelet_certificate_authority=f"{situation.certificates_dir}/ca.crt" if kubelet_certificates(situation)["required"] else None,
     )
     # kubeadm adds the endpoint's name by itself.
@@ -74,7 +76,7 @@ def with_local_etcd(situation: Situation) -> Document:
         **({"controllerManager": {"extraArgs": chain}} if chain else {}),
         **({"etcd": {"local": {"dataDir": ETCD_DATA, **({"extraArgs": etcd} if etcd else {})}}} if etcd or "etcd" in inputs.kubeadm_config else {}),
     }
-    document = merged(ours, inputs.kubeadm_config)
+    document = timings.with_flags(merged(ours, inputs.kubeadm_config), situation)
     return {**document, "apiServer": token_issuers.in_this_step(document["apiServer"], situation)}
 
 
@@ -85,7 +87,8 @@ def kubelet_configurations(situation: Situation) -> dict[str, Document]:
         **({"failSwapOn": False} if situation.keeps_swap else {}),
         **({"serverTLSBootstrap": True} if kubelet_certificates(situation)["requested"] else {}),
     }
-    return {host.host: {**shared, **host.inputs.kubelet_config} for host in situation.nodes}
+    step = timings.step(situation)
+    return {host.host: {**shared, **host.inputs.kubelet_config, **timings.kubelet_fields(step, host)} for host in situation.nodes}
 
 
 def node_addresses(host: Host, situation: Situation) -> list[str]:

@@ -114,7 +114,8 @@ def check_leases(situation: Situation) -> Iterator[Problem]:
     said = flags_of["controllerManager"].get("node-monitor-grace-period")
     grace = duration(said or "50s") or YEAR
     interval = max((host.inputs.kubelet_config.get("nodeLeaseDurationSeconds", 40) for host in situation.nodes), default=40) / 4
-    if grace <= interval:
+    # A budget sets both, and has its own check.
+    if grace <= interval and not situation.inputs.node_loss_budget:
         wrong = f"nodes are NotReady after the {grace:g} s of node-monitor-grace-period, and healthy ones report every {interval:g} s"
         write = f"write {2 * interval:g}s or more there, or a shorter nodeLeaseDurationSeconds into cluster_kubelet_config"
         yield Problem(subject if said else "cluster_kubelet_config", wrong, write)

@@ -21,6 +21,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import kub
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.containerd_config import FieldPath, leaves, nested
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import read
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.trial.state import trial_of
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node_loss import dns_and_api, reservations
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.adopt.facts import INPUTS, Description, Facts, RefusedAdoption, mapping
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render import api_server_files, encryption, kubeadm_documents
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.api_server_fields import PATHS
@@ -170,7 +171,18 @@ def _patches(host: str, facts: Facts, description: Description) -> None:
     """The patch that sets one kubelet apart follows from that host's fields, which are found as differences of its files."""
     patches = {name: text for name, text in facts.directory(host, f"/{PATCHES}").items() if not name.startswith(".")}
     patches.pop(kubeadm_patches.OF_THIS_NODE, None)
-    description.patches |= patches
+    description.patches |= {name: text for name, text in patches.items() if not name.endswith(reservations.SUFFIX)}
+
+
+def _node_loss(facts: Facts, description: Description) -> None:
+    """Each input is known by a file or an object of the collection's; the same flags without these are the owner's."""
+    nodes = [facts.found[host] for host in description.nodes if host in facts.found]
+    description.set(
+        node_loss_budget=min(filter(None, (node["heartbeats"]["budget"] for node in nodes if "heartbeats" in node)), default=None),
+        reserve_resources=any(name.endswith(reservations.SUFFIX) for host in description.nodes for name in facts.directory(host, f"/{PATCHES}")),
+        orderly_shutdown=any(node.get("orderly_shutdown") for node in nodes),
+    )
+    description.set(None, **dns_and_api.adopted(facts.cluster))
 
 
 def _marks(facts: Facts, description: Description) -> None:
@@ -196,6 +208,7 @@ def describe(facts: Facts, description: Description) -> None:
     _api_server_files(control_planes[0], facts, description)
     _patches(control_planes[0], facts, description)
     description.set(kubelet_serving_certificates=any(facts.found[host]["kubelet_serving"]["approver"] for host in control_planes))
+    _node_loss(facts, description)
     _cluster_configuration(facts, description)
     _kubelet(facts, description)
     _kube_proxy(facts, description)

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.change_checks import check_version
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import DISCARD_SETTINGS, IGNORE_ADMISSION, STOP_WORDS, TAKEOVER, WALKS, Procedure
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node_loss import timings
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.reconfigure import checks
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.reconfigure.checks import IGNORE_CHANGED_ANSWERS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render import token_issuers
@@ -24,5 +25,5 @@ RECONFIGURE = Procedure(
     needs_stacked_etcd=checks.needs_stacked_etcd,
     needs_containerd=lambda _situation, visited: visited,
     losses=checks.losses,
-    planned=lambda situation: {"reconfigure": {"further": token_issuers.needs_another_step(situation)}},
+    planned=lambda situation: {"reconfigure": {"further": token_issuers.needs_another_step(situation) or timings.needs_another_step(situation)}},
 )

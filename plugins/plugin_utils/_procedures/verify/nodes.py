@@ -9,6 +9,7 @@ from collections.abc import Iterator
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import PORTS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.connections import explain
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node_loss.cost import cost
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import (
     BELOW,
     NO_HOST,
@@ -147,3 +148,8 @@ def _said(state: str) -> str:
         "control_plane": "a control plane",
         "worker": "a worker",
     }.get(state, state)
+
+
+def _node_loss(evidence: Evidence) -> Iterator[Check]:
+    if told := cost(evidence.plan["inputs"], evidence.cluster, evidence.found):
+        yield Check("What a lost node costs", True, *told)

@@ -23,6 +23,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.
     _drift,
     _encryption,
     _hosts,
+    _node_loss,
     _nodes,
     _ports,
     _tokens,
@@ -185,6 +186,7 @@ JUDGES: dict[Callable[[Evidence], Iterator[Check]], list[Line]] = {
             only_if="the inventory configures encryption",
         ),
     ],
+    _node_loss: [Line("What a lost node costs", warns="it is more than `cluster_node_loss_budget`", only_if="a control plane answers")],
     _drift: [Line("The cluster is what the inventory describes", warns="they differ; the line names the playbook that applies the difference")],
     _edits: [
         Line(

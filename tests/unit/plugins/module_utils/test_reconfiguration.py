@@ -228,3 +228,13 @@ def test_what_is_kept_is_roots_alone(node: Node) -> None:
     kept_files.keep(["etc/kubernetes/pki/apiserver.key"], node.root)
     before = node.root / kept_files.BEFORE
     assert all(path.stat().st_mode & 0o077 == 0 for path in (before, *before.rglob("*")))
+
+
+def test_systemd_reads_the_drop_in_when_it_goes_and_when_it_is_put_back(node: Node) -> None:
+    node.write(reconfiguration.DROP_IN, "short timeouts")
+    with pytest.raises(Failed):
+        node.change({reconfiguration.DROP_IN: "", CONFIGURATION: "bad"})
+    assert node.text(reconfiguration.DROP_IN) == "short timeouts"
+    assert [one for one in node.done if one.startswith("systemctl")] == ["systemctl daemon-reload", "systemctl restart kubelet.service"] * 2
+    assert node.change({reconfiguration.DROP_IN: ""}) == ["kubelet"]
+    assert not (node.root / reconfiguration.DROP_IN).exists()

@@ -121,6 +121,9 @@ def test_control_plane(node: Node, monkeypatch: pytest.MonkeyPatch) -> None:
     assert found == {
         "renewal": {"installed": False, "problem": "the timer is not set up: run quorum.kubeadm.site", "configuration": {}},
         "exposes_metrics": False,
+        "orderly_shutdown": False,
+        "heartbeats": {"budget": 0, "lease": 40, "flags": None},
+        "reserved": {},
         "uploads": {"installed": False, "scheduled": False, "programs": [], "last": None, "url": None, "due": None, "problem": ""},
         **nothing_special(),
         "system": {**DEBIAN, "architecture": os.uname().machine},

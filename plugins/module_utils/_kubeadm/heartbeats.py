@@ -1,0 +1,66 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""How a node's kubelet reports that it lives, and how long its control plane waits for that."""
+
+from __future__ import annotations
+
+import re
+from pathlib import Path
+from typing import TypedDict
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import yaml_reader
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_if_readable
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import API_SERVER_MANIFEST, KUBELET_FILES, MANIFESTS, flag
+
+DROP_IN = "etc/systemd/system/kubelet.service.d/25-quorum-kubeadm-heartbeat.conf"
+LEASE = "nodeLeaseDurationSeconds"
+DEFAULT_LEASE = 40
+GRACE, PERIOD = "node-monitor-grace-period", "node-monitor-period"
+ELECTION = ("leader-elect-lease-duration", "leader-elect-renew-deadline", "leader-elect-retry-period")
+CONTROLLER_FLAGS = (GRACE, PERIOD, *ELECTION)
+TOLERATIONS = ("default-unreachable-toleration-seconds", "default-not-ready-toleration-seconds")
+
+
+class Heartbeats(TypedDict):
+    """What a node's files say. `budget` is 0 without the drop-in, and `flags` None without a controller manager."""
+
+    budget: int
+    lease: int
+    flags: dict[str, str] | None
+
+
+def ping_timeouts(budget: int) -> tuple[int, int]:
+    """Return after how many seconds of silence a kubelet pings its API server, and how long it waits for the answer."""
+    return min(max(1, budget // 10), 30), min(max(1, 3 * budget // 10), 15)
+
+
+def drop_in(budget: int) -> str:
+    """Return the kubelet's drop-in for a budget; nothing for 0.
+
+    A failed heartbeat does not close an HTTP/2 connection. Without these variables a kubelet stays with a dead API server for 45 seconds, or for the ten
+    after which our HAProxy ends the connection (configureHTTP2 in k8s.io/apimachinery/pkg/util/net). Its unit would wait another ten after a crash.
+    """
+    idle, ping = ping_timeouts(budget)
+    settings = f"[Service]\nEnvironment=HTTP2_READ_IDLE_TIMEOUT_SECONDS={idle} HTTP2_PING_TIMEOUT_SECONDS={ping}\nRestartSec=2\n"
+    return f"# Managed by quorum.kubeadm, for a budget of {budget} seconds for a lost node.\n{settings}" if budget else ""
+
+
+def read_budget(root: Path) -> int:
+    """Return the budget that this node's kubelet is set up for; 0 also if the drop-in was edited."""
+    text = text_if_readable(root / DROP_IN)
+    number = re.search("[0-9]+", text)
+    return int(number[0]) if number and text == drop_in(int(number[0])) else 0
+
+
+def read_heartbeats(root: Path) -> Heartbeats:
+    """Read the timings of this node's kubelet, controller manager and API server."""
+    lease = yaml_reader.setting(text_if_readable(root / KUBELET_FILES["config.yaml"]), LEASE) or ""
+    controller, server = text_if_readable(root / MANIFESTS / "kube-controller-manager.yaml"), text_if_readable(root / API_SERVER_MANIFEST)
+    asked = ((controller, CONTROLLER_FLAGS), (server, TOLERATIONS))
+    flags = {name: flag(manifest, name) or "" for manifest, names in asked for name in names if f"--{name}=" in manifest}
+    return Heartbeats(
+        budget=read_budget(root),
+        lease=(int(lease) if lease.isdecimal() else 0) or DEFAULT_LEASE,
+        flags={name: value for name, value in flags.items() if value} if controller else None,
+    )

@@ -1,0 +1,149 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Whether a cluster can keep its budget for a lost node without taking healthy nodes for lost. Times are seconds."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from typing import Any
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.heartbeats import ELECTION, GRACE, LEASE, ping_timeouts
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import abridged, listed
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.node_loss_inputs import LONGEST_BUDGET
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node_loss import timings
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node_loss.timings import Flags, seconds
+
+INPUT = "cluster_node_loss_budget"
+# Of the controller in k8s.io/component-helpers/apimachinery/lease.
+JITTER, FIRST_BACKOFF, LONGEST_BACKOFF = 1.04, 0.2, 7
+# The default nodeStatusUpdateFrequency, which also bounds a heartbeat's request.
+REQUEST_TIMEOUT = 10
+# Nothing here can read a load balancer's health check; this is two failures, ten seconds apart.
+BALANCER = 20
+# Kubernetes' own timings allow about this much for an API server that hangs or restarts.
+API_SERVER_AWAY = 37
+# Heartbeats a second in the largest cluster that Kubernetes supports: 5000 nodes, every ten seconds.
+MOST_WRITES = 500
+
+
+def _retried(outage: float) -> float:
+    """When a kubelet first tries again after the end of an outage."""
+    waited, pause = 0.0, FIRST_BACKOFF
+    while waited < outage:
+        waited, pause = waited + pause, min(2 * pause, LONGEST_BACKOFF)
+    return waited
+
+
+def _etcd_election(situation: Situation) -> float:
+    flags = timings.flags_in((situation.inputs.kubeadm_config.get("etcd") or {}).get("local"))
+    heartbeat = flags.get("heartbeat-interval", "")
+    return (2 * (situation.inputs.etcd_election_timeout or 1000) + (int(heartbeat) if heartbeat.isdecimal() else 100)) / 1000
+
+
+def _rerouting(situation: Situation) -> tuple[float, str]:
+    """For how long new connections can go to a dead API server, and why."""
+    if situation.endpoint_type.balanced:
+        return BALANCER, f"the load balancer takes an assumed {BALANCER} s to notice a dead API server"
+    checks = situation.proxy_timings["check_interval"] + situation.proxy_timings["check_timeout"]
+    longest = max(checks, 4 * situation.inputs.vrrp_advert_interval if situation.endpoint_type.floating else 0) / 1000
+    return longest, f"the endpoint takes {longest:g} s to fail over (cluster_proxy_check_*, cluster_vrrp_advert_interval)"
+
+
+def runs_applications(host: Host) -> bool:
+    """Whether the inventory leaves a control plane without a taint that keeps pods away."""
+    taints = host.inputs.kubeadm_node_config.get("nodeRegistration", {}).get("taints")
+    effects = {*(taint.get("effect") for taint in taints or ()), *(taint.rpartition(":")[2] for taint in host.inputs.node_taints)}
+    return host.also_worker or (taints is not None and effects.isdisjoint({"NoSchedule", "NoExecute"}))
+
+
+def _delays(situation: Situation, budget: int, flags: Flags, lease: int) -> Iterator[tuple[float, str]]:
+    """By how much a healthy node's heartbeat can be late, and when."""
+    timeout = min(lease, REQUEST_TIMEOUT)
+    election = _etcd_election(situation)
+    # A write that went to the dead leader is lost, and waits for its timeout.
+    yield max(_retried(election), timeout), f"etcd takes {election:g} s to elect a leader (cluster_etcd_election_timeout)"
+    if flags.get("leader-elect", "true").lower() in ("false", "f", "0"):
+        yield API_SERVER_AWAY, "the API server restarts, which a controller manager without leader-elect outlives"
+    else:
+        outlived = seconds(flags, ELECTION[1], 10) + seconds(flags, ELECTION[2], 2)
+        yield _retried(outlived), f"the API fails for the {outlived:g} s that a controller manager outlives ({ELECTION[1]})"
+    if len(situation.control_planes) > 1:
+        noticed, (rerouted, why) = sum(ping_timeouts(budget)), _rerouting(situation)
+        yield (noticed, "its API server hangs") if rerouted < noticed else (rerouted + timeout, why)
+        if hosts := [host.host for host in situation.control_planes if runs_applications(host)]:
+            yield API_SERVER_AWAY, f"its own API server restarts or hangs: a control plane's kubelet asks no other, and applications run on {listed(hosts)}"
+
+
+def _obstacles(situation: Situation, budget: int) -> Iterator[str]:
+    flags, minor = timings.wanted_flags(situation, budget)["controllerManager"], situation.kubernetes_minor
+    grace, leases = timings.grace_of(flags, minor), [timings.lease_of(budget, host) for host in situation.nodes]
+    if (detected := timings.detection(flags, minor)) > budget:
+        yield f"with a {GRACE} of {grace:g} s, a lost node costs {detected:g} s"
+    delay, when = max(_delays(situation, budget, flags, max(leases)))
+    # What Kubernetes' own timings do not withstand either is no fault of the budget.
+    if (silence := JITTER * max(leases) / 4 + min(delay, API_SERVER_AWAY)) > grace:
+        yield f"a node would be NotReady after {grace:g} s, but a healthy one can be silent for {silence:.1f} s if {when}"
+    elif grace <= LONGEST_BACKOFF:
+        yield f"a node would be NotReady after {grace:g} s, but a kubelet waits up to {LONGEST_BACKOFF} s before it tries again"
+    if grace < timings.DEFAULT_ELECTIONS_FROM and _etcd_election(situation) >= seconds(flags, ELECTION[1], 10):
+        yield f"controller managers would exit in the {_etcd_election(situation):g} s that etcd takes to elect a leader (cluster_etcd_election_timeout)"
+    count = max(len(leases), len(situation.request.cluster["nodes"]) if situation.request.cluster else 0)
+    if (writes := round(sum(4 / lease for lease in leases) * count / len(leases))) > max(MOST_WRITES, count / 10 + 1):
+        yield f"{count} nodes would write {writes} heartbeats a second to etcd, and the largest supported cluster writes {MOST_WRITES}"
+
+
+def check_budget(situation: Situation) -> Iterator[Problem]:
+    budget = situation.inputs.node_loss_budget
+    if not budget:
+        return
+    own = timings.wanted_flags(situation, None)["controllerManager"]
+    if obstacles := list(_obstacles(situation, budget)):
+        possible = next((other for other in range(1, LONGEST_BUDGET + 1) if not any(_obstacles(situation, other))), None)
+        settings = [f"{name} from cluster_kubeadm_config" for name in own if name.startswith(("node-monitor-", *ELECTION)) or name == "leader-elect"]
+        settings += [f"{LEASE} from cluster_kubelet_config" for host in situation.nodes if LEASE in host.inputs.kubelet_config]
+        advice = f"write {possible}, the shortest that this cluster can keep" if possible else "leave it out"
+        yield Problem(INPUT, f"is {budget}: {'; '.join(obstacles)}", advice + (f", or remove {listed(settings)}" if settings else ""))
+    elif "new settings" in situation.request.procedure.aspects and situation.request.cluster:
+        yield from _check_strangers(situation, [node["name"] for node in situation.request.cluster["nodes"]])
+
+
+def _check_strangers(situation: Situation, nodes: list[str]) -> Iterator[Problem]:
+    """A node that joins later follows the cluster's ConfigMap, but nothing changes one that is there."""
+    strangers = sorted(set(nodes) - {host.name for host in situation.nodes})
+    if strangers and timings.step(situation).flags is not None:
+        wrong = f"needs quicker heartbeats of all nodes, and the inventory lacks {abridged(strangers, 10)}"
+        yield Problem(INPUT, wrong, "add them to it, or remove them from the cluster")
+
+
+def other_tolerations(cluster: Mapping[str, Any], toleration: int) -> str:
+    """The running pods that are evicted from a lost node after another time than new ones; empty for none."""
+    others = [one for one in cluster.get("pod_demands", {}).get("tolerations", []) if one["seconds"] != toleration]
+    more = [f" and {one['pods'] - len(one['names'])} more" if one["pods"] > len(one["names"]) else "" for one in others]
+    return "; ".join(f"{one['seconds']} s for {', '.join(one['names'])}{rest}" for one, rest in zip(others, more, strict=True))
+
+
+def warn_of_budget(situation: Situation) -> Iterator[str]:
+    """What a reconfiguration leaves undone."""
+    if excluded := [host for host in timings.step(situation).awaited if not situation.hosts[host].in_run]:
+        yield f"The change of {INPUT} stays half done, because this run excludes {abridged(excluded, 10)}. Run again without --limit."
+    budget = situation.inputs.node_loss_budget
+    toleration = timings.toleration_of(timings.wanted_flags(situation, budget)["apiServer"])
+    running = [host.found["heartbeats"] for host in situation.control_planes if host.found and "heartbeats" in host.found]
+    changes = any(timings.toleration_of(one["flags"] or {}) != toleration for one in running)
+    if changes and (others := other_tolerations(situation.request.cluster or {}, toleration)):
+        yield (
+            f"New pods will be evicted {toleration} s after their node is NotReady. Running pods keep their tolerations: {others}. "
+            "`kubectl rollout restart` replaces them."
+        )
+
+
+def check_shutdown(situation: Situation) -> Iterator[Problem]:
+    for host in situation.nodes if situation.inputs.orderly_shutdown else ():
+        own = host.inputs.kubelet_config
+        if seconds(own, "shutdownGracePeriod", 0) or own.get("shutdownGracePeriodByPodPriority"):
+            wrong = "has a shutdownGracePeriod beside cluster_orderly_shutdown, so the kubelet would stop pods before they have left their Services"
+            yield Problem(f"cluster_kubelet_config of {host.host}", wrong, "remove one of the two")

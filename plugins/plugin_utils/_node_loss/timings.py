@@ -1,0 +1,161 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The timings that follow from the budget for a lost node, and how a running cluster comes to them. Times are seconds.
+
+A controller manager sees the last heartbeat up to one monitor period late, and then waits for the grace period. So kubelets have to report more often before
+any controller manager waits less, and controller managers have to wait longer before any kubelet reports less often. Each step is decided by the nodes' files.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+from typing import Any, NamedTuple
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.heartbeats import (
+    CONTROLLER_FLAGS,
+    DEFAULT_LEASE,
+    ELECTION,
+    GRACE,
+    LEASE,
+    PERIOD,
+    TOLERATIONS,
+    Heartbeats,
+)
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import MEMBER_STATES
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+
+Flags = Mapping[str, str]
+
+# From NotReady through EndpointSlices to kube-proxy's rules.
+PROPAGATION = 1
+# A controller manager that outlives an outage of the API blames the nodes for it. Below this grace period it has to give up sooner than by default.
+DEFAULT_ELECTIONS_FROM = 16
+SHORT_ELECTION = dict(zip(ELECTION, ("7s", "5s", "1s"), strict=True))
+DEFAULT_TOLERATION = 300
+UNITS = {"h": 3600, "m": 60, "s": 1, "ms": 1e-3, "us": 1e-6, "µs": 1e-6, "ns": 1e-9}
+
+
+def seconds(flags: Flags, name: str, default: float) -> float:
+    """The value of a flag that takes a duration of Go, with fractions."""
+    parts = re.findall(r"([0-9]*\.?[0-9]+)([mnuµ]s|[hms])", flags.get(name, ""))
+    return sum(float(number) * UNITS[unit] for number, unit in parts) if parts else default
+
+
+def grace_of(flags: Flags, minor: int) -> float:
+    return seconds(flags, GRACE, 50 if minor >= 32 else 40)
+
+
+def detection(flags: Flags, minor: int) -> float:
+    """How long a lost node's pods stay in their Services at most."""
+    period = seconds(flags, PERIOD, 5) or 5
+    return -(-grace_of(flags, minor) // period) * period + period + PROPAGATION
+
+
+def toleration_of(flags: Flags) -> int:
+    given = flags.get(TOLERATIONS[0], "")
+    return int(given) if given.isdecimal() else DEFAULT_TOLERATION
+
+
+def flags_in(component: Mapping[str, Any] | None) -> dict[str, str]:
+    return {flag["name"]: str(flag.get("value", "")) for flag in (component or {}).get("extraArgs") or []}
+
+
+def _ours(budget: int, own: Mapping[str, Flags], minor: int) -> dict[str, Flags]:
+    period = seconds(own["controllerManager"], PERIOD, 1) or 1
+    monitor = {GRACE: f"{max(0, (budget - PROPAGATION) // period - 1) * period:g}s", PERIOD: "1s"}
+    is_short = grace_of({**monitor, **own["controllerManager"]}, minor) < DEFAULT_ELECTIONS_FROM
+    # The three depend on each other, so one of the owner's leaves all to the owner.
+    elections = {name: SHORT_ELECTION if is_short and set(ELECTION).isdisjoint(flags) else {} for name, flags in own.items()}
+    return {
+        "apiServer": dict.fromkeys(TOLERATIONS, str(min(3 * budget // 2, DEFAULT_TOLERATION))),
+        "controllerManager": {**monitor, **elections["controllerManager"]},
+        "scheduler": elections["scheduler"],
+    }
+
+
+def wanted_flags(situation: Situation, budget: int | None) -> dict[str, Flags]:
+    """The flags of the components with a budget, the owner's over ours."""
+    own = {name: flags_in(situation.inputs.kubeadm_config.get(name)) for name in ("apiServer", "controllerManager", "scheduler")}
+    ours = _ours(budget, own, situation.kubernetes_minor) if budget else {}
+    return {name: {**ours.get(name, {}), **flags} for name, flags in own.items()}
+
+
+def lease_of(budget: int | None, host: Host) -> int:
+    """A kubelet renews its Lease after a quarter of this, and gives up a request after all of it. Both together have to fit into the grace period."""
+    ours = min(max(1, 2 * (budget - 2) // 3), DEFAULT_LEASE) if budget else DEFAULT_LEASE
+    return int(host.inputs.kubelet_config.get(LEASE, ours)) or DEFAULT_LEASE
+
+
+class Step(NamedTuple):
+    """What this run sets up."""
+
+    budget: int | None
+    """The budget of the kubelets, which is the former one while they wait for the controller managers."""
+    lease: int | None = None
+    """The longest Lease that a kubelet may get meanwhile."""
+    flags: Flags | None = None
+    """The flags that the controller managers keep while they wait for kubelets."""
+    awaited: tuple[str, ...] = ()
+    """The hosts that have to change before the next step."""
+
+
+def _running(situation: Situation) -> dict[str, Heartbeats]:
+    return {host.host: host.found["heartbeats"] for host in situation.nodes if host.found and host.state in MEMBER_STATES and "heartbeats" in host.found}
+
+
+def step(situation: Situation) -> Step:
+    """The next step towards the inventory's budget."""
+    budget, running = situation.inputs.node_loss_budget, _running(situation)
+    former = [one for one in running.values() if one["budget"]]
+    if not budget and not former:
+        return Step(None)
+    minor = situation.kubernetes_minor
+    grace = grace_of(wanted_flags(situation, budget)["controllerManager"], minor)
+    controllers = {host: one["flags"] for host, one in running.items() if one["flags"] is not None}
+    differing = {host for host, one in running.items() if (one["budget"], one["lease"]) != (budget or 0, lease_of(budget, situation.hosts[host]))}
+    impatient = tuple(host for host, flags in controllers.items() if grace_of(flags, minor) < grace)
+    if impatient and former and differing:
+        quickest = min(one["budget"] for one in former)
+        return Step(quickest, lease=max(one["lease"] for one in former if one["budget"] == quickest), awaited=impatient)
+    # A restore has no controller manager to go by.
+    kept: Flags = min(controllers.values(), key=lambda flags: grace_of(flags, minor), default={})
+    known = {node["name"] for node in situation.request.cluster["nodes"]} if situation.request.cluster and controllers else set()
+    slow = tuple(host.host for host in situation.nodes if host.host in differing or (host.found is None and host.name in known))
+    if slow and grace_of(kept, minor) > grace:
+        return Step(budget, flags={name: kept[name] for name in CONTROLLER_FLAGS if name in kept}, awaited=slow)
+    return Step(budget)
+
+
+def needs_another_step(situation: Situation) -> bool:
+    """Whether something is deferred that this run can go on to."""
+    awaited = step(situation).awaited
+    return bool(awaited) and all(situation.hosts[host].in_run for host in awaited)
+
+
+def with_flags(configuration: dict[str, Any], situation: Situation) -> dict[str, Any]:
+    """A ClusterConfiguration that has the owner's flags, with those of this step."""
+    now, document = step(situation), dict(configuration)
+    for name, flags in wanted_flags(situation, situation.inputs.node_loss_budget).items() if now.budget or now.awaited else ():
+        component = document.get(name) or {}
+        there = component.get("extraArgs") or []
+        added: Flags = {flag: value for flag, value in flags.items() if flag not in flags_in(component)}
+        if name == "controllerManager" and now.flags is not None:
+            there, added = [flag for flag in there if flag["name"] not in CONTROLLER_FLAGS], now.flags
+        if added or component.get("extraArgs"):
+            document[name] = {**component, "extraArgs": [*there, *({"name": flag, "value": value} for flag, value in added.items())]}
+    return document
+
+
+def kubelet_fields(now: Step, host: Host) -> dict[str, int]:
+    """The fields of a kubelet in a step."""
+    lease = lease_of(now.budget, host)
+    return {LEASE: min(lease, now.lease or lease)} if now.budget else {}
+
+
+def kubelet_drift(host: str, plan: Mapping[str, Any], found: Mapping[str, Any]) -> list[tuple[str, str, str, str]]:
+    """Subject, host, what is there and what is wanted, if the kubelet's drop-in is for another budget."""
+    there, wanted = (f"{budget}s" if budget else "" for budget in (found.get("heartbeats", {}).get("budget"), plan["inputs"].get("node_loss_budget")))
+    return [("kubelet node-loss budget", host, there, wanted)] if there != wanted and host not in plan.get("etcd_hosts", ()) else []

@@ -1,0 +1,224 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The budget for a lost node, the steps to it, and the reservations."""
+
+from __future__ import annotations
+
+import copy
+import itertools
+import json
+
+import pytest
+
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.heartbeats import DROP_IN, GRACE, LEASE, TOLERATIONS, drop_in, read_heartbeats
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.pod_demands import pod_demands
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.reserved import read_reserved
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node_loss import timings
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node_loss.cost import cost
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import RefusedPlan, make_plan
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_questions import needs_pod_demands
+
+from ...machines import FIXTURES
+from . import test_adoption as adoption
+from .test_cluster_plan import CLUSTER, CONTROL_PLANES, SIX, living, request
+
+BUDGET, RESERVE = "cluster_node_loss_budget", {"cluster_reserve_resources": True}
+
+
+def flags(plan, component="controllerManager"):
+    return timings.flags_in(plan["kubeadm"]["cluster_configuration"].get(component))
+
+
+def arguments(named):
+    return {"extraArgs": [{"name": name, "value": value} for name, value in named.items()]}
+
+
+def own(named):
+    return {"cluster_kubeadm_config": {"controllerManager": arguments(named)}}
+
+
+def visit(plan, host, found):
+    found[host]["heartbeats"] = {
+        "budget": plan["inputs"]["node_loss_budget"] or 0,
+        "lease": plan["kubeadm"]["kubelet_configuration"].get(LEASE, 40),
+        "flags": {**flags(plan), **flags(plan, "apiServer")} if host in CONTROL_PLANES else None,
+    }
+
+
+def built(budget):
+    found, plan = living(), make_plan(request(inputs={BUDGET: budget}))
+    for host in found:
+        visit(plan, host, found)
+    return found
+
+
+def reconfigure(found, inputs, cluster=CLUSTER, **more):
+    return make_plan(request(found=found, inputs=inputs, procedure="reconfigure", cluster=cluster, **more))
+
+
+def test_a_new_cluster_gets_all_timings_at_once():
+    plan = make_plan(request(inputs={BUDGET: 10}))
+    assert flags(plan) == {GRACE: "8s", "node-monitor-period": "1s", **timings.SHORT_ELECTION}
+    assert flags(plan, "scheduler") == timings.SHORT_ELECTION
+    assert [flags(plan, "apiServer")[name] for name in TOLERATIONS] == ["15", "15"]
+    assert plan["kubeadm"]["kubelet_configuration"][LEASE] == 5
+
+
+@pytest.mark.parametrize("budget", [*range(11, 22), 30, 60, 300])
+def test_every_longer_budget_is_possible_and_kept(budget):
+    plan = make_plan(request(inputs={BUDGET: budget}))
+    assert timings.detection(flags(plan), 37) == budget
+    assert bool(flags(plan, "scheduler")) is (budget < 18)
+
+
+def test_the_owners_flags_win_and_count():
+    plan = make_plan(request(inputs={BUDGET: 30, "cluster_kubelet_config": {LEASE: 8}, **own({"node-monitor-period": "2.5s"})}))
+    assert (flags(plan), plan["kubeadm"]["kubelet_configuration"][LEASE]) == ({"node-monitor-period": "2.5s", GRACE: "25s"}, 8)
+
+
+@pytest.mark.parametrize(
+    ("inputs", "more", "said"),
+    [
+        ({BUDGET: 9}, {}, "NotReady after 7 s.*write 10, the shortest"),
+        ({BUDGET: 1}, {}, "write 10, the shortest"),
+        ({"cluster_etcd_election_timeout": 2500}, {}, "would exit in the 5.1 s .*write 18,"),
+        ({"cluster_etcd_election_timeout": 5000}, {}, "if etcd takes 10.1 s.*write 18,"),
+        ({"cluster_endpoint_type": "load_balancer"}, {}, "load balancer.*write 39,"),
+        ({}, {"workers": ("cp2", "w1")}, "applications run on cp2.*write 47,"),
+        (own({GRACE: "40s"}), {}, f"costs 42 s.*write 42, .*or remove {GRACE} from"),
+        (own({GRACE: "5s"}), {}, "leave it out, or remove"),
+        (own({"leader-elect-lease-duration": "20s"}), {}, "the 12 s that a controller manager outlives.*write 18,"),
+        ({}, {"hosts": {"w2": {"cluster_kubelet_config": {LEASE: 40}}}}, f"write 25, .*or remove {LEASE}"),
+        ({"cluster_orderly_shutdown": True, "cluster_kubelet_config": {"shutdownGracePeriod": "30s"}}, {}, "before they have left their Services"),
+    ],
+)
+def test_a_refusal_says_what_is_possible(inputs, more, said):
+    with pytest.raises(RefusedPlan, match=said):
+        make_plan(request(inputs={BUDGET: 10, **inputs}, **more))
+
+
+@pytest.mark.parametrize(("count", "said"), [(994, "1000 nodes would write 800 .*write 14,"), (1, "the inventory lacks n0")])
+def test_nodes_outside_the_inventory_count(count, said):
+    others = [{**CLUSTER["nodes"][-1], "name": f"n{number}", "addresses": []} for number in range(count)]
+    with pytest.raises(RefusedPlan, match=said):
+        reconfigure(built(None), {BUDGET: 10}, {**CLUSTER, "nodes": [*CLUSTER["nodes"], *others]})
+
+
+@pytest.mark.parametrize(("old", "new"), itertools.permutations([None, 10, 30], 2))
+@pytest.mark.parametrize("turns_back_after", [None, 2, 5, 7, 11])
+def test_no_kubelet_is_ever_slower_than_a_controller_manager_expects(old, new, turns_back_after):
+    found = built(old)
+
+    def run(budget):
+        for _step in range(2):
+            plan = reconfigure(found, {BUDGET: budget})
+            for host in SIX:
+                visit(plan, host, found)
+                grace = min(timings.grace_of(found[one]["heartbeats"]["flags"], 37) for one in CONTROL_PLANES)
+                assert all(one["heartbeats"]["lease"] < grace and (one["heartbeats"]["budget"] or 52) <= grace + 2 for one in found.values())
+                yield
+            if not plan["reconfigure"]["further"]:
+                return
+
+    list(itertools.islice(run(new), turns_back_after))
+    if turns_back_after:
+        list(run(old))
+    assert found == built(old if turns_back_after else new)
+
+
+def test_controller_managers_wait_for_a_node_outside_the_limit():
+    found, done = built(10), built(None)
+    for host in CONTROL_PLANES:
+        found[host]["heartbeats"]["flags"] = done[host]["heartbeats"]["flags"]
+    plan = reconfigure({**found, "w3": None}, {BUDGET: 10, **own({GRACE: "8s"})}, run=SIX[:5])
+    assert (flags(plan), plan["reconfigure"]["further"]) == ({}, False)
+    assert any("half done, because this run excludes w3" in one for one in plan["warnings"])
+    assert flags(reconfigure({**built(10), "w3": None}, {BUDGET: 10}, run=SIX[:5]))[GRACE] == "8s"
+
+
+def test_a_kubelet_without_its_drop_in_is_drift():
+    found = built(10)
+    found["w1"]["heartbeats"]["budget"] = 0
+    plan = reconfigure(found, {BUDGET: 10})
+    assert [row for host in SIX for row in timings.kubelet_drift(host, plan, found[host])] == [("kubelet node-loss budget", "w1", "", "10s")]
+
+
+def test_what_a_node_has_is_read_from_its_files(tmp_path):
+    for path, text in {DROP_IN: drop_in(10), "var/lib/kubelet/config.yaml": f"kubeReserved:\n  cpu: 70m\n{LEASE}: 5\n"}.items():
+        (tmp_path / path).parent.mkdir(parents=True)
+        (tmp_path / path).write_text(text)
+    assert (read_heartbeats(tmp_path), read_reserved(tmp_path)) == ({"budget": 10, "lease": 5, "flags": None}, {"kubeReserved": {"cpu": "70m"}})
+    (tmp_path / DROP_IN).write_text(drop_in(10).replace("=3", "=30"))
+    assert read_heartbeats(tmp_path)["budget"] == 0
+
+
+def with_pods(*memory):
+    """A cluster whose w1 has 4 GiB, and copies of a captured pod with these requests, the oldest first."""
+    like = json.loads((FIXTURES / "tolerating_pod.json").read_text())
+    pods = [copy.deepcopy(like) for _amount in memory]
+    for number, (pod, amount) in enumerate(zip(pods, memory, strict=True)):
+        pod["metadata"] = {"namespace": "shop", "name": f"web-{number}", "creationTimestamp": f"2026-12-01T00:00:{number:02}Z"}
+        pod["spec"].update(nodeName="w1", priority=0, containers=[{"resources": {"requests": {"memory": amount}}}])
+    return {**CLUSTER, "pod_demands": pod_demands([{"metadata": {"name": "w1"}, "status": {"allocatable": {"cpu": "2", "memory": "3800Mi"}}}], pods)}
+
+
+def test_the_plan_and_verify_name_pods_with_old_tolerations():
+    cluster = with_pods(*["1Mi"] * 12)
+    (warning,) = [one for one in reconfigure(built(None), {BUDGET: 10}, cluster)["warnings"] if "tolerations" in one]
+    assert "300 s for shop/web-0, " in warning and "shop/web-9 and 2 more" in warning
+    text, exceeds = cost({"node_loss_budget": 10}, cluster, built(10))
+    assert "within 10 s, and are evicted 15 s later (300 s for shop/web-0" in text and not exceeds
+    text, exceeds = cost({"node_loss_budget": 10}, cluster, built(None))
+    assert "within 56 s, and are evicted 300 s later; " in text and exceeds
+
+
+def test_pods_are_read_only_for_these_inputs():
+    assert not any(needs_pod_demands({}, procedure, built(None)["w1"]) for procedure in ("reconfigure", "upgrade", "verify"))
+    assert needs_pod_demands({}, "reconfigure", built(10)["w1"]) and needs_pod_demands(RESERVE, "upgrade", {})
+
+
+def sized(memory):
+    return {host: {**one, "memory_mb": memory, "condition": {**one["condition"], "processors": 2}} for host, one in living().items()}
+
+
+def patches(plan, host):
+    ours = [one for one in plan["nodes"][host]["patches"] if "-quorum-reserved" in one["path"]]
+    return {one["path"].rpartition("/")[2].partition("-quorum")[0]: json.loads(one["content"]) for one in ours}
+
+
+def test_reservations_follow_the_machine_and_leave_the_owners_alone(tmp_path):
+    (tmp_path / "kube-apiserver.yaml").write_text("spec: {containers: [{name: kube-apiserver, resources: {limits: {memory: 1Gi}}}]}")
+    hosts = {"w2": {"cluster_kubelet_config": {"kubeReserved": {"memory": "1Gi"}, "reservedSystemCPUs": "0"}}}
+    plan = reconfigure(sized(3900), {**RESERVE, "cluster_kubeadm_patches": str(tmp_path)}, hosts=hosts)
+    reserved = {"systemReserved": {"cpu": "50m", "memory": "192Mi"}, "kubeReserved": {"cpu": "70m", "memory": "384Mi"}}
+    assert patches(plan, "w1") == patches(reconfigure(sized(3790), RESERVE), "w1") == {"kubeletconfiguration": reserved}
+    assert patches(plan, "w2") == {"kubeletconfiguration": {"systemReserved": {"memory": "192Mi"}}}
+    assert list(patches(plan, "cp1")) == ["kubeletconfiguration", "etcd"]
+
+
+def test_pods_that_would_no_longer_fit_are_named():
+    found, full = sized(3900), with_pods("3000Mi", "500Mi", "100Mi")
+    assert reconfigure(found, RESERVE, with_pods("3224Mi"))
+    with pytest.raises(RefusedPlan, match="on w1: leaves 376 MiB of memory too little, so the kubelet would end shop/web-1[;.:]"):
+        reconfigure(found, RESERVE, full)
+    found["w1"]["reserved"] = patches(reconfigure(found, RESERVE), "w1")["kubeletconfiguration"]
+    assert reconfigure(found, RESERVE, full)
+    with pytest.raises(RefusedPlan, match="leaves nothing for pods"):
+        reconfigure(sized(480), RESERVE)
+
+
+def test_adopt_writes_the_inputs_and_not_what_follows_from_them():
+    facts, plan = adoption.captured(), make_plan(request(inputs={BUDGET: 10, **RESERVE}))
+    before = adoption.drafted(adoption.captured()).shared
+    tolerations = dict.fromkeys(TOLERATIONS, "15")
+    adoption.store(facts, apiServer=arguments(tolerations), controllerManager=arguments(flags(plan)), scheduler=arguments(flags(plan, "scheduler")))
+    adoption.store(facts, "kubelet", **{LEASE: 5})
+    assert "node_loss_budget" not in adoption.drafted(facts).shared
+    for host in facts.found:
+        visit(plan, host, facts.found)
+        facts.found[host]["orderly_shutdown"] = True
+    for patch in plan["nodes"]["cp1"]["patches"]:
+        adoption.put(facts, "cp1", patch["path"], patch["content"])
+    description = adoption.drafted(facts)
+    assert (description.shared, description.patches) == ({**before, "node_loss_budget": 10, "reserve_resources": True, "orderly_shutdown": True}, {})
