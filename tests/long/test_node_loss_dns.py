@@ -31,9 +31,7 @@ def slices(service):
 
 
 def api_targets():
-    return {
-        one["metadata"]["name"]: [(entry["addresses"][0], one["ports"][0]["port"]) for entry in one["endpoints"] or []] for one in slices("kubernetes")
-    }
+    return {one["metadata"]["name"]: [(entry["addresses"][0], one["ports"][0]["port"]) for entry in one["endpoints"] or []] for one in slices("kubernetes")}
 
 
 def nodes_with_own_dns():

@@ -83,11 +83,9 @@
   ignore_unreachable: true
   vars: *prepared
   tasks:
-    # Also without a visit: an earlier run may have been killed after its last one.
     - name: Give every node the new CoreDNS
-      ansible.builtin.include_tasks: "{{ (walk.visits.nodes | length > 0) | ternary('../maintenance/preparation.yml', work) }}"
+      ansible.builtin.include_tasks: node_dns.yml
       vars:
-        work: ../dns_and_api/apply.yml
         dns_and_api: "{{ plan | quorum.kubeadm.dns_and_api_work(living.cluster, 'upgrade') }}"
       when: inventory_hostname == (walk.visits.nodes + ansible_play_hosts) | first and dns_and_api | length > 0
 

@@ -88,7 +88,7 @@ def _check_dns(situation: Situation) -> Iterator[Problem]:
 def _why_no_endpoint(inputs: Values) -> str:
     kind = ENDPOINT_TYPES[inputs["endpoint_type"]]
     if kind.floating or kind.needs_hairpin:
-        return f"needs a routable IPv{_family(inputs)} address in cluster_endpoint_{'address' if kind.floating else 'name'}, which the Service can list"
+        return f"needs an endpoint with a fixed, routable IPv{_family(inputs)} address, because the Service can list nothing else"
     why = "pods on a control plane may not reach the load balancer" if kind.balanced else "it has no address that pods can reach"
     return f"does not work with the endpoint type {inputs['endpoint_type']}: {why}"
 
