@@ -16,7 +16,7 @@ SCENARIOS = {
     "cloud": "cloud",
     "balancer_test": "balancer_test",
     "release_0_1": "release_0_1",
-    "roles-of-a-machine": "node firewall containerd kubernetes endpoint renewal_timer",
+    "roles-of-a-machine": "node firewall containerd kubernetes endpoint renewal_timer orderly_shutdown",
     "roles-of-a-cluster": "reboot control_plane_files kubeadm_patches kubeadm_init control_plane_join worker_join manifests node_maintenance etcd_snapshots"
     " kubelet_certificates measured metrics snapshot_uploads calico",
 }

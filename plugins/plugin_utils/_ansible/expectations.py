@@ -35,7 +35,7 @@ SEPARATE: dict[str, dict[str, Any]] = {
 # Those that tasks/site/compared.yml includes.
 COMPARED_ROLES = (
     "containerd control_plane_files endpoint etcd_snapshots firewall haproxy keepalived kubeadm_init kubeadm_patches kubernetes metrics node "
-    "renewal_timer snapshot_uploads"
+    "orderly_shutdown renewal_timer snapshot_uploads"
 ).split()
 
 

@@ -1,0 +1,6 @@
+---
+- name: Shut down in order
+  hosts: all
+  gather_facts: false
+  roles:
+    - role: quorum.kubeadm.orderly_shutdown

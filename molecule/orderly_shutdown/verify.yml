@@ -1,0 +1,31 @@
+---
+- name: Verify
+  hosts: all
+  gather_facts: false
+  tasks:
+    - name: Run the program on a host that is no node
+      ansible.builtin.command: /usr/local/libexec/quorum-kubeadm/shutdown/quorum-shutdown start
+      changed_when: false
+
+    - name: Check that the unit is active, so that a shutdown stops it
+      ansible.builtin.systemd_service:
+        name: quorum-shutdown.service
+        state: started
+        enabled: true
+      register: unit
+      failed_when: unit is changed or unit is failed
+
+    - name: Remove the service
+      ansible.builtin.include_role:
+        name: quorum.kubeadm.orderly_shutdown
+      vars:
+        orderly_shutdown_enabled: false
+
+    - name: Check that nothing is left
+      ansible.builtin.find:
+        paths: [/etc/systemd, /usr/local/libexec]
+        patterns: quorum-shutdown*
+        file_type: any
+        recurse: true
+      register: left
+      failed_when: left.matched > 0
