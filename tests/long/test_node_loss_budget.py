@@ -95,10 +95,10 @@ def test_reservations_go_off_and_on(cluster):
 
 
 @pytest.mark.needs({**PREVIOUS, **ON}, NODES)
-def test_an_upgrade(cluster):
+def test_an_upgrade(cluster, vault):
     cluster.inventory.describe(ON)
     with no_false_alarm():
-        checks.assert_no_request_lost(cluster.run("upgrade"))
+        checks.assert_no_request_lost(cluster.run("upgrade", vault))
     assert_budget(True)
     assert all(reserving())
     checks.assert_upgraded(cluster, NODES)

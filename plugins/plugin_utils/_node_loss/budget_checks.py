@@ -8,9 +8,10 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.heartbeats import ELECTION, GRACE, LEASE, ping_timeouts
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.heartbeats import CONTROLLER_FLAGS, ELECTION, GRACE, LEASE, ping_timeouts
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import abridged, listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import kubeadm_patches
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.node_loss_inputs import LONGEST_BUDGET
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
@@ -100,6 +101,7 @@ def check_budget(situation: Situation) -> Iterator[Problem]:
     budget = situation.inputs.node_loss_budget
     if not budget:
         return
+    yield from _check_patches(situation.inputs.kubeadm_patches)
     own = timings.wanted_flags(situation, None)["controllerManager"]
     if obstacles := list(_obstacles(situation, budget)):
         possible = next((other for other in range(1, LONGEST_BUDGET + 1) if not any(_obstacles(situation, other))), None)
@@ -109,6 +111,14 @@ def check_budget(situation: Situation) -> Iterator[Problem]:
         yield Problem(INPUT, f"is {budget}: {'; '.join(obstacles)}", advice + (f", or remove {listed(settings)}" if settings else ""))
     elif "new settings" in situation.request.procedure.aspects and situation.request.cluster:
         yield from _check_strangers(situation, [node["name"] for node in situation.request.cluster["nodes"]])
+
+
+def _check_patches(directory: str) -> Iterator[Problem]:
+    """Only kubeadm knows what a patch makes of a timing."""
+    given = kubeadm_patches.read(directory) if directory and not any(kubeadm_patches.faults(directory)) else []
+    if names := [name for name in (*CONTROLLER_FLAGS, LEASE) for patch in given if name in patch["content"]]:
+        wrong = f"sets {listed(names)}, where {INPUT} cannot count it"
+        yield Problem("cluster_kubeadm_patches", wrong, "move it to cluster_kubeadm_config or cluster_kubelet_config")
 
 
 def _check_strangers(situation: Situation, nodes: list[str]) -> Iterator[Problem]:

@@ -40,7 +40,7 @@ UNITS = {"h": 3600, "m": 60, "s": 1, "ms": 1e-3, "us": 1e-6, "µs": 1e-6, "ns": 
 
 def seconds(flags: Flags, name: str, default: float) -> float:
     """The value of a flag that takes a duration of Go, with fractions."""
-    parts = re.findall(r"([0-9]*\.?[0-9]+)([mnuµ]s|[hms])", flags.get(name, ""))
+    parts = re.findall(r"([0-9]*\.?[0-9]+)([mnuµ]s|[hms])", str(flags.get(name)))
     return sum(float(number) * UNITS[unit] for number, unit in parts) if parts else default
 
 

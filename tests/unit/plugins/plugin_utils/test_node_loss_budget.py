@@ -105,7 +105,7 @@ def test_nodes_outside_the_inventory_count(count, said):
         reconfigure(built(None), {BUDGET: 10}, {**CLUSTER, "nodes": [*CLUSTER["nodes"], *others]})
 
 
-@pytest.mark.parametrize(("old", "new"), itertools.permutations([None, 10, 30], 2))
+@pytest.mark.parametrize(("old", "new"), list(itertools.permutations([None, 10, 30], 2)))
 @pytest.mark.parametrize("turns_back_after", [None, 2, 5, 7, 11])
 def test_no_kubelet_is_ever_slower_than_a_controller_manager_expects(old, new, turns_back_after):
     found = built(old)
@@ -125,6 +125,12 @@ def test_no_kubelet_is_ever_slower_than_a_controller_manager_expects(old, new, t
     if turns_back_after:
         list(run(old))
     assert found == built(old if turns_back_after else new)
+
+
+def test_a_timing_in_a_patch_is_refused(tmp_path):
+    (tmp_path / "kubeletconfiguration.yaml").write_text(f"{LEASE}: 40")
+    with pytest.raises(RefusedPlan, match=f"sets {LEASE}, where"):
+        make_plan(request(inputs={BUDGET: 10, "cluster_kubeadm_patches": str(tmp_path)}))
 
 
 def test_controller_managers_wait_for_a_node_outside_the_limit():
