@@ -88,6 +88,7 @@ EVERYTHING = {
     **{f"cluster_{name}": value for name, value in UPLOADS.items()},
     "cluster_firewall": "nftables",
     "cluster_metrics_networks": ["192.0.2.0/24"],
+    "cluster_orderly_shutdown": True,
     "cluster_https_proxy": "http://proxy.example.org:3128",
 }
 BUNDLE = {"cluster_install_source": "bundle", "cluster_bundle_path": "/srv/bundle"}
