@@ -13,11 +13,14 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster import daemon_rollout
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster import dns_and_api as known
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.dns_and_api import DAEMON_SET, DEPLOYMENT, SERVICE, Objects, annotation
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.placement import _requests
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube import cluster_wait, dns_spread
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.addons import FORMER_DISTRIBUTION, NODE_DNS_LABEL, PAUSE, scheduled_pods
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubernetesObject
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.label_selectors import selects
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.api_service import apply, dry_run
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.pod_demands import NAMED, pod_demands
+from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads.survey import ACTIVE
 
 TOPOLOGY = ("service.kubernetes.io/topology-mode", "service.kubernetes.io/topology-aware-hints")
 ONLY_THE_DEPLOYMENT = f"add {{key: {NODE_DNS_LABEL}, operator: DoesNotExist}} to the matchExpressions of its selector"
@@ -41,6 +44,15 @@ def obstacles(live: Objects, budgets: Iterable[KubernetesObject]) -> Iterator[st
         spec = budget["spec"]
         if selects(spec.get("selector"), labels) and ("maxUnavailable" in spec or isinstance(spec.get("minAvailable"), str)):
             yield f"PodDisruptionBudget kube-system/{budget['metadata']['name']} cannot count a DaemonSet's pods, and would block drains: {ONLY_THE_DEPLOYMENT}"
+
+
+def _full_nodes(kubectl: Kubectl, deployment: KubernetesObject) -> Iterator[str]:
+    """The pod is critical, so the scheduler would evict others for it."""
+    needed = _requests(deployment["spec"]["template"]["spec"])
+    loads = pod_demands(kubectl.pages("/api/v1/nodes"), kubectl.pages("/api/v1/pods", ACTIVE))["nodes"]
+    if full := [name for name, load in loads.items() if any(max(free, 0) < needed.get(resource, 0) for resource, free in load["free"].items())]:
+        names = ", ".join(full[:NAMED]) + (f" and {len(full) - NAMED} more" if len(full) > NAMED else "")
+        yield f"its pod would preempt others on {names}: move pods away, or lower the requests of {DEPLOYMENT}"
 
 
 def _distribute(kubectl: Kubectl, value: str | None, former: str | None, check_mode: bool) -> None:
@@ -67,7 +79,7 @@ def install(kubectl: Kubectl, live: Objects, waits: bool, check_mode: bool) -> b
     if absent := [str(which) for which in (DEPLOYMENT, SERVICE) if which not in live]:
         raise Refused(f"cluster_dns_on_every_node needs kubeadm's {' and '.join(absent)}: run `ansible-playbook quorum.kubeadm.repair`, or remove the input")
     if not annotation(live.get(DAEMON_SET, {}), known.TEMPLATE_HASH):
-        found = list(obstacles(live, kubectl.pages("/apis/policy/v1/namespaces/kube-system/poddisruptionbudgets")))
+        found = [*obstacles(live, kubectl.pages("/apis/policy/v1/namespaces/kube-system/poddisruptionbudgets")), *_full_nodes(kubectl, live[DEPLOYMENT])]
         if found:
             raise Refused("\n- ".join(["CoreDNS cannot run on every node:", *found]))
     differs = known.dns_state(live) != known.CURRENT

@@ -162,7 +162,9 @@ def work(plan: Values, cluster: Values, procedure: str) -> dict[str, Any]:
     if procedure == "reconfigure":
         back = {"api": "servers", "addresses": [one["address"] for one in plan["backends"]], "port": API_SERVER} if _own_target(cluster) else {}
         return {**(api or back), **(rollout if inputs["dns_on_every_node"] else {"dns": False} if dns else {})}
-    # site and restore remove nothing, and restart no API server. They wait for CoreDNS later, when there is a pod network.
+    # site and restore switch nothing on or off in an existing cluster. They wait for CoreDNS later, when there is a pod network.
     is_new = plan["initialise"] or plan["restore"] is not None
-    follows = inputs["dns_on_every_node"] and (is_new or dns != known.OUTDATED)
+    # A first run that was killed before it got here has left one node. A snapshot brings its own DNS, and no obstacle may stop a restore.
+    is_unfinished = dns == known.INCOMPLETE or (not dns and len(cluster.get("nodes", ())) <= 1)
+    follows = inputs["dns_on_every_node"] and plan["restore"] is None and (is_new or is_unfinished)
     return {**(api if api and (is_new or lacks_reconciler(cluster)) else {}), **({"dns": True, "wait": False} if follows else {})}

@@ -131,6 +131,12 @@ def test_settings_that_the_daemon_set_would_break_are_refused_together(cluster):
     assert not cluster.writes
 
 
+def test_no_pod_is_preempted(cluster):
+    cluster.lists["nodes"] = [{"metadata": {"name": f"w{cpu}"}, "status": {"allocatable": {"cpu": f"{cpu}m", "memory": "1Gi"}}} for cpu in (99, 100)]
+    with pytest.raises(Refused, match="preempt others on w99:"):
+        cluster.converge(dns=True)
+
+
 def test_pods_are_not_sent_to_an_endpoint_that_does_not_answer(cluster):
     cluster.endpoint_answers = False
     with pytest.raises(Refused, match=f"does not answer at {VIP}:16443"):

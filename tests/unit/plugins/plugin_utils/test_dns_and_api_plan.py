@@ -71,9 +71,9 @@ def test_the_endpoint_does_not_move_away_from_under_the_pods():
     ("inputs", "there", "expected", "differing"),
     [
         ({}, WITHOUT, [(None, None)] * 4, 0),
-        (ON, WITHOUT, [(True, None), (True, "endpoint"), (None, None), (None, None)], 4),
+        (ON, WITHOUT, [(None, None), (True, "endpoint"), (None, None), (None, None)], 4),
         ({}, cluster(), [(None, None), (False, "servers"), (True, None), (None, None)], 2),
-        (ON, cluster(), [(True, "endpoint"), (True, "endpoint"), (True, None), (None, "endpoint")], 0),
+        (ON, cluster(), [(None, "endpoint"), (True, "endpoint"), (True, None), (None, "endpoint")], 0),
         (ON, cluster("outdated"), [(None, "endpoint"), (True, "endpoint"), (True, None), (None, "endpoint")], 1),
     ],
 )
@@ -82,6 +82,12 @@ def test_the_work_of_each_procedure_and_the_drift(inputs, there, expected, diffe
     works = [dns_and_api.work(made, there, procedure) for procedure in ("site", "reconfigure", "upgrade", "change_endpoint")]
     assert [(one.get("dns"), one.get("api")) for one in works] == expected
     assert len(dns_and_api.differences(made["inputs"], there)) == differing
+
+
+def test_site_completes_a_killed_first_run_and_a_restore_sets_only_the_service():
+    made, there = {**plan(inputs=ON), "initialise": False}, {**cluster("", "", ""), "nodes": CLUSTER["nodes"][:1]}
+    works = [dns_and_api.work({**made, "restore": restore}, there, "site") for restore in (None, {})]
+    assert [(one.get("dns"), one["api"]) for one in works] == [(True, "endpoint"), (None, "endpoint")]
 
 
 def test_the_new_coredns_waits_for_the_last_node_of_an_upgrade():
