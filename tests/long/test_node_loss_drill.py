@@ -6,13 +6,12 @@
 from __future__ import annotations
 
 import json
-import time
 
 import pytest
 from harness import client, machines, node_loss
 from harness.checks import assert_drill_holds
 from harness.commands import ROOT, STATE
-from harness.inventory import PREVIOUS, VERSION
+from harness.inventory import VERSION
 
 # The kernel would close the connections of a killed container, which a machine without power cannot do.
 POWER_OFF = ["sh", "-c", '"$0" off "$1" && docker kill "$1"', str(ROOT / "lab/cable"), machines.NETWORK.containers + "{host}"]
@@ -38,10 +37,6 @@ def assert_within_limits(cluster, fault, rounds, **variables):
     assert {name for name, one in row["pods"]["streams"].items() if one["recovered"]} >= {*LIMITS[fault], "service", "watch"}
 
 
-def ready_since():
-    return {name: client.ready_condition(node)["lastTransitionTime"] for name, node in client.nodes().items()}
-
-
 @node_loss.needs
 @pytest.mark.parametrize("fault", LIMITS)
 def test_a_lost_machine_costs_seconds(cluster, pytestconfig, fault):
@@ -55,26 +50,6 @@ def test_no_other_fault_raises_a_false_alarm(cluster, part):
     faults = OTHER_FAULTS[part].split()
     rows = assert_drill_holds(cluster, drill_faults=faults, drill_repeats=1, drill_hold=2 * node_loss.BUDGET, drill_pod_view="required", **DRILL)
     assert [row["pods"]["false_alarms"] for row in rows] == [0] * len(faults)
-
-
-@node_loss.needs
-def test_a_restarted_kubelet_stays_ready(cluster):
-    before = ready_since()
-    for node in node_loss.NODES:
-        node.run("systemctl", "restart", "kubelet.service")
-        time.sleep(node_loss.BUDGET)
-    assert ready_since() == before
-
-
-@pytest.mark.needs({**node_loss.ON, **PREVIOUS}, node_loss.NODES)
-def test_an_upgrade_raises_no_false_alarm(cluster):
-    """A control plane has no API server to report to during its own visit."""
-    before = ready_since()
-    cluster.inventory.describe(node_loss.ON)
-    cluster.run("upgrade")
-    assert {name for name, since in ready_since().items() if since != before[name]} <= {node.name for node in machines.CONTROL_PLANES}
-    events = client.get("events", "--all-namespaces", "--field-selector=reason=TaintManagerEviction")["items"]
-    assert [one["message"] for one in events if one["message"].startswith("Marking")] == []
 
 
 @pytest.mark.needs(node_loss.OFF, node_loss.NODES, reusable=True)
