@@ -25,11 +25,14 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.kubeadm_pa
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Node
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node_loss.dns_and_api import dns_state
 
 Resources = dict[str, dict[str, str]]
 
 SUFFIX = "-quorum-reserved+strategic.json"
 MIB = 2**20
+# What kubeadm's CoreDNS requests, in thousandths.
+DNS_POD = {"cpu": 100, "memory": 70_000 * MIB}
 
 
 def _size(found: Node) -> tuple[int, int]:
@@ -99,6 +102,7 @@ def _check_node(host: Host, found: Node, load: Load | None, given: Sequence[Patc
     ours, static = of_kubelet(host, found, given), of_static_pods(host, found, given, situation)
     there = found.get("reserved", {})
     wanted = {field: {**ours.get(field, {}), **(host.inputs.kubelet_config.get(field) or {})} for field in RESERVED} if ours else there
+    gets_dns = situation.inputs.dns_on_every_node and not dns_state(situation.request.cluster or {})
     subject, smaller = f"cluster_reserve_resources on {host.host}", "write smaller systemReserved and kubeReserved into its cluster_kubelet_config"
     for resource, capacity in (("cpu", 1000 * found["condition"]["processors"]), ("memory", 1000 * MIB * found["memory_mb"])):
         kept = _total(wanted, resource) + _total(static, resource)
@@ -107,7 +111,7 @@ def _check_node(host: Host, found: Node, load: Load | None, given: Sequence[Patc
             yield Problem(subject, f"takes {_shown(resource, kept)}, which leaves nothing for pods", f"use a larger machine, or {smaller}")
         elif load:
             more = kept - _total(there, resource) - sum(load["static"].get(name, {}).get(resource, 0) for name in static if resource in static[name])
-            if more > 0 and (lacking := more - load["free"][resource]) > 0:
+            if more > 0 and (lacking := more + (DNS_POD[resource] if gets_dns else 0) - load["free"][resource]) > 0:
                 wrong = f"leaves {_shown(resource, lacking)} too little, so the kubelet would end {listed(_rejected(load, resource, lacking))}"
                 yield Problem(subject, wrong, f"move pods away or lower their requests, or {smaller}")
 

@@ -13,6 +13,7 @@ import re
 from collections.abc import Mapping
 from typing import Any, NamedTuple
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import scalar
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.heartbeats import (
     CONTROLLER_FLAGS,
     DEFAULT_LEASE,
@@ -106,6 +107,14 @@ def _running(situation: Situation) -> dict[str, Heartbeats]:
     return {host.host: host.found["heartbeats"] for host in situation.nodes if host.found and host.state in MEMBER_STATES and "heartbeats" in host.found}
 
 
+def _unseen(situation: Situation, by_config_map: bool) -> set[str]:
+    """The cluster's nodes whose kubelets were not read. `by_config_map`: without those that kubelet-config gives the wanted Lease."""
+    cluster, budget = situation.request.cluster, situation.inputs.node_loss_budget
+    known = {node["name"] for node in cluster["nodes"]} if cluster else set()
+    stored = scalar(cluster["documents"]["kubelet"] or "", LEASE) if cluster and by_config_map else None
+    return {host.host for host in situation.nodes if host.found is None and host.name in known and stored != str(lease_of(budget, host))}
+
+
 def step(situation: Situation) -> Step:
     """The next step towards the inventory's budget."""
     budget, running = situation.inputs.node_loss_budget, _running(situation)
@@ -122,8 +131,8 @@ def step(situation: Situation) -> Step:
         return Step(quickest, lease=max(one["lease"] for one in former if one["budget"] == quickest), awaited=impatient)
     # A restore has no controller manager to go by.
     kept: Flags = min(controllers.values(), key=lambda flags: grace_of(flags, minor), default={})
-    known = {node["name"] for node in situation.request.cluster["nodes"]} if situation.request.cluster and controllers else set()
-    slow = tuple(host.host for host in situation.nodes if host.host in differing or (host.found is None and host.name in known))
+    unseen = _unseen(situation, by_config_map=not controllers)
+    slow = tuple(host.host for host in situation.nodes if host.host in differing or host.host in unseen)
     if slow and grace_of(kept, minor) > grace:
         return Step(budget, flags={name: kept[name] for name in CONTROLLER_FLAGS if name in kept}, awaited=slow)
     return Step(budget)

@@ -143,6 +143,15 @@ def test_controller_managers_wait_for_a_node_outside_the_limit():
     assert flags(reconfigure({**built(10), "w3": None}, {BUDGET: 10}, run=SIX[:5]))[GRACE] == "8s"
 
 
+@pytest.mark.parametrize(("stored", "grace"), [(f"{LEASE}: 5\n", "8s"), ("", None)])
+def test_without_a_controller_manager_the_config_map_speaks_for_an_unseen_node(stored, grace):
+    found = built(10)
+    for host in CONTROL_PLANES:
+        found[host]["heartbeats"]["flags"] = None
+    cluster = {**CLUSTER, "documents": {**CLUSTER["documents"], "kubelet": CLUSTER["documents"]["kubelet"] + stored}}
+    assert flags(reconfigure({**found, "w3": None}, {BUDGET: 10}, cluster, run=SIX[:5])).get(GRACE) == grace
+
+
 def test_a_kubelet_without_its_drop_in_is_drift():
     found = built(10)
     found["w1"]["heartbeats"]["budget"] = 0
@@ -206,6 +215,8 @@ def test_reservations_follow_the_machine_and_leave_the_owners_alone(tmp_path):
 def test_pods_that_would_no_longer_fit_are_named():
     found, full = sized(3900), with_pods("3000Mi", "500Mi", "100Mi")
     assert reconfigure(found, RESERVE, with_pods("3224Mi"))
+    with pytest.raises(RefusedPlan, match="leaves 70 MiB"):
+        reconfigure(found, {**RESERVE, "cluster_dns_on_every_node": True}, with_pods("3224Mi"))
     with pytest.raises(RefusedPlan, match="on w1: leaves 376 MiB of memory too little, so the kubelet would end shop/web-1[;.:]"):
         reconfigure(found, RESERVE, full)
     found["w1"]["reserved"] = patches(reconfigure(found, RESERVE), "w1")["kubeletconfiguration"]
