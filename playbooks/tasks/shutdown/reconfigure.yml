@@ -9,3 +9,5 @@
   tasks:
     - name: Configure the shutdown service
       ansible.builtin.import_tasks: service.yml
+      # Not after stop_after or stop_before.
+      when: not hostvars.localhost.__progress.is_clean | default(false)

@@ -75,7 +75,8 @@ def _outages(name: str, families: Sequence[History], end: float, blind: Sequence
         whole = period(span, visits)
         parts = [part for part in down if span[0] <= part[0] <= span[1]]
         yield {
-            **whole,
+            "ended": whole["ended"],
+            "visit": whole["visit"],
             "service": name,
             "began": period(min(parts, default=span), ())["began"],
             "seconds": round(sum(until - start for start, until in parts), 3),
