@@ -590,7 +590,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._host.pod_interface
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.restored_node import BEGUN, data_revision, find, read_record, restore_facts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.scheduled_snapshots import read_scheduled
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import STARTING, is_starting, outdated, why_unhealthy
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.settings_files import METRICS_UNIT, SHUTDOWN_UNIT
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.settings_files import METRICS_UNIT
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.upgrade_facts import read_upgrade_facts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.etcd_facts import read_etcd_facts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.readers import read_damage
@@ -875,7 +875,7 @@ def node(
         "snapshots": read_scheduled(runner, root),
         "renewal": read_renewal(runner, root),
         "uploads": read_uploads(runner, root),
-        "orderly_shutdown": (root / SHUTDOWN_UNIT.lstrip("/")).exists(),
+        "orderly_shutdown": (root / "etc/systemd/system/quorum-shutdown.service").exists(),
         "exposes_metrics": (root / METRICS_UNIT.lstrip("/")).exists(),
         "snapshot": find(root, snapshot) if snapshot else None,
         "etcd": read_etcd_facts(root),

@@ -19,7 +19,6 @@ SNAPSHOT_SERVICE, SNAPSHOT_TIMER = (f"/etc/systemd/system/quorum-etcd-snapshots.
 UPLOAD_SETTINGS = "/var/lib/quorum-kubeadm/snapshot-uploads/settings.json"
 RENEWAL_SETTINGS = "/var/lib/quorum-kubeadm/renewal/settings.json"
 METRICS_UNIT, METRICS_NETWORKS = "/etc/systemd/system/quorum-metrics.service", "/var/lib/quorum-kubeadm/metrics-networks"
-SHUTDOWN_UNIT = "/etc/systemd/system/quorum-shutdown.service"
 KUBELET_UNIT, CONTAINERD_UNIT = (f"/etc/systemd/system/{name}.service" for name in ("kubelet", "containerd"))
 MODULES, SYSCTLS = "/etc/modules-load.d/quorum-kubeadm.conf", "/etc/sysctl.d/99-zz-quorum-kubeadm.conf"
 HTTP_PROXY = "/etc/containerd/proxy.env"
@@ -27,7 +26,7 @@ POD_NETWORKS = "/etc/cni/net.d"
 REPOSITORIES = ("/etc/apt/sources.list.d", "/etc/yum.repos.d")
 KUBESPRAY = f"/{KUBERNETES}/kubelet.env"
 PATTERNS = (
-    *(HOSTS, HAPROXY, KEEPALIVED, *HAPROXY_CERTIFICATES.values(), HEALTH_REPORTER, SNAPSHOT_SERVICE, SNAPSHOT_TIMER, SHUTDOWN_UNIT),
+    *(HOSTS, HAPROXY, KEEPALIVED, *HAPROXY_CERTIFICATES.values(), HEALTH_REPORTER, SNAPSHOT_SERVICE, SNAPSHOT_TIMER),
     *(KUBELET_UNIT, CONTAINERD_UNIT, MODULES, SYSCTLS, HTTP_PROXY, KUBESPRAY, UPLOAD_SETTINGS, RENEWAL_SETTINGS, METRICS_NETWORKS),
     *(firewall.RULES, *firewall.POLICIES.values(), *firewall.UFW_RULES),
     *(f"/{directory}/*" for directory in (MANIFESTS, API_SERVER_FILES, PATCHES)),
