@@ -48,10 +48,7 @@
         fallback: true
         existing_namespace: "{{ drill_namespace }}"
         labels: "{{ drill_labels }}"
-        seconds: >-
-          {{ [86400, 600 + __drill_rounds | length * (drill_recovery + drill_hold + (900 if drill_prometheus or __drill_long else 60))] | min | int }}
-      vars:
-        __drill_long: "{{ drill_faults | select('match', 'worker_|leader_') | length > 0 }}"
+        seconds: "{{ [86400, 600 + __drill_rounds | length * (drill_recovery + drill_hold + 900)] | min | int }}"
       delegate_to: "{{ __drill_control_planes | first }}"
       become: true
       no_log: true

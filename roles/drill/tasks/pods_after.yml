@@ -18,3 +18,8 @@
   when: __drill_placed.baseline is defined and __drill_problem is not defined
   register: __drill_alarms
   failed_when: false
+
+- name: Pods | Leave the pods out of later rounds if they did not work
+  ansible.builtin.set_fact:
+    __drill_without_pods: true
+  when: __drill_pod_started | default({}) is not changed

@@ -13,8 +13,7 @@
     probe_count: "{{ drill_probe_count }}"
     commands: "{{ __drill_commands }}"
     worker: "{{ drill_worker }}"
-    # Pods that did not work in one round are not waited for again.
-    pod_view: "{{ 'never' if __drill_pod_started is defined and __drill_pod_started is not changed else drill_pod_view }}"
+    pod_view: "{{ 'never' if __drill_without_pods is defined else drill_pod_view }}"
     node_loss_budget: "{{ drill_node_loss_budget }}"
   register: __drill_set
 

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The Deployments and Services by which a drill sees what applications see.
 
-All run CoreDNS, whose image an offline cluster has too. Without a Corefile it answers every query itself.
+All run CoreDNS, whose image an offline cluster has too. It refuses every query, which is answer enough and needs no plugin.
 """
 
 from __future__ import annotations
@@ -19,11 +19,13 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_wait 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubernetesObject, condition
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.pod_probe import check_not_selected
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.probe_namespace import OWNER, Place, create, request
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.pod_demands import stays_for
 
 NAME = "quorum-drill-pods"
 PART, SERVICE = "quorum.kubeadm/part", "quorum.kubeadm/service"
 KINDS = "deployments.apps,services,rolebindings.rbac.authorization.k8s.io,roles.rbac.authorization.k8s.io"
 PORT = 1053
+COREFILE = "quorum.kubeadm/corefile"
 PAUSE = 1.0
 
 
@@ -62,7 +64,8 @@ def deployment(place: Place, name: str, part: Part, image: str, taints: Sequence
         "name": "server",
         "image": image,
         "imagePullPolicy": "IfNotPresent",
-        "args": [f"-dns.port={PORT}"],
+        "args": ["-conf=/etc/coredns/Corefile"],
+        "volumeMounts": [{"name": "corefile", "mountPath": "/etc/coredns"}],
         "resources": {"requests": {"cpu": "50m", "memory": "32Mi"}},
         # The program has this file capability, and cannot be executed without it.
         "securityContext": {"allowPrivilegeEscalation": False, "capabilities": {"drop": ["ALL"], "add": ["NET_BIND_SERVICE"]}},
@@ -78,9 +81,11 @@ def deployment(place: Place, name: str, part: Part, image: str, taints: Sequence
         "enableServiceLinks": False,
         "securityContext": {"runAsNonRoot": True, "runAsUser": 65534, "runAsGroup": 65534, "seccompProfile": {"type": "RuntimeDefault"}},
         "containers": [container],
+        # Not a ConfigMap, which the probes' account could change.
+        "volumes": [{"name": "corefile", "downwardAPI": {"items": [{"path": "Corefile", "fieldRef": {"fieldPath": f"metadata.annotations['{COREFILE}']"}}]}}],
     }
     metadata = place.metadata(f"{NAME}-{name}")
-    template = {"metadata": {"labels": {**metadata["labels"], PART: name, SERVICE: part.service}}, "spec": pod}
+    template = {"metadata": {"labels": {**metadata["labels"], PART: name, SERVICE: part.service}, "annotations": {COREFILE: f"invalid:{PORT}"}}, "spec": pod}
     spec = {"replicas": part.replicas, "selector": {"matchLabels": {OWNER: NAME, PART: name}}, "template": template}
     return {"apiVersion": "apps/v1", "kind": "Deployment", "metadata": metadata, "spec": spec}
 
@@ -130,12 +135,6 @@ def problems_of(found: Sequence[KubernetesObject], parts: Mapping[str, Part]) ->
     return problems
 
 
-def toleration(pod: KubernetesObject) -> int:
-    """The seconds for which a pod stays on an unreachable node."""
-    seconds = [one.get("tolerationSeconds", 0) for one in pod["spec"].get("tolerations", []) if one.get("key") == "node.kubernetes.io/unreachable"]
-    return int(min(seconds, default=0))
-
-
 def _taints(kubectl: Kubectl, nodes: Sequence[str]) -> dict[str, list[dict[str, str]]]:
     """Once the nodes take pods: one that has just returned is Ready before its taints go."""
     for _attempt in attempts(kubectl.deadline, PAUSE):
@@ -177,7 +176,7 @@ def prepare(kubectl: Kubectl, place: Place, account: str, observer: str, other: 
         "api": addresses["kubernetes"],
         "servers": {name: [addresses[name], PORT] for name in streams},
         "scale": f"/apis/apps/v1/namespaces/{place.namespace}/deployments/{NAME}-new/scale",
-        "toleration": max(map(toleration, pods_of(found, "single")), default=0),
+        "toleration": max((stays_for(one) or 0 for one in pods_of(found, "single")), default=0),
     }
 
 
