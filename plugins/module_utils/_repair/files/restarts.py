@@ -110,7 +110,7 @@ def restart_running(api_servers: Sequence[str], members: Sequence[str], runner: 
         else:
             # The only API server may have given its answers with the damaged files.
             answers = comparison.take(root, api_servers) if component == KUBE_APISERVER and api_servers else None
-            with kubelet_server.elsewhere(runner, root, when=component == ETCD):
+            with kubelet_server.elsewhere(runner, root, when=component == ETCD or (component == KUBE_APISERVER and kubelet_server.has_budget(root))):
                 static_pods.start_anew(component, STARTS, root)
             if component == ETCD and static_pods.processes(KUBE_APISERVER, root):
                 static_pods.wait_up(KUBE_APISERVER, [], READY, root)

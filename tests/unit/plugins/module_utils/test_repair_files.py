@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import base64
+import contextlib
 import functools
 import json
 import os
@@ -472,3 +473,16 @@ def test_a_chain_that_is_in_use_is_copied(make):
     write(root / path, chain[:-100])
     repair(root, peer)
     assert (root / path).read_text() == chain
+
+
+@pytest.mark.parametrize("has_budget", [False, True])
+def test_with_a_budget_the_kubelet_reports_elsewhere_while_its_api_server_restarts(tmp_path, monkeypatch, has_budget):
+    asked = []
+    write(tmp_path / reader.PENDING, "pods")
+    monkeypatch.setattr(restarts, "require_startable", lambda *_arguments: None)
+    monkeypatch.setattr(restarts.static_pods, "outdated", lambda _root: ["kube-apiserver"])
+    monkeypatch.setattr(restarts.static_pods, "start_anew", lambda *_arguments: None)
+    monkeypatch.setattr(restarts.kubelet_server, "has_budget", lambda _root: has_budget)
+    monkeypatch.setattr(restarts.kubelet_server, "elsewhere", lambda *_arguments, when: contextlib.nullcontext(asked.append(when)))
+    restarts.restart_running([], [], run_in(""), tmp_path)
+    assert asked == [has_budget]
