@@ -26,18 +26,14 @@ def advice(facts: Facts, host: str) -> str:
     """What follows the remedy for a host that does not answer."""
     node = workers(facts).get(host)
     if node and any(map(is_ours, node.get("taints", ()))):
-        return f". It is declared out of service; when it is back, `{facts.command}` lets it run pods again"
+        pods = f"kubectl get pods -A --field-selector spec.nodeName={node['name']}"
+        return f". It is declared out of service, and `{pods}` shows what it still holds; when it is back, `{facts.command}` lets it run pods again"
     if not node or node["ready"] or is_tainted(node.get("taints", ())) or host in (*facts.named(IS_OFF), *facts.named(POWER_OFF)):
         return ""
     return (
         f". To free its StatefulSets' pods and their volumes, make sure that the machine is off, not only cut off, and run `{facts.command} -e {IS_OFF}={host}`"
         f"; with -e {POWER_OFF}={host} instead, your {COMMAND} powers it off first"
     )
-
-
-def _serving(facts: Facts) -> list[str]:
-    """A control plane whose API server is ready, if possible one of the run."""
-    return sorted((host for host, found in facts.found.items() if found.get("api_ready")), key=lambda host: not facts.hosts[host].in_run)[:1]
 
 
 def _dead(facts: Facts, nodes: Mapping[str, Mapping[str, Any]]) -> Iterator[Cause]:
@@ -47,7 +43,7 @@ def _dead(facts: Facts, nodes: Mapping[str, Mapping[str, Any]]) -> Iterator[Caus
         remedy = "none while it is Ready; unless the machine has only just stopped, it runs, and the controller's connection to it is broken"
         yield Cause("still_ready", ready, "the worker may be running", [f"the Node of {host} is Ready" for host in ready], remedy, transient=True)
     if hosts := [host for host in named if host not in ready]:
-        powered, serving = [host for host in hosts if host in facts.named(POWER_OFF)], _serving(facts)
+        powered, serving = [host for host in hosts if host in facts.named(POWER_OFF)], facts.serving
         machines = [{"name": nodes[host]["name"], "addresses": nodes[host]["addresses"]} for host in hosts]
         yield Cause(
             "dead_worker",
@@ -64,7 +60,7 @@ def _returned(facts: Facts, nodes: Mapping[str, Mapping[str, Any]]) -> Iterator[
     """The Node need not be Ready: the taint may keep the pod network away. `site` replaces the Node of a new machine."""
     tainted = [host for host, node in nodes.items() if any(map(is_ours, node.get("taints", ()))) and facts.hosts[host].in_run]
     if hosts := [host for host in tainted if nodes[host]["ready"] or facts.found.get(host, {}).get("state", "clean") != "clean"]:
-        serving = _serving(facts)
+        serving = facts.serving
         yield Cause(
             "returned_worker",
             hosts,

@@ -64,6 +64,11 @@ class Facts:
         return [str(name) for name in given] if isinstance(given, (list, tuple)) else str(given).replace(",", " ").split()
 
     @property
+    def serving(self) -> list[str]:
+        """At most one control plane whose API server is ready, if possible one of the run."""
+        return sorted((host for host, found in self.found.items() if found.get("api_ready")), key=lambda host: not self.hosts[host].in_run)[:1]
+
+    @property
     def command(self) -> str:
         """The command that applies the remedies."""
         return f"ansible-playbook quorum.kubeadm.repair -e repair={self.inputs.get('name', 'CLUSTER_NAME')}"
