@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import Node
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.heartbeats import CONTROLLER_FLAGS, ELECTION, GRACE, LEASE, ping_timeouts
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import abridged, listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
@@ -110,7 +111,7 @@ def check_budget(situation: Situation) -> Iterator[Problem]:
         advice = f"write {possible}, the shortest that this cluster can keep" if possible else "leave it out"
         yield Problem(INPUT, f"is {budget}: {'; '.join(obstacles)}", advice + (f", or remove {listed(settings)}" if settings else ""))
     elif "new settings" in situation.request.procedure.aspects and situation.request.cluster:
-        yield from _check_strangers(situation, [node["name"] for node in situation.request.cluster["nodes"]])
+        yield from _check_nodes(situation, situation.request.cluster["nodes"])
 
 
 def _check_patches(directory: str) -> Iterator[Problem]:
@@ -121,12 +122,19 @@ def _check_patches(directory: str) -> Iterator[Problem]:
         yield Problem("cluster_kubeadm_patches", wrong, "move it to cluster_kubeadm_config or cluster_kubelet_config")
 
 
-def _check_strangers(situation: Situation, nodes: list[str]) -> Iterator[Problem]:
-    """A node that joins later follows the cluster's ConfigMap, but nothing changes one that is there."""
-    strangers = sorted(set(nodes) - {host.name for host in situation.nodes})
-    if strangers and timings.step(situation).flags is not None:
+def _check_nodes(situation: Situation, nodes: list[Node]) -> Iterator[Problem]:
+    """What the inventory does not show, before controller managers get a shorter grace period."""
+    minor = situation.kubernetes_minor
+    grace = timings.grace_of(timings.wanted_flags(situation, situation.inputs.node_loss_budget)["controllerManager"], minor)
+    if all(timings.grace_of(flags, minor) <= grace for flags in timings.running_flags(situation).values()):
+        return
+    if strangers := sorted({node["name"] for node in nodes} - {host.name for host in situation.nodes}):
         wrong = f"needs quicker heartbeats of all nodes, and the inventory lacks {abridged(strangers, 10)}"
         yield Problem(INPUT, wrong, "add them to it, or remove them from the cluster")
+    untainted = [node["name"] for node in nodes if node["control_plane"] and all(taint["effect"] == "PreferNoSchedule" for taint in node["taints"])]
+    if untainted and len(situation.control_planes) > 1 and grace <= API_SERVER_AWAY:
+        wrong = f"would evict the applications of a control plane whose API server fails, and no taint keeps them from {listed(untainted)}"
+        yield Problem(INPUT, wrong, "restore the control plane taint and move them away, or add those hosts to the group workers and write a longer budget")
 
 
 def other_tolerations(cluster: Mapping[str, Any], toleration: int) -> str:
@@ -142,8 +150,7 @@ def warn_of_budget(situation: Situation) -> Iterator[str]:
         yield f"The change of {INPUT} stays half done, because this run excludes {abridged(excluded, 10)}. Run again without --limit."
     budget = situation.inputs.node_loss_budget
     toleration = timings.toleration_of(timings.wanted_flags(situation, budget)["apiServer"])
-    running = [host.found["heartbeats"] for host in situation.control_planes if host.found and "heartbeats" in host.found]
-    changes = any(timings.toleration_of(one["flags"] or {}) != toleration for one in running)
+    changes = any(timings.toleration_of(flags) != toleration for flags in timings.running_flags(situation).values())
     if changes and (others := other_tolerations(situation.request.cluster or {}, toleration)):
         yield (
             f"New pods will be evicted {toleration} s after their node is NotReady. Running pods keep their tolerations: {others}. "

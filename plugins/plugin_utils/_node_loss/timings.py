@@ -107,6 +107,11 @@ def _running(situation: Situation) -> dict[str, Heartbeats]:
     return {host.host: host.found["heartbeats"] for host in situation.nodes if host.found and host.state in MEMBER_STATES and "heartbeats" in host.found}
 
 
+def running_flags(situation: Situation) -> dict[str, Flags]:
+    """The timings of each control plane that was seen, by host."""
+    return {host: one["flags"] for host, one in _running(situation).items() if one["flags"] is not None}
+
+
 def _unseen(situation: Situation, by_config_map: bool) -> set[str]:
     """The cluster's nodes whose kubelets were not read. `by_config_map`: without those that kubelet-config gives the wanted Lease."""
     cluster, budget = situation.request.cluster, situation.inputs.node_loss_budget
@@ -123,7 +128,7 @@ def step(situation: Situation) -> Step:
         return Step(None)
     minor = situation.kubernetes_minor
     grace = grace_of(wanted_flags(situation, budget)["controllerManager"], minor)
-    controllers = {host: one["flags"] for host, one in running.items() if one["flags"] is not None}
+    controllers = running_flags(situation)
     differing = {host for host, one in running.items() if (one["budget"], one["lease"]) != (budget or 0, lease_of(budget, situation.hosts[host]))}
     impatient = tuple(host for host, flags in controllers.items() if grace_of(flags, minor) < grace)
     if impatient and former and differing:

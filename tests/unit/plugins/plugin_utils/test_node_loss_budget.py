@@ -14,6 +14,7 @@ import pytest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.heartbeats import DROP_IN, GRACE, LEASE, TOLERATIONS, drop_in, read_heartbeats
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.pod_demands import pod_demands
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.reserved import read_reserved
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.node_marks import CONTROL_PLANE_TAINT
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node_loss import timings
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node_loss.cost import cost
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import RefusedPlan, make_plan
@@ -21,8 +22,10 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_quest
 
 from ...machines import FIXTURES
 from . import test_adoption as adoption
-from .test_cluster_plan import CLUSTER, CONTROL_PLANES, SIX, living, request
+from .test_cluster_plan import CLUSTER as UNTAINTED
+from .test_cluster_plan import CONTROL_PLANES, SIX, living, request
 
+CLUSTER = {**UNTAINTED, "nodes": [{**node, "taints": [CONTROL_PLANE_TAINT] * node["control_plane"]} for node in UNTAINTED["nodes"]]}
 BUDGET, RESERVE = "cluster_node_loss_budget", {"cluster_reserve_resources": True}
 
 
@@ -101,8 +104,10 @@ def test_a_refusal_says_what_is_possible(inputs, more, said):
 @pytest.mark.parametrize(("count", "said"), [(994, "1000 nodes would write 800 .*write 14,"), (1, "the inventory lacks n0")])
 def test_nodes_outside_the_inventory_count(count, said):
     others = [{**CLUSTER["nodes"][-1], "name": f"n{number}", "addresses": []} for number in range(count)]
+    found = built(10)
+    found["cp3"]["heartbeats"]["flags"] = {}
     with pytest.raises(RefusedPlan, match=said):
-        reconfigure(built(None), {BUDGET: 10}, {**CLUSTER, "nodes": [*CLUSTER["nodes"], *others]})
+        reconfigure(found, {BUDGET: 10}, {**CLUSTER, "nodes": [*CLUSTER["nodes"], *others]})
 
 
 @pytest.mark.parametrize(("old", "new"), list(itertools.permutations([None, 10, 30], 2)))
@@ -125,6 +130,11 @@ def test_no_kubelet_is_ever_slower_than_a_controller_manager_expects(old, new, t
     if turns_back_after:
         list(run(old))
     assert found == built(old if turns_back_after else new)
+
+
+def test_a_control_plane_that_was_untainted_by_hand_counts():
+    with pytest.raises(RefusedPlan, match="no taint keeps them from cp1, cp2 and cp3"):
+        reconfigure(built(None), {BUDGET: 10}, UNTAINTED)
 
 
 def test_a_timing_in_a_patch_is_refused(tmp_path):
