@@ -55,7 +55,7 @@ PORTS = (
     Port(MONITOR, "haproxy", "proxy", "HAProxy's monitor", address="127.0.0.1"),
     Port(API_HEALTH, REPORTER, "proxied", "the health of the API server", ("proxies",), "own"),
     Port(METRICS, EXPORTER, "monitored", "the host's metrics", address="own"),
-    # Pods reach it past every proxy, through the Service `kubernetes`. With cluster_pods_use_endpoint, Prometheus still does.
+    # Pods reach it past every proxy, through the Service `kubernetes`.
     Port(API_SERVER, "kube-apiserver", "control_plane", "the API server", ("every node", "proxies")),
     Port(ETCD_CLIENTS, "etcd", "etcd_member", "etcd's clients", ("control planes",)),
     Port(ETCD_PEERS, "etcd", "etcd_member", "etcd's members", ("control planes",)),

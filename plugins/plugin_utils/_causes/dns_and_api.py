@@ -16,10 +16,8 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node_loss import d
 
 def diagnose(facts: Facts) -> Iterator[Cause]:
     cluster, inputs = facts.cluster or {}, facts.inputs
-    serving = [host for host, one in facts.hosts.items() if one.control_plane and facts.found.get(host, {}).get("api_ready")]
-    if not serving or "dns_and_api" not in cluster:
+    if not facts.serving or "dns_and_api" not in cluster:
         return
-    host = min(serving, key=lambda one: not facts.hosts[one].in_run)
     # Other addresses are drift: a reconciler may still run, or the inventory may have an endpoint that does not exist yet.
     listed = cluster["dns_and_api"]["api"]
     if inputs.get("pods_use_endpoint") and not any(listed[str(one)] for one in (known.OWN_SLICE, known.SLICE)) and (work := dns_and_api.to_endpoint(inputs)):
@@ -32,7 +30,7 @@ def diagnose(facts: Facts) -> Iterator[Cause]:
             # Before any remedy that waits for a pod.
             rank=Rank.WRITES,
             explains=(*NODE_LINES, "The cluster is what"),
-            step=Step("dns_and_api.yml", [host], work),
+            step=Step("dns_and_api.yml", facts.serving, work),
         )
     is_idle = (cluster["lease"] or {}).get("procedure") in (None, REPAIR)
     if is_idle and inputs.get("dns_on_every_node") and dns_and_api.dns_state(cluster) == known.INCOMPLETE:
@@ -44,5 +42,5 @@ def diagnose(facts: Facts) -> Iterator[Cause]:
             remedy="set up DNS on every node again",
             rank=Rank.OBJECTS,
             explains=("The cluster is what",),
-            step=Step("dns_and_api.yml", [host], {"dns": True}),
+            step=Step("dns_and_api.yml", facts.serving, {"dns": True}),
         )
