@@ -9,7 +9,6 @@ any controller manager waits less, and controller managers have to wait longer b
 
 from __future__ import annotations
 
-import re
 from collections.abc import Mapping
 from typing import Any, NamedTuple
 
@@ -27,6 +26,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.heartbeats
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import MEMBER_STATES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.kubeadm_fields import duration
 
 Flags = Mapping[str, str]
 
@@ -36,13 +36,12 @@ PROPAGATION = 1
 DEFAULT_ELECTIONS_FROM = 16
 SHORT_ELECTION = dict(zip(ELECTION, ("7s", "5s", "1s"), strict=True))
 DEFAULT_TOLERATION = 300
-UNITS = {"h": 3600, "m": 60, "s": 1, "ms": 1e-3, "us": 1e-6, "µs": 1e-6, "ns": 1e-9}
 
 
 def seconds(flags: Flags, name: str, default: float) -> float:
-    """The value of a flag that takes a duration of Go, with fractions."""
-    parts = re.findall(r"([0-9]*\.?[0-9]+)([mnuµ]s|[hms])", str(flags.get(name)))
-    return sum(float(number) * UNITS[unit] for number, unit in parts) if parts else default
+    """The value of a flag that takes a duration."""
+    given = duration(str(flags.get(name)))
+    return default if given is None else given
 
 
 def grace_of(flags: Flags, minor: int) -> float:

@@ -285,8 +285,9 @@ def _united(mine: list[Any], theirs: list[Any]) -> list[Any]:
 
 def duration(text: str) -> float | None:
     """The seconds of a duration as Go writes it, `8760h0m0s`; None of anything else."""
-    parts = re.fullmatch(r"(?:(\d+)h)?(?:(\d+)m)?(?:(\d+)s)?", text)
-    return sum(int(part) * unit for part, unit in zip(parts.groups(default="0"), (3600, 60, 1))) if parts and text else None
+    units = {"h": 3600, "m": 60, "s": 1, "ms": 1e-3, "us": 1e-6, "µs": 1e-6, "ns": 1e-9}
+    part = r"([0-9]*\.[0-9]+|[0-9]+)([mnuµ]s|[hms])"
+    return sum(float(number) * units[unit] for number, unit in re.findall(part, text)) if re.fullmatch(f"(?:{part})+", text) else None
 
 
 def slips(names: Sequence[str], known: Sequence[str]) -> Iterator[tuple[str, str]]:
