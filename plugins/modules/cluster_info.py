@@ -231,6 +231,7 @@ cluster:
       type: bool
 """
 
+from concurrent.futures import ThreadPoolExecutor
 from typing import Any, Iterator, Sequence
 
 from ansible.module_utils.basic import AnsibleModule
@@ -245,6 +246,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube import operators
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError, KubernetesObject
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.topology_spread import strict_constraints
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss import dns_and_api
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.pod_demands import pod_demands
 from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads import feature_use
 from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads.survey import ACTIVE
@@ -311,7 +313,10 @@ def main() -> None:
         # kubectl would take it for the answer of a starting API server, and try again for minutes.
         if denied := denial(ROOT):
             raise KubectlError(denied)
-        answer["cluster"] = cluster(local_kubectl(Deadline(module.params["timeout"])))
+        kubectl = local_kubectl(Deadline(module.params["timeout"]))
+        with ThreadPoolExecutor() as side_by_side:
+            of_pods = side_by_side.submit(dns_and_api.read, kubectl)
+            answer["cluster"] = {**cluster(kubectl), "dns_and_api": dns_and_api.state(of_pods.result())}
         if module.params["drain_facts"]:
             patient = local_kubectl(Deadline(max(PODS_TIMEOUT, module.params["timeout"])))
             answer["cluster"]["drain_facts"] = drain_facts(patient, module.params["obstacles_only"], module.params["drained_nodes"])

@@ -11,7 +11,6 @@ from typing import Callable
 
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd, external
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster import dns_and_api
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import (
     NAMED,
     Cluster,
@@ -63,12 +62,10 @@ def cluster(kubectl: Kubectl, root: Path = ROOT, asker: Callable[[Path], etcd.As
         pools = side_by_side.submit(calico_pools, kubectl)
         members = side_by_side.submit(etcd_members, root, asker)
         elsewhere = side_by_side.submit(external.read, named, root) if (named := read_external(root)) else None
-        of_pods = side_by_side.submit(dns_and_api.read, kubectl)
         budgets = side_by_side.submit(lambda: strict_budgets(kubectl.pages(BUDGETS)))
     found = parse_cluster(nodes.result(), [*objects.result(), *tokens.result()])
     found["strict_budgets"] = budgets.result()
     found["calico_pools"] = pools.result()
-    found["dns_and_api"] = dns_and_api.state(of_pods.result())
     if elsewhere:
         found["external_etcd"] = elsewhere.result()
     try:

@@ -101,10 +101,9 @@ class Pool(TypedDict):
 
 
 class _OfSomeClusters(TypedDict, total=False):
-    """What only a cluster with an external etcd has, and only one that answers."""
+    """What only a cluster with an external etcd has."""
 
     external_etcd: ExternalEtcd
-    dns_and_api: dict[str, Any]
 
 
 class Cluster(_OfSomeClusters):

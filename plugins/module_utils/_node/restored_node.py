@@ -332,6 +332,8 @@ def forget_the_past(kubectl: Kubectl, own_name: str) -> None:
     for name in gone:
         finalizers.delete_node(kubectl, name, grace=0)
     kubectl("--namespace=kube-system", "delete", "lease", LEASE, "--ignore-not-found")
+    # That of cluster_pods_use_endpoint may lead to another cluster by now. With the input, it is written again.
+    kubectl("--namespace=default", "delete", "endpointslice", "kubernetes-endpoint", "--ignore-not-found")
     # One request, and so one error instead of one for each pod.
     kubectl("delete", "--raw", "/api/v1/namespaces/kube-system/pods?labelSelector=tier%3Dcontrol-plane&gracePeriodSeconds=0")
     for name in [node["metadata"]["name"] for node in found if is_pending(node) and node["metadata"]["name"] not in gone]:

@@ -10,9 +10,9 @@ from collections.abc import Iterable, Sequence
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import wait_until
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster import dns_and_api as known
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.dns_and_api import ENDPOINTS, OWN_SLICE, SLICE, Objects, targets
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import ANSWER, Kubectl, KubectlError, KubernetesObject, as_list
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss import dns_and_api as known
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.dns_and_api import ENDPOINTS, OWN_SLICE, SLICE, Objects, targets
 
 # Seconds. An API server reconciles every ten.
 RECONCILED, PAUSE = 25, 2.0

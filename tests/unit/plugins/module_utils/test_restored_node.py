@@ -151,6 +151,7 @@ def test_the_past_is_forgotten() -> None:
         "delete node cp2 --ignore-not-found --wait=false",
         "delete node cp3 --ignore-not-found --wait=false",
         "--namespace=kube-system delete lease quorum.kubeadm --ignore-not-found",
+        "--namespace=default delete endpointslice kubernetes-endpoint --ignore-not-found",
         "delete --raw /api/v1/namespaces/kube-system/pods?labelSelector=tier%3Dcontrol-plane&gracePeriodSeconds=0",
     ]
     assert [call for call in calls if call.startswith("taint")] == ["taint node w1 quorum.kubeadm/drain-pending-"]

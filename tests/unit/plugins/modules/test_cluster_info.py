@@ -127,9 +127,7 @@ def test_main_where_there_is_no_cluster(
 def test_what_is_selected_tells_as_much_as_all_of_kube_system(node: Node) -> None:
     whole = parse_cluster(*(json.loads((FIXTURES / f"{name}.json").read_text())["items"] for name in ("nodes", "objects")))
     assert whole["bootstrap_tokens"] and whole["documents"]["cluster"]
-    selected = read(node("control_plane"))
-    assert selected.pop("dns_and_api")["dns"] == ""
-    assert {**selected, "etcd_members": []} == whole
+    assert {**read(node("control_plane")), "etcd_members": []} == whole
 
 
 def test_a_large_cluster_has_the_whole_timeout_for_each_page() -> None:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import pytest
 import yaml
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.dns_and_api import OF_API
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.dns_and_api import OF_API
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.dns_and_api import diagnose
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import of_situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import read_inputs
