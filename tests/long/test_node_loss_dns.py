@@ -12,7 +12,7 @@ import pytest
 from harness import checks, client, node_loss, repair
 from harness.commands import AS_ROOT, FILES, report
 from harness.inventory import PREVIOUS
-from harness.machines import CONTROL_PLANES, NETWORK, W1
+from harness.machines import CONTROL_PLANES, CP1, NETWORK, W1
 from harness.waiting import wait_for
 
 SYSTEM, VIP = "--namespace=kube-system", f"{NETWORK.addresses}10"
@@ -89,6 +89,23 @@ def test_switching_off_and_on_loses_no_request(cluster):
             assert nodes_with_own_dns() == set()
         finally:
             cluster.run("reconfigure")
+        assert_on()
+
+
+@node_loss.needs
+def test_a_switch_that_turns_back_after_one_control_plane_loses_no_request(cluster):
+    """cp1 is the first API server to list itself again, and then the last one to leave."""
+    with a_pod_loses_no_request(cluster):
+        try:
+            cluster.run("reconfigure", "--limit=cp1", **OFF).says("The endpoint stays")
+            assert api_targets() == {"kubernetes": [(CP1.address, 6443)], "kubernetes-endpoint": [(VIP, 16443)]}
+            assert nodes_with_own_dns() == set()
+            # As if cp1 were the only one.
+            module = ("--module-name=quorum.kubeadm.dns_and_api", f"--args=api=servers addresses={CP1.address} port=6443")
+            cluster.start_command("release", "ansible", "cp1", "--become", "-i", cluster.inventory.path, *module).succeeds()
+            assert list(api_targets()) == ["kubernetes"]
+        finally:
+            cluster.run("reconfigure", "--limit=cp1")
         assert_on()
 
 
