@@ -87,7 +87,8 @@ def test_reboot_takes_a_daemon_set_out_of_its_service(cluster, door):
         run = reboot(cluster, OFF)
         assert run.wait_for("the label", reason, pause=10) == "visit"
         run.succeeds()
-    assert run.lines("kept an endpoint|Service default/door") == []
+    run.says("Service default/stubborn kept an endpoint on w1, which was off")
+    assert run.lines("Service (default/door|kube-system/kube-dns)") == []
     assert not is_excluded(W1)
 
 

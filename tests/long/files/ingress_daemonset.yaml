@@ -19,3 +19,9 @@ apiVersion: v1
 kind: Service
 metadata: {name: door}
 spec: {type: LoadBalancer, clusterIP: 10.96.0.88, externalTrafficPolicy: Local, selector: {app: door}, ports: [{port: 80, targetPort: 8080, nodePort: 30088}]}
+---
+# Keeps its endpoints whatever happens, which the report has to notice.
+apiVersion: v1
+kind: Service
+metadata: {name: stubborn}
+spec: {publishNotReadyAddresses: true, selector: {app: door}, ports: [{port: 8080}]}
