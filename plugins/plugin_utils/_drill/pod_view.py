@@ -113,6 +113,8 @@ def of_round(view: Mapping[str, Any], results: Sequence[Mapping[str, Any]], of_p
     return {
         "required": view["required"],
         "outages": outages(records, of_probe, events) if measured else {},
+        # A short failover fails no request, but makes one repeat its SYN.
+        "slowest_api": round(max((one[2] - one[1] for one in records if one[0] == "api" and not one[3]), default=0.0), 2),
         "false_alarms": alarms,
         "lost_dns": merged.get("baseline", {}).get("lost_dns", False),
         "problems": problems,
@@ -124,7 +126,7 @@ def summary(kept: Mapping[str, Any]) -> str:
     """A round in one line."""
     figures = ", ".join(f"{TITLES[name]} {'' if one['recovered'] else '>'}{one['seconds']:.1f} s" for name, one in kept["outages"].items())
     excused = [f"{node} was NotReady without its API server" for node in kept["false_alarms"].get("excused", [])]
-    return "; ".join(filter(None, [figures, *excused, *kept["problems"]]))
+    return "; ".join(filter(None, [figures, figures and f"slowest answer of the API {kept['slowest_api']:.1f} s", *excused, *kept["problems"]]))
 
 
 def of_fault(fault: Fault, rounds: Sequence[Mapping[str, Any]], budget: float, limits: Mapping[str, float | None]) -> dict[str, Any]:
@@ -144,6 +146,7 @@ def of_fault(fault: Fault, rounds: Sequence[Mapping[str, Any]], budget: float, l
     return {
         "required": any(kept["required"] for kept in rounds),
         "streams": streams,
+        "slowest_api": max(kept["slowest_api"] for kept in rounds),
         "false_alarms": sum(len(one["not_ready"]) + len(one["evicted"]) for one in checked) if checked else None,
         "rounds_with_lost_dns": sum(kept["lost_dns"] for kept in rounds),
         "problems": problems,
