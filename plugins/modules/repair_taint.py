@@ -14,6 +14,7 @@ author: Quorum contributors (@quorum)
 description:
   - Runs on a working control plane. Sets the taint C(node.kubernetes.io/out-of-service), and waits until Kubernetes has deleted the nodes' pods and
     begun to detach their volumes. A node whose kubelet still reports is refused.
+  - Deletes the evicted pods of StatefulSets itself, which Kubernetes would do up to 20 seconds later.
   - The caller must know that the machines are off. Otherwise two pods may write to one volume.
   - Removes only the taint that it has set, which has the value C(quorum.kubeadm).
 extends_documentation_fragment:

@@ -63,8 +63,8 @@ def assert_freed(run):
     run.wait_for("the taint", is_tainted, pause=1)
     tainted = time.monotonic()
     wait_for("the pod on w1", lambda: runs_on() == W1.name, seconds=90)
-    seconds = time.monotonic() - tainted
-    report(f"the taint was set {tainted - began:.1f} s after the remedy began, and the pod ran elsewhere {seconds:.1f} s later")
+    seconds = time.monotonic() - began
+    report(f"the taint was set {tainted - began:.1f} s after the remedy began, and the pod ran elsewhere after {seconds:.1f} s")
     run.fails().says("^Repaired in .* w2: a dead worker", "It is declared out of service")
     assert seconds < 30
 

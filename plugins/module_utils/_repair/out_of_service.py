@@ -74,13 +74,26 @@ def held(node: Mapping[str, Any], pods: Sequence[Mapping[str, Any]]) -> Iterator
         yield from (f"volume {volume['name']}" for volume in node["status"].get("volumesAttached", ()))
 
 
+def _hasten(kubectl: Kubectl, pods: Sequence[Mapping[str, Any]]) -> None:
+    """A StatefulSet waits until its evicted pod is gone. The garbage collector looks only every 20 seconds, and makes up for a failure here."""
+    for metadata in (pod["metadata"] for pod in pods if pod["metadata"].get("deletionGracePeriodSeconds")):
+        if kubectl.deadline.left and any(owner["kind"] == "StatefulSet" for owner in metadata.get("ownerReferences", ())):
+            # Its successor has the same name.
+            options = {"apiVersion": "v1", "kind": "DeleteOptions", "gracePeriodSeconds": 0, "preconditions": {"uid": metadata["uid"]}}
+            path = f"/api/v1/namespaces/{metadata['namespace']}/pods/{metadata['name']}"
+            kubectl.attempt("delete", "--raw", path, "-f", "-", stdin=json.dumps(options), seconds=ANSWER)
+
+
 def wait_until_free(kubectl: Kubectl, name: str) -> list[str]:
     """Return the pods that tolerate the taint, other than those which belong to the node."""
     pods: list[dict[str, Any]] = []
 
     def look() -> list[str]:
         pods[:] = kubectl.pages("/api/v1/pods", f"spec.nodeName={name}")
-        return list(held(kubectl.at_least(ANSWER).objects("get", "node", name)[0], pods))
+        [node] = kubectl.at_least(ANSWER).objects("get", "node", name)
+        if is_tainted(node["spec"].get("taints", [])) and condition(node, "Ready").get("status") == "Unknown":
+            _hasten(kubectl, pods)
+        return list(held(node, pods))
 
     if left := last_problem(look, kubectl.deadline, 2 * PAUSE):
         raise Refused(

@@ -126,12 +126,14 @@ class Api:
     def __init__(self):
         self.node, self.pods, self.patches, self.returns, self.now = {**captured("nodes"), "kind": "Node"}, [], [], False, 0
         self.node["metadata"]["resourceVersion"] = "7"
+        self.deleted = []
         self.kubectl = Kubectl("admin.conf", Deadline(5, lambda: self.now), self.run)
 
     def show(self, ready, *taints):
         self.node["status"]["conditions"], self.node["spec"]["taints"] = [{"type": "Ready", "status": ready}], list(taints)
 
-    def run(self, argv, _stdin, _seconds):
+    def run(self, argv, stdin, _seconds):
+        self.deleted += [json.loads(stdin)["preconditions"]] if "delete" in argv else []
         self.now += 1
         if "patch" in argv and self.returns:
             self.show("True")
@@ -174,3 +176,16 @@ def test_what_stays_is_named(api):
         out_of_service.wait_until_free(api.kubectl, "w2")
     pod["spec"]["tolerations"] = [{"operator": "Exists"}]
     assert out_of_service.wait_until_free(api.kubectl, "w2") == ["pod shop/db-0"]
+
+
+@pytest.mark.parametrize(
+    ("ready", "taints", "grace", "deleted"),
+    [("Unknown", [TAINT], 30, [{"uid": "old"}]), ("True", [TAINT], 30, []), ("Unknown", [], 30, []), ("Unknown", [TAINT], None, [])],
+)
+def test_only_the_evicted_pod_of_a_node_that_is_still_dead_is_deleted(api, ready, taints, grace, deleted):
+    api.show(ready, *taints)
+    api.pods = [{**captured("pods"), "spec": {}}]
+    api.pods[0]["metadata"].update(uid="old", deletionGracePeriodSeconds=grace, ownerReferences=[{"kind": "StatefulSet"}])
+    with pytest.raises(Refused, match="still holds"):
+        out_of_service.wait_until_free(api.kubectl, "w2")
+    assert api.deleted[:1] == deleted
