@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.inputs_page import markdown
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.inputs_page import markdown
 
 if __name__ == "__main__":
     print(markdown(), end="")

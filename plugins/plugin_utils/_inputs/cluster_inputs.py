@@ -5,7 +5,7 @@
 
 The fields of ClusterInputs, with its base classes, and of HostInputs are the one table of them; docs/reference/inputs.md is printed from it by
 
-    PYTHONPATH=collections python -m ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.inputs_page > docs/reference/inputs.md
+    PYTHONPATH=collections python -m ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.inputs_page > docs/reference/inputs.md
 """
 
 from __future__ import annotations

@@ -26,7 +26,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_readi
     unknown_names,
     without_secrets,
 )
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.inputs_page import SECTIONS, markdown
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.inputs_page import SECTIONS, markdown
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import (
     JOINED,
     ONCE,

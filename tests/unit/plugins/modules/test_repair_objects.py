@@ -99,7 +99,12 @@ def test_cluster_info_reports_a_denial_at_once(run_module: Any, monkeypatch: pyt
 
 @pytest.mark.parametrize(
     ("names", "verbs"),
-    [([known.PROXY_ACCOUNT], "delete create annotate"), ([known.DNS_ACCOUNT], "delete rollout create"), (DNS[-2:], "delete create create"), (PROXY[1:2], "create")],
+    [
+        ([known.PROXY_ACCOUNT], "delete create annotate"),
+        ([known.DNS_ACCOUNT], "delete rollout create"),
+        (DNS[-2:], "delete create create"),
+        (PROXY[1:2], "create"),
+    ],
 )
 def test_pods_are_replaced_before_their_service_account_exists(names: Any, verbs: str) -> None:
     runner = MagicMock(return_value=Result(0, "", ""))

@@ -20,7 +20,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.upgrade_fact
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs import cluster_inputs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import Groups
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import Untemplated
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.inputs_page import markdown
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.inputs_page import markdown
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Request
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.failover import priorities
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure_run import Verdict
