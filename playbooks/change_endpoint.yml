@@ -23,7 +23,7 @@
     - name: Check that pods will still reach the API
       ansible.builtin.import_tasks: tasks/dns_and_api/check.yml
       vars:
-        dns_and_api: "{{ plan | quorum.kubeadm.dns_and_api_work(living.cluster, 'change_endpoint') }}"
+        dns_and_api: "{{ plan | quorum.kubeadm.dns_and_api_work(living.cluster, 'move_api') }}"
       when: plan.todo | length > 0
 
     - name: Test the network

@@ -41,7 +41,7 @@
     - name: Set how pods reach DNS and the API
       ansible.builtin.import_tasks: tasks/dns_and_api/apply.yml
       vars:
-        dns_and_api: "{{ plan | quorum.kubeadm.dns_and_api_work(living.cluster | default({}, true), 'site') }}"
+        dns_and_api: "{{ plan | quorum.kubeadm.dns_and_api_work(living.cluster | default({}, true), 'build') }}"
       when: inventory_hostname == plan.primary and dns_and_api | length > 0 and not (ansible_check_mode and (plan.initialise or plan.restore is not none))
 
 - name: Configure the first control plane

@@ -12,7 +12,7 @@ version_added: 0.21.0
 author: Quorum contributors (@quorum)
 description:
   - Internal to the collection's playbooks.
-positional: cluster, procedure
+positional: cluster, goal
 options:
   _input:
     description: The plan of M(quorum.kubeadm.cluster_plan).
@@ -22,15 +22,19 @@ options:
     description: The cluster of M(quorum.kubeadm.cluster_info); empty if there is none.
     type: dict
     required: true
-  procedure:
-    description: The procedure. A restore counts as V(site).
+  goal:
+    description: What to achieve.
     type: str
-    choices: [site, reconfigure, upgrade, change_endpoint]
+    choices:
+      build: Set up a new or restored cluster, or complete one.
+      switch: Switch both features on or off, as the inventory says.
+      update_dns: Give the DaemonSet the CoreDNS of an upgrade.
+      move_api: Point the Service C(kubernetes) at a new endpoint.
     required: true
 """
 
 EXAMPLES = r"""
-dns_and_api: "{{ plan | quorum.kubeadm.dns_and_api_work(living.cluster, 'upgrade') }}"
+dns_and_api: "{{ plan | quorum.kubeadm.dns_and_api_work(living.cluster, 'update_dns') }}"
 """
 
 RETURN = r"""

@@ -42,7 +42,7 @@
     - name: Check that pods will still reach DNS and the API
       ansible.builtin.import_tasks: ../dns_and_api/check.yml
       vars:
-        dns_and_api: "{{ plan | quorum.kubeadm.dns_and_api_work(living.cluster, 'reconfigure') }}"
+        dns_and_api: "{{ plan | quorum.kubeadm.dns_and_api_work(living.cluster, 'switch') }}"
       when: changes.todo | length > 0
 
 - name: Start the procedure
@@ -58,7 +58,7 @@
   ignore_unreachable: true
   vars:
     plan: "{{ planned.plan }}"
-    dns_and_api: "{{ plan | quorum.kubeadm.dns_and_api_work(living.cluster, 'reconfigure') | dict2items | rejectattr('key', 'eq', 'dns') | items2dict }}"
+    dns_and_api: "{{ plan | quorum.kubeadm.dns_and_api_work(living.cluster, 'switch') | dict2items | rejectattr('key', 'eq', 'dns') | items2dict }}"
   tasks:
     - name: Add the endpoint before the API servers leave
       ansible.builtin.include_tasks: ../maintenance/preparation.yml
@@ -86,7 +86,7 @@
   ignore_unreachable: true
   vars:
     plan: "{{ planned.plan }}"
-    dns_and_api: "{{ plan | quorum.kubeadm.dns_and_api_work(living.cluster, 'reconfigure') }}"
+    dns_and_api: "{{ plan | quorum.kubeadm.dns_and_api_work(living.cluster, 'switch') }}"
   tasks:
     - name: Update the objects, unless a visit has failed
       ansible.builtin.include_tasks: ../maintenance/preparation.yml

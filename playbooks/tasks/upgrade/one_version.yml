@@ -86,7 +86,7 @@
     - name: Give every node the new CoreDNS
       ansible.builtin.include_tasks: node_dns.yml
       vars:
-        dns_and_api: "{{ plan | quorum.kubeadm.dns_and_api_work(living.cluster | default({}, true), 'upgrade') }}"
+        dns_and_api: "{{ plan | quorum.kubeadm.dns_and_api_work(living.cluster | default({}, true), 'update_dns') }}"
       when: inventory_hostname == (walk.visits.nodes + ansible_play_hosts) | first and dns_and_api | length > 0
 
     - name: Unpin the images that nothing uses

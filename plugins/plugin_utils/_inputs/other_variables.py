@@ -39,7 +39,7 @@ OF_ROLES = {
     "endpoint_second_address": "keepalived_second_vip",
     "endpoint_name": "endpoint_name balancer_test_name",
     "endpoint_port": "haproxy_port",
-    "orderly_shutdown": "orderly_shutdown_enabled",
+    "orderly_shutdown": "orderly_shutdown_enabled node_maintenance_leave_balancers",
     "certificate_authorities": "kubeadm_init_authorities",
     "fetch_kubeconfig_to": "kubeadm_init_fetch_kubeconfig_to",
     "firewall": "firewall_kind",

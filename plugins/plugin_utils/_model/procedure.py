@@ -36,6 +36,8 @@ Aspect = Literal[
     "new endpoint",
     "new certificates",
     "restoring",
+    "requests",
+    "tolerations",
 ]
 """What a check is about: whether the inventory describes a cluster that can be; whether every host of the run answers; whether machines can become nodes;
 whether the hosts belong to one cluster; whether that has lost none of them; whether the inventory's cluster can be made of what is there; whether an API
@@ -44,6 +46,7 @@ whether its nodes can be worked on one after the other; whether its API servers 
 With `diagnosing`, the checks pass over what damage explains, since the procedure reports its cause.
 With `new settings`, members get the inventory's settings. Which ones differ is found after the plan, so every node of the run counts as visited.
 With `new endpoint`, the inventory's endpoint may be another one than the cluster has. With `new certificates`, expired ones are its work, and so no obstacle.
+With `requests` and `tolerations`, those of running pods are read, if the cluster has reservations or a budget for a lost node.
 With `restoring`, no Helm release is applied: they are in the snapshot, and the inventory may be what has destroyed one."""
 Check = Callable[["Situation"], Iterator[Problem]]
 

@@ -151,15 +151,15 @@ def _leaves_old_nodes(plan: Values, cluster: Values, version: str) -> bool:
     return bool(old) and any(node["name"] in old and host not in plan["todo"] for host, node in plan["nodes"].items())
 
 
-def work(plan: Values, cluster: Values, procedure: str) -> dict[str, Any]:
-    """The arguments of the module dns_and_api in a procedure; empty if it need not run."""
+def work(plan: Values, cluster: Values, goal: str) -> dict[str, Any]:
+    """The arguments of the module dns_and_api for a goal of the filter dns_and_api_work; empty if it need not run."""
     inputs, dns = plan["inputs"], dns_state(cluster)
     api, rollout = to_endpoint(inputs), {"dns": True, "wait": inputs["pod_network"] != "none" or bool(dns)}
-    if procedure == "upgrade":
+    if goal == "update_dns":
         return rollout if dns and "trial" not in plan and not _leaves_old_nodes(plan, cluster, plan["upgrade"]["version"]) else {}
-    if procedure == "change_endpoint":
+    if goal == "move_api":
         return api if api and (_own_target(cluster) or lacks_reconciler(cluster)) else {}
-    if procedure == "reconfigure":
+    if goal == "switch":
         back = {"api": "servers", "addresses": [one["address"] for one in plan["backends"]], "port": API_SERVER} if _own_target(cluster) else {}
         return {**(api or back), **(rollout if inputs["dns_on_every_node"] else {"dns": False} if dns else {})}
     # site and restore switch nothing on or off in an existing cluster. They wait for CoreDNS later, when there is a pod network.

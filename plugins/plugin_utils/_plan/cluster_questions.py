@@ -61,8 +61,9 @@ def questions(variables: Mapping[str, Any], procedure: str, host: str = "", word
 
 def needs_pod_demands(variables: Mapping[str, Any], procedure: str, node: Mapping[str, Any]) -> bool:
     """Whether the requests and tolerations of all pods are worth reading. `node` is what was found on the host, which may have a former budget."""
-    if procedure not in ("reconfigure", "upgrade", "verify"):
+    aspects = PROCEDURES[procedure].aspects if procedure in PROCEDURES else frozenset()
+    if aspects.isdisjoint({"requests", "tolerations"}):
         return False
     inputs = read_inputs({"": variables}).cluster
     has_budget = bool(inputs.node_loss_budget or node.get("heartbeats", {}).get("budget"))
-    return (has_budget and procedure != "upgrade") or (inputs.reserve_resources and procedure != "verify")
+    return (has_budget and "tolerations" in aspects) or (inputs.reserve_resources and "requests" in aspects)

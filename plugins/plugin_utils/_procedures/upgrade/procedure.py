@@ -25,7 +25,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.upgrade
 UPGRADE: Procedure = Procedure(
     name="upgrade",
     playbook="quorum.kubeadm.upgrade",
-    aspects=WALKS | {"machines"},
+    aspects=WALKS | {"machines", "requests"},
     walks=True,
     drains=True,
     words=(TAKEOVER, DESPITE_BUDGETS, *DRAIN_WORDS, DISCARD_SETTINGS, IGNORE_ADMISSION, *STOP_WORDS, trial.WORD),

@@ -11,7 +11,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure im
 VERIFY = Procedure(
     name="verify",
     playbook="quorum.kubeadm.verify",
-    aspects=frozenset({"description", "one cluster", "unchanged", "diagnosing"}),
+    aspects=frozenset({"description", "one cluster", "unchanged", "diagnosing", "tolerations"}),
     needs_hosts=False,
     words=("verify_image",),
     planned=planned,

@@ -43,7 +43,7 @@ def test_an_external_endpoint_that_is_an_address():
 def test_a_new_cluster_gets_the_flag_and_the_objects():
     made = plan(inputs=ON)
     assert FLAG in made["kubeadm"]["cluster_configuration"]["apiServer"]["extraArgs"]
-    assert dns_and_api.work(made, {}, "site") == {"api": "endpoint", "addresses": ["198.18.64.10"], "port": 16443, "dns": True, "wait": False}
+    assert dns_and_api.work(made, {}, "build") == {"api": "endpoint", "addresses": ["198.18.64.10"], "port": 16443, "dns": True, "wait": False}
 
 
 @pytest.mark.parametrize(
@@ -79,20 +79,20 @@ def test_the_endpoint_does_not_move_away_from_under_the_pods():
 )
 def test_the_work_of_each_procedure_and_the_drift(inputs, there, expected, differing):
     made = {**plan(inputs=inputs, cluster=there, found=living()), "upgrade": {"version": "1.37.2"}}
-    works = [dns_and_api.work(made, there, procedure) for procedure in ("site", "reconfigure", "upgrade", "change_endpoint")]
+    works = [dns_and_api.work(made, there, goal) for goal in ("build", "switch", "update_dns", "move_api")]
     assert [(one.get("dns"), one.get("api")) for one in works] == expected
     assert len(dns_and_api.differences(made["inputs"], there)) == differing
 
 
 def test_site_completes_a_killed_first_run_and_a_restore_sets_only_the_service():
     made, there = {**plan(inputs=ON), "initialise": False}, {**cluster("", "", ""), "nodes": CLUSTER["nodes"][:1]}
-    works = [dns_and_api.work({**made, "restore": restore}, there, "site") for restore in (None, {})]
+    works = [dns_and_api.work({**made, "restore": restore}, there, "build") for restore in (None, {})]
     assert [(one.get("dns"), one["api"]) for one in works] == [(True, "endpoint"), (None, "endpoint")]
 
 
 def test_the_new_coredns_waits_for_the_last_node_of_an_upgrade():
     made = {**plan(inputs=ON), "upgrade": {"version": "1.38.0"}}
-    assert [bool(dns_and_api.work({**made, "todo": todo}, cluster(), "upgrade")) for todo in (CONTROL_PLANES, SIX)] == [False, True]
+    assert [bool(dns_and_api.work({**made, "todo": todo}, cluster(), "update_dns")) for todo in (CONTROL_PLANES, SIX)] == [False, True]
 
 
 def test_adopt_leaves_the_owners_own_endpoints_alone():
