@@ -16,8 +16,9 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections i
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.node_drain import is_ready
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.balancer_label import INCLUSION, SHUTDOWN, excluded_for, exclusion, is_excluded
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import KubernetesObject, condition
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import KubernetesObject
 from ansible_collections.quorum.kubeadm.plugins.module_utils._requests.api_client import Client
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import (
     CA_CERTIFICATE,
@@ -31,11 +32,6 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state i
 # Seconds for one answer.
 ANSWER = 3.0
 SIDE_BY_SIDE = 8
-
-
-def is_ready(pod: Mapping[str, Any]) -> bool:
-    """Tell whether a pod is in its Services."""
-    return condition(pod, "Ready").get("status") == "True"
 
 
 class OwnNode:

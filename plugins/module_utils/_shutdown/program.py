@@ -20,11 +20,13 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command impor
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts, wait_until
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.node_drain import is_ready
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint import balancer_label, handover
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import pod_processes
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import KubernetesObject
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.durations import duration
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import static_pods
-from ansible_collections.quorum.kubeadm.plugins.module_utils._shutdown.own_node import is_ready, own_node
+from ansible_collections.quorum.kubeadm.plugins.module_utils._shutdown.own_node import own_node
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import API_SERVER_MANIFEST, MANIFESTS, flag
 
 # Has the time at which the last shutdown began to stop pods, for the report of `reboot`.
@@ -95,8 +97,7 @@ def _stop_pods(pods: Sequence[KubernetesObject], root: Path) -> dict[int, Deadli
 def _stop_control_plane(root: Path) -> None:
     """At the end of the shutdown there would be no network for etcd to hand its leadership over, or for clients to learn that a connection is closed."""
     if manifest := text_of(root / API_SERVER_MANIFEST):
-        parts = re.findall(r"([\d.]+)(ms|s|m|h)", flag(manifest, "shutdown-delay-duration") or "")
-        delay = sum(float(number) * {"ms": 0.001, "s": 1, "m": 60, "h": 3600}[unit] for number, unit in parts)
+        delay = duration(flag(manifest, "shutdown-delay-duration") or "") or 0
         # They need the API server to release a Lease.
         for component in (static_pods.SCHEDULER, static_pods.CONTROLLER_MANAGER):
             static_pods.end(component, 0, root)

@@ -13,6 +13,7 @@ from collections.abc import Mapping
 from typing import Any, NamedTuple
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import scalar
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.durations import duration
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.heartbeats import (
     CONTROLLER_FLAGS,
     DEFAULT_LEASE,
@@ -26,7 +27,6 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.heartbeats
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import MEMBER_STATES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.kubeadm_fields import duration
 
 Flags = Mapping[str, str]
 

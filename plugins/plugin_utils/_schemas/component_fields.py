@@ -16,6 +16,7 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.durations import duration
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_kinds import PORT_TEXT, Fault
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import as_address, as_network
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas import tables
@@ -30,7 +31,6 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.kubeadm_fi
     OneOf,
     Pattern,
     Shape,
-    duration,
     of_document,
     unknown_name,
 )

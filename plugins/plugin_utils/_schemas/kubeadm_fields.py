@@ -15,6 +15,7 @@ import re
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import Any, NamedTuple, Union
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import durations
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas import component_flags, tables
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.component_flags import FLAGS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_kinds import KINDS, PORT_TEXT, Fault, field_advice, shown
@@ -283,11 +284,8 @@ def _united(mine: list[Any], theirs: list[Any]) -> list[Any]:
     return kept + [item for item in theirs if item not in kept]
 
 
-def duration(text: str) -> float | None:
-    """The seconds of a duration as Go writes it, `8760h0m0s`; None of anything else."""
-    units = {"h": 3600, "m": 60, "s": 1, "ms": 1e-3, "us": 1e-6, "µs": 1e-6, "ns": 1e-9}
-    part = r"([0-9]*\.[0-9]+|[0-9]+)([mnuµ]s|[hms])"
-    return sum(float(number) * units[unit] for number, unit in re.findall(part, text)) if re.fullmatch(f"(?:{part})+", text) else None
+# A released name.
+duration = durations.duration
 
 
 def slips(names: Sequence[str], known: Sequence[str]) -> Iterator[tuple[str, str]]:

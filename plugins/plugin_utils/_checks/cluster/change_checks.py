@@ -11,6 +11,7 @@ from collections.abc import Iterable, Iterator
 import yaml
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import Documents, scalar
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.durations import duration
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import MEMBER_STATES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_REPAIR, listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
@@ -20,7 +21,6 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.former_addre
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render import api_server_files
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas import api_server_fields
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.kubeadm_fields import duration
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.minors import (
     ADVICE_FOR_NEW_CLUSTERS,
     MINORS,

@@ -11,6 +11,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_if_readable
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.durations import duration
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.encodings import SAVE_AS_UTF8, UTF16_MARKS, why_not_utf8
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
@@ -22,7 +23,6 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option impo
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render import api_server_files
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.component_flags import OF_ETCD
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._schemas.kubeadm_fields import duration
 
 # Where kubeadm's pods see files of their host, beside extraVolumes (getHostPathVolumesForTheControlPlane in cmd/kubeadm/app/phases/controlplane/volumes.go).
 SEEN_BY_PODS = (
