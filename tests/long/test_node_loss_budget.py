@@ -13,7 +13,7 @@ import yaml
 from harness import checks, client, node_loss
 from harness.inventory import PREVIOUS
 from harness.machines import CONTROL_PLANES
-from harness.node_loss import BUDGET, NODES, OFF, ON
+from harness.node_loss import BUDGET, NODES, OFF, ON, SYSTEM
 
 DROP_IN = "/etc/systemd/system/kubelet.service.d/25-quorum-kubeadm-heartbeat.conf"
 
@@ -39,6 +39,7 @@ def no_false_alarm():
 
 
 def assert_budget(is_on):
+    assert ("HTTP2_PING_TIMEOUT_SECONDS" in client.kubectl("get", "daemonset/kube-proxy", SYSTEM, "--output=jsonpath={..env[*].name}")) == is_on
     for node in NODES:
         environment = node.shell('cat "/proc/$(systemctl show --property=MainPID --value kubelet)/environ"')
         lease = yaml.safe_load(node.read("/var/lib/kubelet/config.yaml")).get("nodeLeaseDurationSeconds")
@@ -96,9 +97,13 @@ def test_reservations_go_off_and_on(cluster):
 
 @pytest.mark.needs({**PREVIOUS, **ON}, NODES)
 def test_an_upgrade(cluster, vault):
+    client.kubectl("set", "resources", "deployment/coredns", SYSTEM, "--limits=memory=512Mi")
+    client.wait_for_pods()
     cluster.inventory.describe(ON)
     with no_false_alarm():
         checks.assert_no_request_lost(cluster.run("upgrade", vault))
     assert_budget(True)
     assert all(reserving())
+    node_loss.assert_dns_and_api()
+    assert client.kubectl("get", "daemonset/coredns-node", SYSTEM, "--output=jsonpath={..limits.memory}") == "512Mi"
     checks.assert_upgraded(cluster, NODES)

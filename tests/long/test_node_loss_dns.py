@@ -8,14 +8,11 @@ from __future__ import annotations
 import contextlib
 import json
 
-import pytest
 from harness import checks, client, node_loss, repair
 from harness.commands import AS_ROOT, FILES, report
-from harness.inventory import PREVIOUS
 from harness.machines import CONTROL_PLANES, CP1, NETWORK, W1
-from harness.waiting import wait_for
+from harness.node_loss import SYSTEM, VIP, api_targets, assert_dns_and_api, nodes_with_own_dns
 
-SYSTEM, VIP = "--namespace=kube-system", f"{NETWORK.addresses}10"
 OFF = {"cluster_dns_on_every_node": False, "cluster_pods_use_endpoint": False}
 # In the network of the pod, and in the directory of its token.
 IN_POD = """
@@ -24,26 +21,6 @@ cd "/proc/$pid/root/var/run/secrets/kubernetes.io/serviceaccount"
 exec nsenter --net --target="$pid" python3 "$@" /run/asked
 """
 CLIENTS = {"ask_api.py": ("10.96.0.1", "443", "."), "ask_dns.py": ("10.96.0.10",)}
-
-
-def slices(service):
-    return client.get("endpointslices", "--all-namespaces", f"--selector=kubernetes.io/service-name={service}")["items"]
-
-
-def api_targets():
-    return {one["metadata"]["name"]: [(entry["addresses"][0], one["ports"][0]["port"]) for entry in one["endpoints"] or []] for one in slices("kubernetes")}
-
-
-def nodes_with_own_dns():
-    ready = [entry for one in slices("kube-dns") for entry in one["endpoints"] or [] if entry["conditions"]["ready"]]
-    return {hint["name"] for entry in ready for hint in entry.get("hints", {}).get("forNodes", [])}
-
-
-def assert_on(address=VIP):
-    assert api_targets() == {name: [(address, 16443)] for name in ("kubernetes", "kubernetes-endpoint")}
-    wait_for("DNS on every node", nodes_with_own_dns, accept=lambda seen: seen == {node.name for node in node_loss.NODES}, seconds=60)
-    first, second = (one["spec"]["template"]["spec"]["containers"] for one in client.get("deployment/coredns", "daemonset/coredns-node", SYSTEM)["items"])
-    assert first == second
 
 
 @contextlib.contextmanager
@@ -70,7 +47,7 @@ def a_pod_loses_no_request(cluster):
 
 @node_loss.needs
 def test_site_builds_both_and_adopt_finds_them(cluster, tmp_path):
-    assert_on()
+    assert_dns_and_api()
     checks.assert_converged(cluster, node_loss.NODES)
     (tmp_path / "password").write_text("lab")
     cluster.run("adopt", f"--vault-password-file={tmp_path / 'password'}", adopt_to=tmp_path / "adopted")
@@ -89,7 +66,7 @@ def test_switching_off_and_on_loses_no_request(cluster):
             assert nodes_with_own_dns() == set()
         finally:
             cluster.run("reconfigure")
-        assert_on()
+        assert_dns_and_api()
 
 
 @node_loss.needs
@@ -106,7 +83,7 @@ def test_a_switch_that_turns_back_after_one_control_plane_loses_no_request(clust
             assert list(api_targets()) == ["kubernetes"]
         finally:
             cluster.run("reconfigure", "--limit=cp1")
-        assert_on()
+        assert_dns_and_api()
 
 
 @node_loss.needs
@@ -125,7 +102,7 @@ def test_repair_brings_deleted_objects_back(cluster):
     client.kubectl("delete", "endpoints/kubernetes", "endpointslice/kubernetes", "endpointslice/kubernetes-endpoint")
     client.kubectl("delete", "daemonset/coredns-node", SYSTEM)
     repair.repaired(cluster, "pods cannot reach the API", "no longer stay on their node")
-    assert_on()
+    assert_dns_and_api()
 
 
 @node_loss.needs
@@ -134,16 +111,16 @@ def test_the_service_follows_another_endpoint(cluster):
     with a_pod_loses_no_request(cluster):
         try:
             cluster.run("change_endpoint", cluster_endpoint_address=other)
-            assert_on(other)
+            assert_dns_and_api(other)
         finally:
             cluster.run("change_endpoint")
-    assert_on()
+    assert_dns_and_api()
 
 
 @node_loss.needs
 def test_both_survive_a_restore(cluster):
     cluster.run("restore", restore="cp1:/var/lib/etcd/member/snap/db", restore_over="kubernetes")
-    assert_on()
+    assert_dns_and_api()
     checks.assert_healthy(cluster, node_loss.NODES)
 
 
@@ -151,15 +128,5 @@ def test_both_survive_a_restore(cluster):
 def test_both_survive_a_rotation(cluster):
     cluster.run("rotate_ca", rotate="all")
     cluster.run("rotate_ca", rotate_finish="yes", restart_pods="yes")
-    assert_on()
-    checks.assert_healthy(cluster, node_loss.NODES)
-
-
-@pytest.mark.needs({**node_loss.ON, **PREVIOUS}, node_loss.NODES)
-def test_an_upgrade_gives_every_node_the_new_coredns_with_the_owners_edit(cluster):
-    client.kubectl("set", "resources", "deployment/coredns", SYSTEM, "--limits=memory=512Mi")
-    cluster.inventory.describe(node_loss.ON)
-    cluster.run("upgrade")
-    assert_on()
-    assert client.kubectl("get", "daemonset/coredns-node", SYSTEM, "--output=jsonpath={..limits.memory}") == "512Mi"
+    assert_dns_and_api()
     checks.assert_healthy(cluster, node_loss.NODES)

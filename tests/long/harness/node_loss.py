@@ -7,8 +7,10 @@ from __future__ import annotations
 
 import pytest
 
-from . import machines
+from . import client, machines
+from .waiting import wait_for
 
+SYSTEM, VIP = "--namespace=kube-system", f"{machines.NETWORK.addresses}10"
 NODES = (*machines.CONTROL_PLANES, machines.W1, machines.W2)
 BUDGET = 10
 # By default containerd reads the statistics of every container each second.
@@ -23,3 +25,23 @@ ON = {
 }
 
 needs = pytest.mark.needs(ON, NODES, reusable=True)
+
+
+def slices(service):
+    return client.get("endpointslices", "--all-namespaces", f"--selector=kubernetes.io/service-name={service}")["items"]
+
+
+def api_targets():
+    return {one["metadata"]["name"]: [(entry["addresses"][0], one["ports"][0]["port"]) for entry in one["endpoints"] or []] for one in slices("kubernetes")}
+
+
+def nodes_with_own_dns():
+    ready = [entry for one in slices("kube-dns") for entry in one["endpoints"] or [] if entry["conditions"]["ready"]]
+    return {hint["name"] for entry in ready for hint in entry.get("hints", {}).get("forNodes", [])}
+
+
+def assert_dns_and_api(address=VIP):
+    assert api_targets() == {name: [(address, 16443)] for name in ("kubernetes", "kubernetes-endpoint")}
+    wait_for("DNS on every node", nodes_with_own_dns, accept=lambda seen: seen == {node.name for node in NODES}, seconds=60)
+    first, second = (one["spec"]["template"]["spec"]["containers"] for one in client.get("deployment/coredns", "daemonset/coredns-node", SYSTEM)["items"])
+    assert first == second
