@@ -11,7 +11,8 @@ from pathlib import Path
 from typing import NamedTuple
 
 ROOT = Path(__file__).resolve().parent.parent
-PLAYBOOK = ["ansible-playbook", "site.yml", "-i", "inventories/lab"]
+DEFAULTS = "--extra-vars=@bench/defaults.yml"
+PLAYBOOK = ["ansible-playbook", "site.yml", "-i", "inventories/lab", DEFAULTS]
 # What the inventory says before and after an upgrade; the same life as in molecule/life.
 BEFORE, AFTER = ((f"--extra-vars=@molecule/life/inputs/{age}.yml",) for age in ("built", "upgraded"))
 PATH = f"{ROOT / '.venv' / 'bin'}:{os.environ['PATH']}"

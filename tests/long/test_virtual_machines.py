@@ -1,7 +1,7 @@
 # Copyright: Quorum contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The default inputs on a control plane and a worker that have kernels of their own.
+"""The example inventory on a control plane and a worker that have kernels of their own.
 
 A test with `is_built` in its name boots new guests. The others take over those that are running if they fit, also from an earlier run with --keep.
 """
@@ -235,18 +235,9 @@ def version():
     return items("nodes")[0]["status"]["nodeInfo"]["kubeletVersion"]
 
 
-@contextlib.contextmanager
-def reconfigured(cluster, **inputs):
-    take_over(cluster, guests.running_kind() or PLAIN)
-    try:
-        cluster.run("reconfigure", **inputs)
-        yield
-    finally:
-        cluster.run("reconfigure")
-
-
 def test_a_shutdown_outside_the_playbooks_loses_no_request(cluster):
-    with reconfigured(cluster, cluster_orderly_shutdown=True), ingress.installed(kubectl, CP1), ingress.losing_no_request(CP1):
+    take_over(cluster, guests.running_kind() or PLAIN)
+    with ingress.installed(kubectl, CP1), ingress.losing_no_request(CP1):
         # systemd runs this when all processes are gone, so the machine serves nothing for a minute.
         delay = "/usr/lib/systemd/system-shutdown/stay-off"
         W1.write(delay, "#!/bin/sh\nsleep 60\n")
@@ -264,18 +255,18 @@ def test_a_pod_that_takes_all_memory_leaves_its_node_ready(cluster):
         return condition["status"], condition["lastTransitionTime"]
 
     image = next(yaml.safe_load_all(ingress.MANIFEST))["spec"]["template"]["spec"]["containers"][0]["image"]
-    with reconfigured(cluster, cluster_reserve_resources=True):
-        before, daemons = ready(), W1.start_times(*DAEMONS)
-        hungry = ("/agnhost", "stress", "--mem-total=64Gi", "--mem-alloc-size=16Mi", "--mem-alloc-sleep=10ms")
-        kubectl("run", "hungry", f"--image={image}", "--restart=Never", '--overrides={"spec": {"nodeName": "w1"}}', "--command", "--", *hungry)
-        try:
-            reasons = "--output=jsonpath={.status.reason} {.status.containerStatuses[0].state.terminated.reason}"
-            wait_for("its end", lambda: re.search("Evicted|OOMKilled", kubectl("get", "pod/hungry", reasons)), seconds=900, pause=5)
-            # Longer than the grace period of a silent node.
-            time.sleep(60)
-            assert (ready(), W1.start_times(*DAEMONS)) == (before, daemons)
-        finally:
-            kubectl("delete", "pod/hungry")
+    take_over(cluster, guests.running_kind() or PLAIN)
+    before, daemons = ready(), W1.start_times(*DAEMONS)
+    hungry = ("/agnhost", "stress", "--mem-total=64Gi", "--mem-alloc-size=16Mi", "--mem-alloc-sleep=10ms")
+    kubectl("run", "hungry", f"--image={image}", "--restart=Never", '--overrides={"spec": {"nodeName": "w1"}}', "--command", "--", *hungry)
+    try:
+        reasons = "--output=jsonpath={.status.reason} {.status.containerStatuses[0].state.terminated.reason}"
+        wait_for("its end", lambda: re.search("Evicted|OOMKilled", kubectl("get", "pod/hungry", reasons)), seconds=900, pause=5)
+        # Longer than the grace period of a silent node.
+        time.sleep(60)
+        assert (ready(), W1.start_times(*DAEMONS)) == (before, daemons)
+    finally:
+        kubectl("delete", "pod/hungry")
 
 
 def pods_of_cp1():

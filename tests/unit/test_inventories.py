@@ -9,6 +9,7 @@ import base64
 import ipaddress
 import json
 import re
+import shutil
 from dataclasses import fields, replace
 from pathlib import Path
 from typing import Any
@@ -51,6 +52,7 @@ IN_A_VAULT = re.compile(r'"\{\{ vault_\w+ \}\}"')
 KEY = base64.b64encode(bytes(32)).decode()
 EXAMPLES = [(name, yaml.safe_load(IN_A_VAULT.sub(KEY, line.replace("\n# ", "\n")))) for name, text in TEXTS.items() for line in COMMENTED.findall(text)]
 DEFAULTS = {PREFIX + definition.name: definition.metadata["default"] for kind in (ClusterInputs, HostInputs) for definition in fields(kind)}
+AVAILABILITY = yaml.safe_load((COPIED / "lab/group_vars/all/availability.yml").read_text(encoding="utf-8"))
 
 # What release 0.1.0 gave to kubeadm for inventories/lab, written down by its own code.
 RELEASED: dict[str, list[dict[str, Any]]] = json.loads((ROOT / "tests/unit/fixtures/kubeadm/lab-0.1.0.json").read_text(encoding="utf-8"))
@@ -114,6 +116,25 @@ def test_with_a_password_it_is_a_plan() -> None:
     assert plan["warnings"] == []
 
 
+@pytest.mark.parametrize(("kind", "budget", "through_endpoint"), [("vip", 20, True), ("node_local", 20, False), ("load_balancer", 40, False)])
+def test_the_inputs_for_a_lost_machine_follow_the_endpoint_type(tmp_path, kind, budget, through_endpoint):
+    shutil.copytree(COPIED / "onprem", tmp_path / "mine")
+    (tmp_path / "mine/group_vars/all/cluster.yml").write_text(TEXTS["onprem"].replace("endpoint_type: vip", f"endpoint_type: {kind}"))
+    own = {"cluster_statistics_password": "s3cret", **({"cluster_endpoint_address": None} if kind == "node_local" else {})}
+    inputs = make_plan(request(str(tmp_path / "mine"), **own))["inputs"]
+    assert (inputs["node_loss_budget"], inputs["pods_use_endpoint"]) == (budget, through_endpoint)
+
+
+def test_a_budget_in_cluster_yml_wins(tmp_path):
+    shutil.copytree(COPIED / "onprem", tmp_path / "mine")
+    (tmp_path / "mine/group_vars/all/cluster.yml").write_text(TEXTS["onprem"] + "cluster_node_loss_budget: 47\n")
+    assert load(tmp_path / "mine")[1]["w1"]["cluster_node_loss_budget"] == 47
+
+
+def test_the_benchmarks_undo_each_input_for_a_lost_machine():
+    assert yaml.safe_load((ROOT / "bench/defaults.yml").read_text(encoding="utf-8")) == {name: DEFAULTS[name] for name in AVAILABILITY}
+
+
 def test_a_cloud_needs_nothing_more() -> None:
     plan = make_plan(request("cloud"))
     assert plan["primary"] == "cp1" and plan["joining"] == ["cp2", "cp3", "w1", "w2", "w3"]
@@ -162,7 +183,7 @@ def test_no_commented_example_is_overlooked(name: str) -> None:
 def test_kubeadm_is_told_what_the_first_release_told_it(monkeypatch: pytest.MonkeyPatch, host: str) -> None:
     monkeypatch.setattr(cluster_bundle, "faults", lambda *_arguments, **_what: [])
     monkeypatch.setattr(cluster_bundle, "containerd_version", lambda _path: None)
-    plan = make_plan(request("lab"))
+    plan = make_plan(request("lab", **dict.fromkeys(AVAILABILITY)))
     node, kubeadm = plan["nodes"][host], plan["kubeadm"]
     if node["step"] == "init":
         # What has come since: an API server ends its watches when it stops.

@@ -26,6 +26,8 @@ def image_tag(archive):
 
 
 LAB = ROOT / "inventories/lab"
+# The demo's inputs for a lost machine. A test names those that it wants.
+AVAILABILITY = LAB / "group_vars/all/availability.yml"
 VERSION = load(LAB / "group_vars/all/cluster.yml")["cluster_kubernetes_version"]
 # The inputs of a cluster of the minor before, which can be upgraded to the lab's own inputs.
 PREVIOUS = load(ROOT / "molecule/life/inputs/built.yml")
@@ -45,7 +47,7 @@ class Inventory:
 
     def reset(self, inputs=None, nodes=NODES, source=LAB):
         shutil.rmtree(self.path, ignore_errors=True)
-        shutil.copytree(source, self.path)
+        shutil.copytree(source, self.path, ignore=shutil.ignore_patterns(AVAILABILITY.name))
         for file in self.path.rglob("*.yml"):
             text = file.read_text().replace(DEMO.addresses, NETWORK.addresses).replace(DEMO.containers + "{host}", NETWORK.containers + "{host}")
             file.write_text(text.replace("{{ inventory_dir }}/../..", str(ROOT)))

@@ -11,7 +11,7 @@ from dataclasses import dataclass, field
 
 from . import by_hand, checks, client, guests, machines
 from .commands import AS_ROOT, STATE, CommandFailed, command, environment, report
-from .inventory import PREVIOUS, PREVIOUS_VERSION, VERSION, Inventory
+from .inventory import AVAILABILITY, PREVIOUS, PREVIOUS_VERSION, VERSION, Inventory, load
 from .machines import ETCD_HOSTS, NODES, Machine
 
 BALANCER = Machine("lb", "198.18.64.30")
@@ -130,7 +130,7 @@ class Lab:
         if not now:
             raise AssertionError("--running: no cluster answers")
         if not known:
-            self.inventory.reset(PREVIOUS if PREVIOUS_VERSION in now["versions"].values() else {})
+            self.inventory.reset(load(AVAILABILITY) | (PREVIOUS if PREVIOUS_VERSION in now["versions"].values() else {}))
         inputs = self.inventory.inputs
         if {**inputs, **needs.inputs} != inputs or ({node.name for node in needs.nodes}, needs.suite) != (set(now["versions"]), machines.SUITE):
             raise AssertionError(f"--running: this test needs {needs}, and the cluster has the inputs {inputs}")
