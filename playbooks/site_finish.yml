@@ -81,6 +81,9 @@
 
     - name: Print the summary
       quorum.kubeadm.cluster_summary:
-        cluster: "{{ living.cluster | combine(hostvars[plan.primary].__visit_dns_and_api.cluster | default({})) if living.cluster is defined else omit }}"
+        cluster: "{{ living.cluster | combine(__after_init, __after_calico) if living.cluster is defined else omit }}"
         corrections: "{{ __site_scope.corrections }}"
+      vars:
+        __after_init: "{{ hostvars[plan.primary].__visit_dns_and_api.cluster | default({}) }}"
+        __after_calico: "{{ hostvars[plan.primary].__calico_pings_set.cluster | default({}) }}"
       run_once: true

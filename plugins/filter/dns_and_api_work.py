@@ -27,7 +27,8 @@ options:
     type: str
     choices:
       build: Set up a new or restored cluster, or complete one.
-      switch: Switch both features on or off, as the inventory says.
+      build_calico: Give a new calico-node its ping timeouts.
+      switch: Switch both features and the ping timeouts of node agents on or off, as the inventory says.
       update_dns: Give the DaemonSet the CoreDNS of an upgrade.
       move_api: Point the Service C(kubernetes) at a new endpoint.
     required: true

@@ -223,7 +223,9 @@ cluster:
       type: dict
       version_added: 0.21.0
     dns_and_api:
-      description: C(dns) is the state of DNS on every node, empty without it. C(api) has what each object of the Service C(kubernetes) lists.
+      description:
+        - C(dns) is the state of DNS on every node, empty without it. C(api) has what each object of the Service C(kubernetes) lists.
+        - C(pings) has the ping timeouts of kube-proxy and calico-node.
       type: dict
       version_added: 0.21.0
     certificates_uploaded:

@@ -34,6 +34,15 @@ options:
   port:
     description: Their port.
     type: int
+  ping_budgets:
+    description:
+      - For the DaemonSets C(kube-proxy) and C(calico-node), by name, the budget for a lost node whose HTTP/2 ping timeouts they get. 0 removes these.
+      - A DaemonSet that does not exist is skipped, and a variable that someone else has set stays.
+    type: dict
+  wait_for_agents:
+    description: Whether to wait until those DaemonSets are rolled out on the nodes that are Ready.
+    type: bool
+    default: false
   check_policies:
     description: Whether to fail if a NetworkPolicy allows the Service's present addresses, but not the new ones.
     type: bool
@@ -43,7 +52,7 @@ options:
     type: bool
     default: false
   wait:
-    description: Whether to wait until the DaemonSet is rolled out on the nodes that are Ready.
+    description: Whether to wait until C(coredns-node) is rolled out on the nodes that are Ready.
     type: bool
     default: true
   timeout:
@@ -77,7 +86,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import local_kubectl
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss import api_service, node_dns
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss import api_service, node_agents, node_dns
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss import dns_and_api as known
 from ansible_collections.quorum.kubeadm.plugins.module_utils._recovery import exemptions
 
@@ -92,6 +101,8 @@ def converge(params: Mapping[str, Any], kubectl: Kubectl, check_mode: bool) -> d
         changed = api_service.point_at(kubectl, live, targets[0], check_mode)
     elif params["api"] == "servers":
         changed = api_service.release(kubectl, live, len(targets), check_mode)
+    if params["ping_budgets"]:
+        changed |= node_agents.set_pings(kubectl, live, params["ping_budgets"], params["wait_for_agents"], check_mode)
     if params["dns"] is not None:
         changed |= node_dns.install(kubectl, live, params["wait"], check_mode) if params["dns"] else node_dns.remove(kubectl, live, check_mode)
     return {"changed": changed, "cluster": {"dns_and_api": known.state(known.read(kubectl) if changed and not check_mode else live)}}
@@ -116,6 +127,8 @@ def main() -> None:
             "api": {"type": "str", "choices": ["endpoint", "servers"]},
             "addresses": {"type": "list", "elements": "str"},
             "port": {"type": "int"},
+            "ping_budgets": {"type": "dict"},
+            "wait_for_agents": {"type": "bool", "default": False},
             "check_policies": {"type": "bool", "default": False},
             "exempt": {"type": "bool", "default": False},
             "wait": {"type": "bool", "default": True},

@@ -7,6 +7,8 @@
     api: "{{ dns_and_api.api | default(omit) }}"
     addresses: "{{ dns_and_api.addresses | default(omit) }}"
     port: "{{ dns_and_api.port | default(omit) }}"
+    ping_budgets: "{{ dns_and_api.ping_budgets | default(omit) }}"
+    wait_for_agents: "{{ dns_and_api.wait_for_agents | default(omit) }}"
     timeout: "{{ plan.inputs.pod_network_timeout }}"
   delegate_to: "{{ plan.primary }}"
   register: __visit_dns_and_api

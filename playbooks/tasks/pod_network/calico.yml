@@ -13,4 +13,5 @@
     calico_image_registry: "{{ plan.inputs.calico_image_registry }}"
     calico_nodes: "{{ plan.present }}"
     calico_timeout: "{{ plan.inputs.pod_network_timeout }}"
+    __calico_pings: "{{ plan | quorum.kubeadm.dns_and_api_work(living.cluster | default({}, true), 'build_calico') }}"
     calico_edits: "{{ 'overwrite' if plan.words.discard_settings | default(false, true) | bool else 'defer' if 'restore' in plan.words else 'keep' }}"

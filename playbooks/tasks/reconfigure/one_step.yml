@@ -58,7 +58,8 @@
   ignore_unreachable: true
   vars:
     plan: "{{ planned.plan }}"
-    dns_and_api: "{{ plan | quorum.kubeadm.dns_and_api_work(living.cluster, 'switch') | dict2items | rejectattr('key', 'eq', 'dns') | items2dict }}"
+    dns_and_api: >-
+      {{ plan | quorum.kubeadm.dns_and_api_work(living.cluster, 'switch') | dict2items | rejectattr('key', 'in', ['dns', 'ping_budgets']) | items2dict }}
   tasks:
     - name: Add the endpoint before the API servers leave
       ansible.builtin.include_tasks: ../maintenance/preparation.yml

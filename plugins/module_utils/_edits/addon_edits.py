@@ -15,7 +15,7 @@ from typing import Any, NamedTuple
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import step_records, yaml_reader
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
-from ansible_collections.quorum.kubeadm.plugins.module_utils._edits import fields
+from ansible_collections.quorum.kubeadm.plugins.module_utils._edits import fields, pings
 from ansible_collections.quorum.kubeadm.plugins.module_utils._edits import kubeadm_objects as known
 from ansible_collections.quorum.kubeadm.plugins.module_utils._edits.fields import Edit, value_at
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.addons import FORMER_DISTRIBUTION
@@ -126,9 +126,15 @@ def _owners(kept: list[Edit]) -> list[Edit]:
     return [edit for edit in kept if edit.path not in ours] if any(edit.path == ours[0] for edit in kept) else kept
 
 
+def _without_pings(one: Edited, live: KubernetesObject) -> Edited:
+    kept, patched = ([edit for edit in edits if not pings.is_ours(edit, live)] for edits in (one.kept, one.patched))
+    return one._replace(kept=kept, patched=patched)
+
+
 def report(live: Objects, found: Mapping[str, Edited]) -> dict[str, Any]:
     """What the controller needs, without secrets."""
     image, deployment = known.IMAGES[known.DEPLOYMENT], live.get(known.DEPLOYMENT, {})
+    found = {name: _without_pings(one, live[name]) if name == known.DAEMON_SET else one for name, one in found.items()}
     return {
         "objects": {
             name: {

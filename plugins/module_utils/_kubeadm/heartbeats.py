@@ -20,6 +20,7 @@ GRACE, PERIOD = "node-monitor-grace-period", "node-monitor-period"
 ELECTION = ("leader-elect-lease-duration", "leader-elect-renew-deadline", "leader-elect-retry-period")
 CONTROLLER_FLAGS = (GRACE, PERIOD, *ELECTION)
 TOLERATIONS = ("default-unreachable-toleration-seconds", "default-not-ready-toleration-seconds")
+PING_VARIABLES = ("HTTP2_READ_IDLE_TIMEOUT_SECONDS", "HTTP2_PING_TIMEOUT_SECONDS")
 
 
 class Heartbeats(TypedDict):
@@ -35,14 +36,19 @@ def ping_timeouts(budget: int) -> tuple[int, int]:
     return min(max(1, budget // 10), 30), min(max(1, 3 * budget // 10), 15)
 
 
+def ping_environment(budget: int) -> dict[str, str]:
+    """Return the variables that give these timeouts to any program that uses client-go; none for 0."""
+    return dict(zip(PING_VARIABLES, map(str, ping_timeouts(budget)))) if budget else {}
+
+
 def drop_in(budget: int) -> str:
     """Return the kubelet's drop-in for a budget; nothing for 0.
 
     A failed heartbeat does not close an HTTP/2 connection. Without these variables a kubelet stays with a dead API server for 45 seconds, or for the ten
     after which our HAProxy ends the connection (configureHTTP2 in k8s.io/apimachinery/pkg/util/net). Its unit would wait another ten after a crash.
     """
-    idle, ping = ping_timeouts(budget)
-    settings = f"[Service]\nEnvironment=HTTP2_READ_IDLE_TIMEOUT_SECONDS={idle} HTTP2_PING_TIMEOUT_SECONDS={ping}\nRestartSec=2\n"
+    variables = " ".join(f"{name}={value}" for name, value in ping_environment(budget).items())
+    settings = f"[Service]\nEnvironment={variables}\nRestartSec=2\n"
     return f"# Managed by quorum.kubeadm, for a budget of {budget} seconds for a lost node.\n{settings}" if budget else ""
 
 

@@ -10,6 +10,7 @@ import json
 from collections.abc import Mapping
 from typing import Any
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._edits import pings
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.addons import DNS, FORMER_DISTRIBUTION, NODE_DNS, NODE_DNS_LABEL
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubernetesObject, Reference, as_list
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import url_host
@@ -20,6 +21,8 @@ ENDPOINTS, SLICE = Reference("Endpoints", "default", "kubernetes"), Reference("E
 # The last API server with an endpoint reconciler empties the other two when it stops. None touches this one.
 OWN_SLICE = Reference("EndpointSlice", "default", "kubernetes-endpoint")
 OF_API = (OWN_SLICE, ENDPOINTS, SLICE)
+KUBE_PROXY, CALICO_NODE = Reference("DaemonSet", "kube-system", "kube-proxy"), Reference("DaemonSet", "kube-system", "calico-node")
+AGENTS = (KUBE_PROXY, CALICO_NODE)
 API_VERSIONS = {"Deployment": "apps/v1", "DaemonSet": "apps/v1", "EndpointSlice": "discovery.k8s.io/v1"}
 MANAGER, TEMPLATE_HASH, SAME_NODE = "quorum.kubeadm", "quorum.kubeadm/template-hash", "PreferSameNode"
 POD_LABELS = {"k8s-app": DNS, NODE_DNS_LABEL: "node"}
@@ -33,7 +36,7 @@ def _object(which: Reference, **metadata: Any) -> KubernetesObject:
 
 
 def read(kubectl: Kubectl) -> Objects:
-    asked = as_list([_object(which) for which in (DEPLOYMENT, DAEMON_SET, SERVICE, *OF_API)])
+    asked = as_list([_object(which) for which in (DEPLOYMENT, DAEMON_SET, SERVICE, *OF_API, *AGENTS)])
     found = kubectl.within().objects("get", "--ignore-not-found", "-f", "-", stdin=asked)
     return {Reference(one["kind"], one["metadata"]["namespace"], one["metadata"]["name"]): one for one in found}
 
@@ -97,7 +100,11 @@ def dns_state(live: Objects) -> str:
     return OUTDATED if DEPLOYMENT in live and own != annotation(daemon_set(live[DEPLOYMENT]), TEMPLATE_HASH) else CURRENT
 
 
+def agents(live: Objects) -> list[Reference]:
+    return [which for which in AGENTS if which in live and pings.has_agent(live[which])]
+
+
 def state(live: Objects) -> dict[str, Any]:
     """`dns_and_api` of the module cluster_info."""
     listed = {str(which): ", ".join(dict.fromkeys(host_port(*one) for one in targets(live.get(which, {})))) for which in OF_API}
-    return {"dns": dns_state(live), "api": listed}
+    return {"dns": dns_state(live), "api": listed, "pings": {which.name: pings.read(live[which]) for which in agents(live)}}

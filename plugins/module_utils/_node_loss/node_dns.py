@@ -14,7 +14,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster import dae
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.placement import _requests
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube import cluster_wait, dns_spread
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.addons import FORMER_DISTRIBUTION, NODE_DNS_LABEL, PAUSE, scheduled_pods
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubernetesObject
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubernetesObject, Reference
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.label_selectors import selects
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss import dns_and_api as known
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.api_service import apply, dry_run
@@ -65,11 +65,11 @@ def _pods(kubectl: Kubectl) -> list[KubernetesObject]:
     return kubectl.within().objects("get", "pods", "--namespace=kube-system", f"--selector={NODE_DNS_LABEL}")
 
 
-def _wait_for_rollout(kubectl: Kubectl) -> None:
+def wait_for_rollout(kubectl: Kubectl, daemon_set: Reference) -> None:
     """The pod tolerates every taint, so each Linux node that is down has one, or is about to get it."""
     down = sum(bool(cluster_wait.unready(node)) for node in kubectl.pages("/api/v1/nodes"))
-    with daemon_rollout.passing_over(kubectl, DAEMON_SET, down):
-        missing = daemon_rollout.wait(kubectl, DAEMON_SET, down)
+    with daemon_rollout.passing_over(kubectl, daemon_set, down):
+        missing = daemon_rollout.wait(kubectl, daemon_set, down)
     if missing:
         raise Refused(cluster_wait.report(cluster_wait.explain(kubectl, missing), kubectl.deadline.seconds))
 
@@ -86,7 +86,7 @@ def install(kubectl: Kubectl, live: Objects, waits: bool, check_mode: bool) -> b
     if differs:
         apply(kubectl, [known.daemon_set(live[DEPLOYMENT])], check_mode)
     if waits and not check_mode:
-        _wait_for_rollout(kubectl.within())
+        wait_for_rollout(kubectl.within(), DAEMON_SET)
     if differs:
         now, former = live[SERVICE]["spec"].get("trafficDistribution", ""), annotation(live[SERVICE], FORMER_DISTRIBUTION)
         _distribute(kubectl, known.SAME_NODE, former if now == known.SAME_NODE and former is not None else now, check_mode)

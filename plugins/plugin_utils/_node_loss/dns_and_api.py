@@ -1,7 +1,7 @@
 # Copyright: Quorum contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""cluster_dns_on_every_node and cluster_pods_use_endpoint: what is refused, what differs, and what each procedure does about it.
+"""cluster_dns_on_every_node, cluster_pods_use_endpoint and the pings of node agents: what is refused, what differs, and what each procedure does about it.
 
 `inputs` are as in the plan, and `cluster` is what cluster_info has returned, or empty.
 """
@@ -14,6 +14,7 @@ from typing import Any
 
 import yaml
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._edits import pings
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import API_SERVER
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss import dns_and_api as known
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.objects import catalogue
@@ -132,12 +133,41 @@ def api_differences(inputs: Values, cluster: Values) -> list[tuple[str, str, str
     return [(name, there, wanted) for name, there in _listed(cluster).items() if wanted and there != wanted]
 
 
+def _pings(cluster: Values) -> Mapping[str, pings.Pings]:
+    return dict(cluster.get("dns_and_api", {}).get("pings", {}))
+
+
+def _ping_budgets(inputs: Values, cluster: Values) -> dict[str, int]:
+    """By node agent: those that the collection installs, and those that have its timeouts already, as after an adoption."""
+    budget, names = inputs.get("node_loss_budget") or 0, [name for name, there in _pings(cluster).items() if there["ours"]]
+    if budget:
+        names += [] if (inputs["kubeadm_config"].get("proxy") or {}).get("disabled") else [known.KUBE_PROXY.name]
+        names += [known.CALICO_NODE.name] if inputs["pod_network"] == "calico" else []
+    return dict.fromkeys(names, budget)
+
+
+def _first_pings(plan: Values, cluster: Values, name: str) -> dict[str, Any]:
+    """For an agent that is new, or that a killed first run has left without them. A snapshot brings its own."""
+    budget, there = _ping_budgets(plan["inputs"], cluster).get(name), _pings(cluster)
+    having = [agent for agent, one in there.items() if one["ours"]]
+    is_due = name not in there or bool(having) or len(cluster["nodes"]) <= 1
+    return {"ping_budgets": {name: budget}} if budget and plan["restore"] is None and name not in having and is_due else {}
+
+
+def _ping_differences(inputs: Values, cluster: Values) -> Iterator[tuple[str, str, str]]:
+    budgets = _ping_budgets(inputs, cluster)
+    for name, there in _pings(cluster).items():
+        if (wanted := pings.wanted(there, budgets.get(name, 0))) != there["ours"]:
+            yield f"ping timeouts of {name}", pings.as_text(there["ours"]), pings.as_text(wanted)
+
+
 def differences(inputs: Values, cluster: Values) -> list[tuple[str, str, str]]:
     """For drift: the subject, what is there, and what is wanted."""
     words = {known.CURRENT: "on", known.OUTDATED: "an earlier pod template", known.INCOMPLETE: "partly on", "": "off"}
     there, wanted = dns_state(cluster), known.CURRENT if inputs.get("dns_on_every_node") else ""
     new = "that of the Deployment coredns" if wanted and there == known.OUTDATED else words[wanted]
-    return [*([("DNS on every node", words[there], new)] if "dns_and_api" in cluster and there != wanted else []), *api_differences(inputs, cluster)]
+    of_dns = [("DNS on every node", words[there], new)] if "dns_and_api" in cluster and there != wanted else []
+    return [*of_dns, *api_differences(inputs, cluster), *_ping_differences(inputs, cluster)]
 
 
 def to_endpoint(inputs: Values) -> dict[str, Any]:
@@ -159,12 +189,16 @@ def work(plan: Values, cluster: Values, goal: str) -> dict[str, Any]:
         return rollout if dns and "trial" not in plan and not _leaves_old_nodes(plan, cluster, plan["upgrade"]["version"]) else {}
     if goal == "move_api":
         return api if api and (_own_target(cluster) or lacks_reconciler(cluster)) else {}
+    if goal == "build_calico":
+        return _first_pings(plan, cluster, known.CALICO_NODE.name)
     if goal == "switch":
         back = {"api": "servers", "addresses": [one["address"] for one in plan["backends"]], "port": API_SERVER} if _own_target(cluster) else {}
-        return {**(api or back), **(rollout if inputs["dns_on_every_node"] else {"dns": False} if dns else {})}
+        agents = {"ping_budgets": budgets, "wait_for_agents": True} if (budgets := _ping_budgets(inputs, cluster)) else {}
+        return {**(api or back), **agents, **(rollout if inputs["dns_on_every_node"] else {"dns": False} if dns else {})}
     # site and restore switch nothing on or off in an existing cluster. They wait for CoreDNS later, when there is a pod network.
     is_new = plan["initialise"] or plan["restore"] is not None
     # A first run that was killed before it got here has left one node. A snapshot brings its own DNS, and no obstacle may stop a restore.
     is_unfinished = dns == known.INCOMPLETE or (not dns and len(cluster.get("nodes", ())) <= 1)
     follows = inputs["dns_on_every_node"] and plan["restore"] is None and (is_new or is_unfinished)
-    return {**(api if api and (is_new or lacks_reconciler(cluster)) else {}), **({"dns": True, "wait": False} if follows else {})}
+    proxy = _first_pings(plan, cluster, known.KUBE_PROXY.name)
+    return {**(api if api and (is_new or lacks_reconciler(cluster)) else {}), **proxy, **({"dns": True, "wait": False} if follows else {})}

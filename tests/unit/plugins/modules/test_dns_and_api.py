@@ -71,7 +71,7 @@ class Cluster:
 
     def converge(self, check_mode=False, **params):
         kubectl = Kubectl("admin.conf", Deadline(1, itertools.count(step=100).__next__), self)
-        unset = dict.fromkeys(("dns", "api", "addresses", "port", "wait", "check_policies"))
+        unset = dict.fromkeys(("dns", "api", "addresses", "port", "wait", "check_policies", "ping_budgets", "wait_for_agents"))
         return dns_and_api.converge({**unset, **params}, kubectl, check_mode)["changed"]
 
 
@@ -83,7 +83,7 @@ def _cluster():
 def test_check_mode_and_a_second_run_write_nothing(cluster):
     assert cluster.converge(True, **ON) and not cluster.writes
     assert cluster.converge(**ON)
-    assert known.state(cluster.live) == {"dns": "current", "api": dict.fromkeys(map(str, known.OF_API), f"{VIP}:16443")}
+    assert known.state(cluster.live) == {"dns": "current", "api": dict.fromkeys(map(str, known.OF_API), f"{VIP}:16443"), "pings": {}}
     cluster.writes.clear()
     assert not cluster.converge(**ON)
     assert cluster.converge(True, dns=False, **BACK) and not cluster.writes

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import pytest
 import yaml
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.heartbeats import ping_environment
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.dns_and_api import OF_API
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.dns_and_api import diagnose
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import of_situation
@@ -19,6 +20,7 @@ from .test_refusals import told
 
 ON = {"cluster_dns_on_every_node": True, "cluster_pods_use_endpoint": True}
 FLAG, VIP = {"name": "endpoint-reconciler-type", "value": "none"}, "198.18.64.10:16443"
+AGENTS = ["kube-proxy", "calico-node"]
 EXTERNAL = {"cluster_endpoint_type": "external", "cluster_endpoint_address": ""}
 
 
@@ -88,6 +90,31 @@ def test_site_completes_a_killed_first_run_and_a_restore_sets_only_the_service()
     made, there = {**plan(inputs=ON), "initialise": False}, {**cluster("", "", ""), "nodes": CLUSTER["nodes"][:1]}
     works = [dns_and_api.work({**made, "restore": restore}, there, "build") for restore in (None, {})]
     assert [(one.get("dns"), one["api"]) for one in works] == [(True, "endpoint"), (None, "endpoint")]
+
+
+@pytest.mark.parametrize(
+    ("budget", "network", "has", "built", "switched", "differing"),
+    [
+        (None, "calico", (0, 0), [], [], 0),
+        (10, "calico", (), AGENTS, AGENTS, 0),
+        (10, "calico", (0, 0), [], AGENTS, 2),
+        (10, "calico", (10, 0), AGENTS[1:], AGENTS, 1),
+        (10, "calico", (10, 10), [], AGENTS, 0),
+        (20, "calico", (10, 10), [], AGENTS, 2),
+        (None, "calico", (10, 10), [], AGENTS, 2),
+        (10, "none", (0, 0), [], AGENTS[:1], 1),
+        (10, "none", (10, 10), [], AGENTS, 0),
+    ],
+)
+def test_site_gives_new_agents_their_pings_and_reconfigure_switches_them(budget, network, has, built, switched, differing):
+    made = plan(inputs={"cluster_node_loss_budget": budget, "cluster_pod_network": network})
+    pings = {name: {"ours": ping_environment(one), "owners": []} for name, one in zip(AGENTS, has)}
+    there = {**WITHOUT, "dns_and_api": {**WITHOUT["dns_and_api"], "pings": pings}} if has else {}
+    for restore, expected in ((None, built), ({}, [])):
+        works = [dns_and_api.work({**made, "restore": restore}, there, goal) for goal in ("build", "build_calico")]
+        assert [name for one in works for name in one.get("ping_budgets", ())] == expected
+    assert dns_and_api.work(made, there, "switch") == ({"ping_budgets": dict.fromkeys(switched, budget or 0), "wait_for_agents": True} if switched else {})
+    assert len(dns_and_api.differences(made["inputs"], there)) == differing
 
 
 def test_the_new_coredns_waits_for_the_last_node_of_an_upgrade():
