@@ -78,12 +78,12 @@ def _thousandths(text: str) -> int:
     return ceil(quantity(text) * 1000)
 
 
-def _amounts(resources: Mapping[str, str]) -> dict[str, int]:
+def amounts_of(resources: Mapping[str, str]) -> dict[str, int]:
     return {name: _thousandths(text) for name, text in resources.items()}
 
 
 def _requested(holder: Mapping[str, Any]) -> dict[str, int]:
-    return _amounts(holder.get("resources", {}).get("requests", {}))
+    return amounts_of(holder.get("resources", {}).get("requests", {}))
 
 
 def _sum(first: Mapping[str, int], second: Mapping[str, int]) -> dict[str, int]:
@@ -94,7 +94,7 @@ def _is_sidecar(container: Mapping[str, Any]) -> bool:
     return container.get("restartPolicy") == "Always"
 
 
-def _requests(spec: Mapping[str, Any]) -> dict[str, int]:
+def pod_requests(spec: Mapping[str, Any]) -> dict[str, int]:
     """An init container runs beside the sidecars before it; the containers run beside all sidecars."""
     running: dict[str, int] = {}
     stages = []
@@ -105,7 +105,7 @@ def _requests(spec: Mapping[str, Any]) -> dict[str, int]:
         running = _sum(running, _requested(container))
     for stage in stages:
         running = {**running, **{name: max(amount, running.get(name, 0)) for name, amount in stage.items()}}
-    return _sum({**running, **_requested(spec)}, _amounts({"pods": "1", **spec.get("overhead", {})}))
+    return _sum({**running, **_requested(spec)}, amounts_of({"pods": "1", **spec.get("overhead", {})}))
 
 
 def _ports(spec: Mapping[str, Any]) -> list[tuple[str, int, str]]:
@@ -182,7 +182,7 @@ class Placement:
     def _add_node(self, node: KubernetesObject) -> None:
         name, spec, annotations = node["metadata"]["name"], node.get("spec", {}), node["metadata"].get("annotations", {})
         bit = self._bit.setdefault(name, 1 << len(self._bit))
-        self.labels[name], self._allocatable[name] = node["metadata"].get("labels", {}), _amounts(node.get("status", {}).get("allocatable", {}))
+        self.labels[name], self._allocatable[name] = node["metadata"].get("labels", {}), amounts_of(node.get("status", {}).get("allocatable", {}))
         # A node that an interrupted run has left out of service is put back first.
         passing = (CORDON, *(DOWN if MAINTENANCE in annotations else ()))
         self._cordoned |= bit if spec.get("unschedulable") and CORDONED_BY not in annotations else 0
@@ -242,7 +242,7 @@ class Placement:
             labels=pod["metadata"].get("labels", {}),
             priority=spec.get("priority", 0),
             # A resource that no node has comes from a scheduler extender or a DRA driver.
-            requests={name: amount for name, amount in _requests(spec).items() if amount and name in self._resources},
+            requests={name: amount for name, amount in pod_requests(spec).items() if amount and name in self._resources},
             ports=_ports(spec),
             anti_affinity=affinity.get("podAntiAffinity", {}).get(REQUIRED, []),
             tolerates_cordon=tolerates(spec.get("tolerations", []), CORDON, "", "NoSchedule"),

@@ -11,7 +11,7 @@ from collections.abc import Iterable, Iterator
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import wait_until
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster import daemon_rollout
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.placement import _requests
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.placement import pod_requests
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube import cluster_wait, dns_spread
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.addons import FORMER_DISTRIBUTION, NODE_DNS_LABEL, PAUSE, scheduled_pods
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubernetesObject, Reference
@@ -48,7 +48,7 @@ def obstacles(live: Objects, budgets: Iterable[KubernetesObject]) -> Iterator[st
 
 def _full_nodes(kubectl: Kubectl, deployment: KubernetesObject) -> Iterator[str]:
     """The pod is critical, so the scheduler would evict others for it."""
-    needed = _requests(deployment["spec"]["template"]["spec"])
+    needed = pod_requests(deployment["spec"]["template"]["spec"])
     loads = pod_demands(kubectl.pages("/api/v1/nodes"), kubectl.pages("/api/v1/pods", ACTIVE))["nodes"]
     if full := [name for name, load in loads.items() if any(max(free, 0) < needed.get(resource, 0) for resource, free in load["free"].items())]:
         names = ", ".join(full[:NAMED]) + (f" and {len(full) - NAMED} more" if len(full) > NAMED else "")

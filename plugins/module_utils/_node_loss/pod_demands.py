@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from typing import Iterable, TypedDict
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.placement import _amounts, _requests, occupies, tolerates
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.placement import amounts_of, occupies, pod_requests, tolerates
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import KubernetesObject
 
 UNREACHABLE = "node.kubernetes.io/unreachable"
@@ -54,11 +54,11 @@ def _relevant(amounts: Amounts) -> Amounts:
 
 def pod_demands(nodes: Iterable[KubernetesObject], pods: Iterable[KubernetesObject]) -> PodDemands:
     """Sum up the pods, in one pass."""
-    loads = {one["metadata"]["name"]: Load(free=_relevant(_amounts(one["status"].get("allocatable", {}))), static={}, newest=[]) for one in nodes}
+    loads = {one["metadata"]["name"]: Load(free=_relevant(amounts_of(one["status"].get("allocatable", {}))), static={}, newest=[]) for one in nodes}
     staying: dict[int, list[str]] = {}
     by_age: dict[str, list[tuple[str, str, Amounts]]] = {}
     for pod in (one for one in pods if occupies(one) and one["spec"]["nodeName"] in loads):
-        metadata, node, requests = pod["metadata"], pod["spec"]["nodeName"], _relevant(_requests(pod["spec"]))
+        metadata, node, requests = pod["metadata"], pod["spec"]["nodeName"], _relevant(pod_requests(pod["spec"]))
         name, load = f"{metadata['namespace']}/{metadata['name']}", loads[node]
         load["free"] = {resource: free - requests[resource] for resource, free in load["free"].items()}
         if "kubernetes.io/config.mirror" in metadata.get("annotations", {}):
