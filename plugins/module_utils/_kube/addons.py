@@ -16,6 +16,8 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl impor
 PROXY, DNS = "kube-proxy", "kube-dns"
 # With DNS on every node: the DaemonSet, the label that only its pods have, and the annotation in which the Service keeps its earlier trafficDistribution.
 NODE_DNS, NODE_DNS_LABEL, FORMER_DISTRIBUTION = "coredns-node", "quorum.kubeadm/dns", "quorum.kubeadm/former-traffic-distribution"
+# The EndpointSlice that leads the Service `kubernetes` to the endpoint.
+API_SLICE = "kubernetes-endpoint"
 LISTING = ("get", "daemonsets,deployments,pods", "--namespace=kube-system", f"--selector=k8s-app in ({PROXY},{DNS})")
 # kube-proxy has no probe, and so is Ready between two crashes. A container has to run for this many seconds, and for longer than before its last crash.
 STABLE, LONGEST_CRASH = 10, 50

@@ -22,6 +22,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state import share
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import CertificateError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import LEASE, MAINTENANCE, parse_node
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.etcd import client, local_endpoints, patiently
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.addons import API_SLICE
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.node_drain import CORDONED_BY, MAINTENANCE_ANNOTATIONS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.balancer_label import EXCLUDED_FOR, INCLUSION
@@ -333,7 +334,7 @@ def forget_the_past(kubectl: Kubectl, own_name: str) -> None:
         finalizers.delete_node(kubectl, name, grace=0)
     kubectl("--namespace=kube-system", "delete", "lease", LEASE, "--ignore-not-found")
     # That of cluster_pods_use_endpoint may lead to another cluster by now. With the input, it is written again.
-    kubectl("--namespace=default", "delete", "endpointslice", "kubernetes-endpoint", "--ignore-not-found")
+    kubectl("--namespace=default", "delete", "endpointslice", API_SLICE, "--ignore-not-found")
     # One request, and so one error instead of one for each pod.
     kubectl("delete", "--raw", "/api/v1/namespaces/kube-system/pods?labelSelector=tier%3Dcontrol-plane&gracePeriodSeconds=0")
     for name in [node["metadata"]["name"] for node in found if is_pending(node) and node["metadata"]["name"] not in gone]:

@@ -11,7 +11,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._edits import pings
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.addons import DNS, FORMER_DISTRIBUTION, NODE_DNS, NODE_DNS_LABEL
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.addons import API_SLICE, DNS, FORMER_DISTRIBUTION, NODE_DNS, NODE_DNS_LABEL
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubernetesObject, Reference, as_list
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import url_host
 
@@ -19,7 +19,7 @@ DEPLOYMENT, DAEMON_SET = Reference("Deployment", "kube-system", "coredns"), Refe
 SERVICE = Reference("Service", "kube-system", DNS)
 ENDPOINTS, SLICE = Reference("Endpoints", "default", "kubernetes"), Reference("EndpointSlice", "default", "kubernetes")
 # The last API server with an endpoint reconciler empties the other two when it stops. None touches this one.
-OWN_SLICE = Reference("EndpointSlice", "default", "kubernetes-endpoint")
+OWN_SLICE = Reference("EndpointSlice", "default", API_SLICE)
 OF_API = (OWN_SLICE, ENDPOINTS, SLICE)
 KUBE_PROXY, CALICO_NODE = Reference("DaemonSet", "kube-system", "kube-proxy"), Reference("DaemonSet", "kube-system", "calico-node")
 AGENTS = (KUBE_PROXY, CALICO_NODE)
