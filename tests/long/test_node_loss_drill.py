@@ -8,10 +8,12 @@ from __future__ import annotations
 import json
 
 import pytest
-from harness import client, machines, node_loss
+import yaml
+from harness import client, ingress, machines, node_loss
 from harness.checks import assert_drill_holds
 from harness.commands import ROOT, STATE
 from harness.inventory import VERSION
+from harness.waiting import wait_for
 
 # The kernel would close the connections of a killed container, which a machine without power cannot do.
 POWER_OFF = ["sh", "-c", '"$0" off "$1" && docker kill "$1"', str(ROOT / "lab/cable"), machines.NETWORK.containers + "{host}"]
@@ -48,7 +50,9 @@ def test_a_lost_machine_costs_seconds(cluster, pytestconfig, fault):
 @pytest.mark.parametrize("part", OTHER_FAULTS)
 def test_no_other_fault_raises_a_false_alarm(cluster, part):
     faults = OTHER_FAULTS[part].split()
-    rows = assert_drill_holds(cluster, drill_faults=faults, drill_repeats=1, drill_hold=2 * node_loss.BUDGET, drill_pod_view="required", **DRILL)
+    # A hung HAProxy costs 0.9 s, which five requests a second cannot tell from the limit of 1 s.
+    drill = {} if part == "proxies" else DRILL
+    rows = assert_drill_holds(cluster, drill_faults=faults, drill_repeats=1, drill_hold=2 * node_loss.BUDGET, drill_pod_view="required", **drill)
     assert [row["pods"]["false_alarms"] for row in rows] == [0] * len(faults)
 
 
@@ -62,16 +66,28 @@ def test_with_kubernetes_defaults_it_costs_much_more(cluster, pytestconfig, faul
     assert streams["service"]["median"] > 3 * node_loss.BUDGET
 
 
+def connects(namespace, address):
+    """From a new pod."""
+    image = next(yaml.safe_load_all(ingress.MANIFEST))["spec"]["template"]["spec"]["containers"][0]["image"]
+    pod = (f"to-{address.rpartition(':')[2]}", f"--namespace={namespace}")
+    wait_for("its ServiceAccount", lambda: client.names("serviceaccounts", pod[1]), seconds=60)
+    client.kubectl("run", *pod, f"--image={image}", "--restart=Never", "--", "connect", "--timeout=8s", address)
+    phase = wait_for("its end", lambda: client.get("pod", *pod)["status"]["phase"], accept=lambda seen: seen in ("Succeeded", "Failed"), seconds=120)
+    client.kubectl("delete", "pod", *pod)
+    return phase == "Succeeded"
+
+
 @pytest.mark.skipif(not (STATE / f"bundles/{VERSION}/manifests/calico.yaml").exists(), reason="the lab's bundle has no Calico; see docs/development/lab.md")
 @pytest.mark.needs({**node_loss.ON, "cluster_pod_network": "calico", "cluster_pod_network_manifests": []}, node_loss.NODES)
 def test_under_calico_with_a_network_policy(cluster):
     own = [{"podSelector": {}}]
-    api = {"to": [{"ipBlock": {"cidr": f"{machines.NETWORK.addresses}10/32"}}], "ports": [{"port": 16443}]}
+    api = {"to": [{"ipBlock": {"cidr": f"{node_loss.VIP}/32"}}], "ports": [{"port": 16443}]}
     dns = {"to": [{"namespaceSelector": {}, "podSelector": {"matchLabels": {"k8s-app": "kube-dns"}}}]}
     spec = {"podSelector": {}, "ingress": [{"from": own}], "egress": [{"to": own}, api, dns]}
     policy = {"apiVersion": "networking.k8s.io/v1", "kind": "NetworkPolicy", "metadata": {"name": "closed"}, "spec": spec}
     client.kubectl("create", "namespace", "closed")
     client.kubectl("create", "--namespace=closed", "--filename=-", stdin=json.dumps(policy))
-    for fault in POWERED_OFF:
+    assert [connects("closed", f"{node_loss.VIP}:16443"), connects("closed", f"{machines.CP1.address}:6443")] == [True, False]
+    for fault in reversed(POWERED_OFF):
         assert_within_limits(cluster, fault, 1, cluster_probe_namespace="closed")
     assert client.names("deployments,services,roles", "--namespace=closed") == []
