@@ -30,6 +30,8 @@ BALANCER = 20
 API_SERVER_AWAY = 37
 # Heartbeats a second in the largest cluster that Kubernetes supports: 5000 nodes, every ten seconds.
 MOST_WRITES = 500
+# From this minor version on, a controller manager reads a Lease again before it marks its node (NodeControllerLeaseCircuitBreaker).
+REREADS_LEASES_SINCE = 37
 
 
 def _retried(outage: float) -> float:
@@ -155,6 +157,19 @@ def warn_of_budget(situation: Situation) -> Iterator[str]:
         yield (
             f"New pods will be evicted {toleration} s after their node is NotReady. Running pods keep their tolerations: {others}. "
             "`kubectl rollout restart` replaces them."
+        )
+
+
+def warn_of_stale_caches(situation: Situation) -> Iterator[str]:
+    """When a grace period is set or shortened. It is no refusal, because a longer pause does the same with Kubernetes' defaults."""
+    budget, minor, procedure = situation.inputs.node_loss_budget, situation.kubernetes_minor, situation.request.procedure
+    if not budget or minor >= REREADS_LEASES_SINCE or not ("new settings" in procedure.aspects or (procedure.gives_steps and not situation.request.cluster)):
+        return
+    grace = timings.grace_of(timings.wanted_flags(situation, budget)["controllerManager"], minor)
+    if any(timings.grace_of(flags, minor) > grace for flags in timings.running_flags(situation).values() or [{}]):
+        yield (
+            f"{INPUT}: if a control plane's machine is paused for more than {grace:g} s, its controller manager can briefly mark healthy nodes as NotReady "
+            f"when it resumes. Kubernetes 1.{REREADS_LEASES_SINCE} prevents that. Until then, choose a budget above the longest pause, such as a VM snapshot."
         )
 
 

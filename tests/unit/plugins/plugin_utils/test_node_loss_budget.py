@@ -60,6 +60,12 @@ def reconfigure(found, inputs, cluster=CLUSTER, **more):
     return make_plan(request(found=found, inputs=inputs, procedure="reconfigure", cluster=cluster, **more))
 
 
+@pytest.mark.parametrize(("version", "budget", "warns"), [("1.36.5", 10, True), ("1.37.2", 10, False), ("1.36.5", 60, False), ("1.36.5", None, False)])
+def test_a_short_budget_warns_of_a_controller_manager_that_trusts_its_cache(version, budget, warns):
+    plan = make_plan(request(inputs={BUDGET: budget, "cluster_kubernetes_version": version}))
+    assert any("is paused for more than" in warning for warning in plan["warnings"]) == warns
+
+
 def test_a_new_cluster_gets_all_timings_at_once():
     plan = make_plan(request(inputs={BUDGET: 10}))
     assert flags(plan) == {GRACE: "8s", "node-monitor-period": "1s", **timings.SHORT_ELECTION}
