@@ -243,9 +243,10 @@ def test_a_shutdown_outside_the_playbooks_loses_no_request(cluster):
         W1.write(delay, "#!/bin/sh\nsleep 60\n")
         W1.run("chmod", "+x", delay)
         before = W1.boot_id()
-        W1.run("systemd-run", "--on-active=2", "systemctl", "reboot")
+        W1.run("systemd-run", "--on-active=2", "--timer-property=AccuracySec=1s", "systemctl", "reboot")
         wait_for("another boot", lambda: W1.boot_id() != before, seconds=900, pause=10)
         W1.run("rm", delay)
+        report(*W1.run("journalctl", "--unit=quorum-shutdown.service", "--no-hostname").splitlines())
         guests.wait_until_ready()
 
 
@@ -254,17 +255,22 @@ def test_a_pod_that_takes_all_memory_leaves_its_node_ready(cluster):
         (condition,) = map(ready_condition, items("nodes", "--field-selector=metadata.name=w1"))
         return condition["status"], condition["lastTransitionTime"]
 
+    def ran_out_of_memory():
+        status = kubectl("get", "pod/hungry", "--output=jsonpath={.status.phase} {.status.reason} {.status.containerStatuses[0].state.terminated.reason}")
+        # containerd reports only an Error if systemd has removed the container's scope before the kill was counted.
+        return re.search("Evicted|OOMKilled", status) or ("Failed" in status and re.search(r"Killed process \d+ \(agnhost\)", W1.run("dmesg")))
+
     image = next(yaml.safe_load_all(ingress.MANIFEST))["spec"]["template"]["spec"]["containers"][0]["image"]
     take_over(cluster, guests.running_kind() or PLAIN)
-    before, daemons = ready(), W1.start_times(*DAEMONS)
+    # Not quorum-shutdown.service, whose process ends by itself some time after a boot.
+    before, daemons = ready(), W1.start_times(*DAEMONS[:2])
     hungry = ("/agnhost", "stress", "--mem-total=64Gi", "--mem-alloc-size=16Mi", "--mem-alloc-sleep=10ms")
     kubectl("run", "hungry", f"--image={image}", "--restart=Never", '--overrides={"spec": {"nodeName": "w1"}}', "--command", "--", *hungry)
     try:
-        reasons = "--output=jsonpath={.status.reason} {.status.containerStatuses[0].state.terminated.reason}"
-        wait_for("its end", lambda: re.search("Evicted|OOMKilled", kubectl("get", "pod/hungry", reasons)), seconds=900, pause=5)
-        # Longer than the grace period of a silent node.
-        time.sleep(60)
-        assert (ready(), W1.start_times(*DAEMONS)) == (before, daemons)
+        report(wait_for("its end", ran_out_of_memory, seconds=900, pause=5)[0])
+        # Twice the example's budget, by the guests' clock, which is slow when they are emulated.
+        CP1.run("sleep", "40")
+        assert (ready(), W1.start_times(*DAEMONS[:2])) == (before, daemons)
     finally:
         kubectl("delete", "pod/hungry")
 
