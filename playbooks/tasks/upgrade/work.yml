@@ -14,6 +14,10 @@
 - name: Update containerd
   ansible.builtin.import_tasks: ../nodes/containerd.yml
 
+- name: Keep the control plane Ready while its kubelet is replaced
+  ansible.builtin.import_tasks: heartbeats.yml
+  when: node.control_plane and plan.backends | length > 1 and found.node.heartbeats.budget | default(0) > 0
+
 - name: Install kubelet and kubectl
   ansible.builtin.include_tasks: ../nodes/kubernetes.yml
   vars:
