@@ -13,7 +13,7 @@ from collections.abc import Mapping, Sequence
 from typing import Any, NamedTuple
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import attempts
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts, wait_until
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.addons import DNS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.cluster_wait import pod_troubles
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubernetesObject, condition
@@ -27,6 +27,7 @@ KINDS = "deployments.apps,services,rolebindings.rbac.authorization.k8s.io,roles.
 PORT = 1053
 COREFILE = "quorum.kubeadm/corefile"
 PAUSE = 1.0
+DNS_STARTS = 60
 
 
 class Part(NamedTuple):
@@ -190,8 +191,15 @@ def ready_since(kubectl: Kubectl) -> dict[str, str]:
     return {one["metadata"]["name"]: condition(one, "Ready")["lastTransitionTime"] for one in kubectl.pages("/api/v1/nodes") if _is_ready(one)}
 
 
+def _dns_pods(kubectl: Kubectl, nodes: Sequence[str]) -> list[KubernetesObject]:
+    pods = [one for node in nodes for one in kubectl.pages("/api/v1/namespaces/kube-system/pods", f"spec.nodeName={node}")]
+    return [one for one in pods if one["metadata"].get("labels", {}).get("k8s-app") == DNS and not _has_ended(one)]
+
+
 def baseline(kubectl: Kubectl, lost: Sequence[str], impaired: Sequence[str]) -> dict[str, Any]:
     """The state before a fault. The kubelet of an impaired control plane has no API server to report to, which excuses it unless it takes applications."""
+    # A node that has just returned is Ready before its CoreDNS is. A fault in between would cost no DNS server.
+    wait_until(lambda: all(map(_is_ready, _dns_pods(kubectl, lost))), Deadline(DNS_STARTS), PAUSE)
     nodes = kubectl.within().objects("get", "nodes", *impaired) if impaired else []
     excused = [one["metadata"]["name"] for one in nodes if any(taint["effect"] != "PreferNoSchedule" for taint in one["spec"].get("taints", []))]
     unhealthy = [*lost, *excused]
@@ -201,7 +209,7 @@ def baseline(kubectl: Kubectl, lost: Sequence[str], impaired: Sequence[str]) -> 
         "ready_since": {node: since for node, since in ready_since(kubectl).items() if node not in lost},
         "excused": excused,
         "lost_pods": [f"{one['metadata']['namespace']}/{one['metadata']['name']}" for one in pods],
-        "lost_dns": any(one["metadata"].get("labels", {}).get("k8s-app") == DNS and _is_ready(one) and one["spec"]["nodeName"] in lost for one in pods),
+        "lost_dns": any(map(_is_ready, _dns_pods(kubectl, lost))),
     }
 
 

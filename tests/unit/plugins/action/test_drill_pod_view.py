@@ -103,6 +103,7 @@ def test_a_round_begins_only_with_every_pod_in_its_place():
 class Cluster:
     def __init__(self):
         self.nodes = {one["metadata"]["name"]: one for one in copy.deepcopy(SEEN["nodes"])}
+        self.pods = []
 
     def within(self):
         return self
@@ -111,7 +112,7 @@ class Cluster:
         return [self.nodes[name] for name in names]
 
     def pages(self, path, _selector=""):
-        return {"nodes": self.nodes.values(), "pods": [], "events": SEEN["evictions"]}[path.rpartition("/")[2]]
+        return {"nodes": self.nodes.values(), "pods": self.pods, "events": SEEN["evictions"]}[path.rpartition("/")[2]]
 
 
 def test_a_node_that_is_ready_again_was_a_false_alarm_unless_the_fault_explains_it():
@@ -124,3 +125,11 @@ def test_a_node_that_is_ready_again_was_a_false_alarm_unless_the_fault_explains_
     assert workloads.false_alarms(cluster, before) == {"not_ready": ["cp2", "w1"], "evicted": ["default/held-0"], "excused": ["cp1"]}
     for explained in ({"time": "3000"}, {"lost_pods": ["default/held-0"]}):
         assert workloads.false_alarms(cluster, {**before, **explained})["evicted"] == []
+
+
+def test_a_round_waits_for_the_dns_pod_of_a_node_that_has_returned(monkeypatch):
+    cluster, ready = Cluster(), copy.deepcopy(workloads.pods_of(SEEN["pods"], "far")[0])
+    ready["metadata"] |= {"namespace": "kube-system", "labels": {"k8s-app": "kube-dns"}}
+    cluster.pods = [{**ready, "status": {"phase": "Running"}}]
+    monkeypatch.setattr("time.sleep", lambda _seconds: cluster.pods[0].update(ready))
+    assert workloads.baseline(cluster, ["w2"], [])["lost_dns"]
