@@ -22,3 +22,4 @@
       kubectl --kubeconfig=/etc/kubernetes/admin.conf --cache-dir=/root/.kube/cache --request-timeout=2s --namespace=kube-node-lease
       patch lease "$NODE" --patch="spec: {renewTime: '$(date --utc +%FT%T.%6NZ)'}"; done
   changed_when: true
+  register: __visit_heartbeats
