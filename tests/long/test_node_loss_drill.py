@@ -8,7 +8,6 @@ from __future__ import annotations
 import json
 
 import pytest
-import yaml
 from harness import client, ingress, machines, node_loss
 from harness.checks import assert_drill_holds
 from harness.commands import ROOT, STATE
@@ -68,10 +67,9 @@ def test_with_kubernetes_defaults_it_costs_much_more(cluster, pytestconfig, faul
 
 def connects(namespace, address):
     """From a new pod."""
-    image = next(yaml.safe_load_all(ingress.MANIFEST))["spec"]["template"]["spec"]["containers"][0]["image"]
     pod = (f"to-{address.rpartition(':')[2]}", f"--namespace={namespace}")
     wait_for("its ServiceAccount", lambda: client.names("serviceaccounts", pod[1]), seconds=60)
-    client.kubectl("run", *pod, f"--image={image}", "--restart=Never", "--", "connect", "--timeout=8s", address)
+    client.kubectl("run", *pod, f"--image={ingress.IMAGE}", "--restart=Never", "--", "connect", "--timeout=8s", address)
     phase = wait_for("its end", lambda: client.get("pod", *pod)["status"]["phase"], accept=lambda seen: seen in ("Succeeded", "Failed"), seconds=120)
     client.kubectl("delete", "pod", *pod)
     return phase == "Succeeded"

@@ -260,12 +260,11 @@ def test_a_pod_that_takes_all_memory_leaves_its_node_ready(cluster):
         # containerd reports only an Error if systemd has removed the container's scope before the kill was counted.
         return re.search("Evicted|OOMKilled", status) or ("Failed" in status and re.search(r"Killed process \d+ \(agnhost\)", W1.run("dmesg")))
 
-    image = next(yaml.safe_load_all(ingress.MANIFEST))["spec"]["template"]["spec"]["containers"][0]["image"]
     take_over(cluster, guests.running_kind() or PLAIN)
     # Not quorum-shutdown.service, whose process ends by itself some time after a boot.
     before, daemons = ready(), W1.start_times(*DAEMONS[:2])
     hungry = ("/agnhost", "stress", "--mem-total=64Gi", "--mem-alloc-size=16Mi", "--mem-alloc-sleep=10ms")
-    kubectl("run", "hungry", f"--image={image}", "--restart=Never", '--overrides={"spec": {"nodeName": "w1"}}', "--command", "--", *hungry)
+    kubectl("run", "hungry", f"--image={ingress.IMAGE}", "--restart=Never", '--overrides={"spec": {"nodeName": "w1"}}', "--command", "--", *hungry)
     try:
         report(wait_for("its end", ran_out_of_memory, seconds=900, pause=5)[0])
         # Twice the example's budget, by the guests' clock, which is slow when they are emulated.

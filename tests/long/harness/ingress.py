@@ -8,10 +8,13 @@ from __future__ import annotations
 import contextlib
 import json
 
+import yaml
+
 from .commands import ROOT, report
 from .waiting import meanwhile, wait_for
 
 MANIFEST = (ROOT / "tests/long/files/ingress_daemonset.yaml").read_text()
+IMAGE = next(yaml.safe_load_all(MANIFEST))["spec"]["template"]["spec"]["containers"][0]["image"]
 ADDRESS = "10.96.0.88"
 LABEL = "node.kubernetes.io/exclude-from-external-load-balancers"
 ASKING = "/run/asking-the-ingress"
