@@ -95,6 +95,7 @@ class ActionModule(ControllerAction):
         return Request(
             groups=groups,
             etcd_hosts=etcd_hosts,
+            all_groups=task_vars["groups"],
             run=frozenset(run if arguments["run_hosts"] is None else arguments["run_hosts"]),
             variables=with_files(self._variables(raw, task_vars, others), lambda text: vault.decrypt(self._loader, text)),
             unread=others,

@@ -306,6 +306,13 @@ plan:
     proxy_ports:
       description: C(monitor), C(etcd) and C(statistics), where HAProxies are asked how they are, each for the etcd beside it, and for their page.
       type: dict
+    forwarding:
+      description: >-
+        The C(addresses), C(max_connections) and C(ports) that the proxies forward. Each port has C(port), C(target_port), C(health_check), C(proxy_protocol)
+        and C(backends), each with C(host), C(name) and C(address).
+      type: dict
+      returned: with C(cluster_forwarded_ports)
+      version_added: 0.22.0
     proxy_timings:
       description: >-
         C(check_interval), C(check_timeout), C(dead_interval), C(dead_timeout) and C(connect_timeout), in milliseconds, and C(dead_fall): how soon

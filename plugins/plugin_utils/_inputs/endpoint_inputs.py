@@ -7,9 +7,11 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import dataclass
+from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_kinds import Fault
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import as_address
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import forwarded_ports as port_items
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import ENDPOINT_TYPES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import MOVED, option
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.value_checks import (
@@ -33,6 +35,21 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.value_check
 def _endpoint_host(value: str) -> Iterator[Fault]:
     """Whether an address will do depends on the cluster: see check_endpoint."""
     return _endpoint_name(value) if as_address(value) is None else _host_address(value)
+
+
+def _forwarded_addresses(value: list[str]) -> Iterator[Fault]:
+    for text in value:
+        yield from _host_address(text)
+        if "%" in text and as_address(text):
+            yield f"{text} names an interface", f"write {text.partition('%')[0]}"
+    versions = [address.version for address in map(as_address, value) if address]
+    if len(versions) > len(set(versions)):
+        yield f"{', '.join(value)} is more than one address of the same IP family", "write one address, or one IPv4 and one IPv6 address"
+
+
+def _forwarded_connections(value: int) -> Iterator[Fault]:
+    """The API's minimum does not apply."""
+    return _positive(value) if value < 100 else _connections(value)
 
 
 @dataclass(frozen=True)
@@ -135,3 +152,20 @@ class ProxyInputs:
         "get different IDs.",
         check=_router_id,
     )
+    forwarded_ports: list[dict[str, Any]] = option(
+        [],
+        "TCP ports that the proxies of a `vip` endpoint forward to applications. Each has a `port`, and optionally `target_port`, `nodes`, `health_check` "
+        "and `proxy_protocol`; see `docs/configuration/forwarded-ports.md`.",
+        spelling=port_items.spelled,
+        check=port_items.faults,
+        convert=port_items.completed,
+        example="[{port: 80, target_port: 30080}]",
+    )
+    forwarded_addresses: list[str] = option(
+        [],
+        "Unused addresses in the proxies' network for these ports, at most one of each IP family. Not set: the endpoint's virtual IPs.",
+        check=_forwarded_addresses,
+        convert=lambda value: [str(as_address(text)) for text in value],
+        example="[192.0.2.20]",
+    )
+    forwarded_max_connections: int = option(10000, "Maximum number of concurrent connections to all forwarded ports together.", check=_forwarded_connections)

@@ -195,6 +195,8 @@ OTHER_WORDS = {
     ),
     "endpoint_name": "endpoint endpoint_host endpoint_hostname endpoint_fqdn endpoint_dns endpoint_domain api_endpoint api_name control_plane_endpoint",
     "endpoint_port": "port api_port apiserver_port api_server_port haproxy_port lb_port load_balancer_port",
+    "forwarded_ports": "ingress_ports application_ports app_ports vip_ports port_forwards port_forwarding",
+    "forwarded_addresses": "ingress_vip ingress_address ingress_ip forwarded_vip forwarded_ip",
     "kubernetes_version": "version k8s_version kube_version",
     "pod_subnets": "cidr pod_cidr pods_cidr pod_cidrs pod_network_cidr pod_network_subnet cluster_cidr",
     "service_subnets": "service_cidr services_cidr service_cidrs svc_cidr service_network service_ip_range",

@@ -191,6 +191,8 @@ class Request:
     """With procedure `restore`, until the first control plane runs with the snapshot; `cluster` is then the one that the snapshot was taken of."""
     etcd_hosts: Sequence[str] = ()
     """The group etcd, if the topology is `dedicated`."""
+    all_groups: Mapping[str, Sequence[str]] = field(default_factory=dict)
+    """Every group of the inventory, for inputs that name some."""
     postpones_downloads: bool = False
     """Whether the run may still be refused without a download."""
 

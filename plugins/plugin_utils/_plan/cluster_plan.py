@@ -25,6 +25,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines im
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.visits import left_behind, obstacles
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.drift import by_name, changes
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import kubeadm_patches, node_marks
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._forwarding.plan import forwarding
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import View
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import read_inputs, without_secrets
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import PREFIX
@@ -154,8 +155,8 @@ def _has_to_revoke(situation: Situation) -> bool:
 
 def _sysctls(host: Host, situation: Situation) -> dict[str, Any]:
     # FileContent--proc-sys-net-ipv6-conf-default-forwarding of kubeadm's preflight; `all` sets `default` too.
-    forwarding = {"net.ipv6.conf.all.forwarding": 1} if any(network.version == 6 for _name, network in situation.subnets) else {}
-    return {**forwarding, **host.inputs.sysctls}
+    routing = {"net.ipv6.conf.all.forwarding": 1} if any(network.version == 6 for _name, network in situation.subnets) else {}
+    return {**routing, **host.inputs.sysctls}
 
 
 def _patches(situation: Situation, kubelets: dict[str, Document]) -> dict[str, list[Patch]]:
@@ -372,4 +373,5 @@ def _plan(request: Request) -> Plan:
         summary=[*request.procedure.summary(situation), *_beside_profile(situation)],
         closing=list(request.procedure.closing(situation)),
     )
-    return cast(Plan, {**shared, **request.procedure.planned(situation)})
+    forwarded = forwarding(situation)
+    return cast(Plan, {**shared, **({"forwarding": forwarded} if forwarded else {}), **request.procedure.planned(situation)})

@@ -24,6 +24,7 @@ SECTIONS = {
     "pod_network": "Pod network",
     "charts": "Helm charts",
     "statistics_user": "HAProxy and keepalived",
+    "forwarded_ports": "Forwarded ports",
     "drain_job_timeout": "Applications in rolling procedures",
     "node_loss_budget": "Lost machines",
     "etcd_topology": "etcd, snapshots and certificate renewal",
