@@ -47,7 +47,7 @@ KINDS: dict[str, Kind] = {
     "str": Kind(lambda value: isinstance(value, str), "write a text, in quotes if it looks like a number", "text"),
     "bool": Kind(lambda value: isinstance(value, bool), "write true or false", "boolean"),
     "int": Kind(_is_int, "write a whole number", "whole number"),
-    "int | None": Kind(_is_int, "write a whole number", "whole number"),
+    "int | None": Kind(_is_int, "write a whole number, or null for the default", "whole number"),
     "int | str": Kind(lambda value: _is_int(value) or isinstance(value, str), "write a whole number or a percentage", "whole number or percentage"),
     "float": Kind(lambda value: _is_int(value) or isinstance(value, float), "write a number", "number"),
     "list[str]": Kind(lambda value: _is_list_of(value, str), "write a list of strings, such as [a, b]", "list of strings"),

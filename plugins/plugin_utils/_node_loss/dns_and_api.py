@@ -74,10 +74,14 @@ def endpoint(inputs: Values) -> tuple[str, int] | None:
     return None
 
 
+def _is_turned_off(situation: Situation, addon: str) -> bool:
+    skipped = [phase for host in situation.control_planes for phase in host.inputs.kubeadm_node_config.get("skipPhases", ())]
+    return bool((situation.inputs.kubeadm_config.get(catalogue.SECTIONS[addon]) or {}).get("disabled")) or catalogue.is_skipped(addon, skipped)
+
+
 def _check_dns(situation: Situation) -> Iterator[Problem]:
     inputs = situation.inputs
-    skipped = [phase for host in situation.control_planes for phase in host.inputs.kubeadm_node_config.get("skipPhases", ())]
-    if (inputs.kubeadm_config.get("dns") or {}).get("disabled") or catalogue.is_skipped(catalogue.DNS, skipped):
+    if _is_turned_off(situation, catalogue.DNS):
         yield Problem(DNS_INPUT, "copies kubeadm's CoreDNS, which dns.disabled or skipPhases turns off", "remove one of the two settings")
     gates = (feature_gates.of_control_planes(inputs.kubeadm_config), inputs.kube_proxy_config.get("featureGates") or {})
     if situation.kubernetes_minor < GATE_ON_SINCE:
@@ -105,7 +109,9 @@ def check_dns_and_api(situation: Situation) -> Iterator[Problem]:
     if not inputs.pods_use_endpoint:
         yield from [Problem(API_INPUT, f"is not set, but pods still reach the API at {target}", first)] if moves else []
     elif not endpoint(values):
-        yield Problem(API_INPUT, _why_no_endpoint(values), first if moves else "leave it out")
+        can_have_both = situation.endpoint_type.floating and len(inputs.service_subnets) > 1
+        second = f"write an IPv{_family(values)} address into cluster_endpoint_second_address, or " if can_have_both else ""
+        yield Problem(API_INPUT, _why_no_endpoint(values), second + (first if moves else "leave it out"))
     elif (own := _reconciler(inputs.kubeadm_config)) not in (None, "none"):
         yield Problem(API_INPUT, f"needs {RECONCILER} none, but cluster_kubeadm_config has {own}", "remove one of the two settings")
 
@@ -116,7 +122,7 @@ def warn_of_dns_and_api(situation: Situation) -> Iterator[str]:
     switches = "new settings" in situation.request.procedure.aspects
     if not (switches or situation.request.procedure.gives_steps):
         return
-    lacks_proxy = situation.lacks_kube_proxy or (inputs.kubeadm_config.get("proxy") or {}).get("disabled")
+    lacks_proxy = situation.lacks_kube_proxy or _is_turned_off(situation, catalogue.PROXY)
     if inputs.dns_on_every_node and lacks_proxy and not dns_state(cluster or {}):
         yield f"{DNS_INPUT}: queries stay on their node only if what replaces kube-proxy implements trafficDistribution: {known.SAME_NODE}."
     if inputs.pods_use_endpoint and switches and cluster and not _own_target(cluster) and (target := endpoint(without_secrets(inputs))):

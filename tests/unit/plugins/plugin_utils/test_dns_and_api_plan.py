@@ -54,6 +54,8 @@ def test_a_new_cluster_gets_the_flag_and_the_objects():
         (EXTERNAL, "fixed, routable IPv4 address"),
         ({"cluster_endpoint_type": "load_balancer"}, "pods on a control plane may not reach"),
         ({"cluster_endpoint_type": "node_local", "cluster_endpoint_address": ""}, "no address that pods can reach"),
+        ({"cluster_service_subnets": ["fd00:96::/112", "10.96.0.0/12"]}, "write an IPv6 address into cluster_endpoint_second_address"),
+        ({"cluster_node_loss_budget": False}, "or null for the default"),
         ({"cluster_kubernetes_version": "1.33.5"}, "needs Kubernetes 1.34"),
         ({"cluster_kubeadm_config": {"dns": {"disabled": True}}}, "copies kubeadm's CoreDNS"),
         ({"cluster_kubeadm_config": {"apiServer": {"extraArgs": [{**FLAG, "value": "lease"}]}}}, "cluster_kubeadm_config has lease"),
@@ -61,6 +63,13 @@ def test_a_new_cluster_gets_the_flag_and_the_objects():
 )
 def test_refusals(inputs, words):
     assert words in "\n".join(told(request(inputs={**ON, **inputs})))
+
+
+@pytest.mark.parametrize("phase", ["addon/kube-proxy", "preflight"])
+def test_local_dns_warns_without_kube_proxy(phase):
+    asked = request(inputs={**ON, "cluster_kubeadm_node_config": {"skipPhases": [phase]}})
+    warnings = " ".join(dns_and_api.warn_of_dns_and_api(look(asked, read_inputs(asked.variables))))
+    assert ("what replaces kube-proxy" in warnings) == (phase != "preflight")
 
 
 def test_the_endpoint_does_not_move_away_from_under_the_pods():
