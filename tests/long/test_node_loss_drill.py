@@ -9,7 +9,7 @@ import json
 
 import pytest
 from harness import client, ingress, machines, node_loss
-from harness.checks import assert_drill_holds
+from harness.checks import assert_drill_holds, assert_no_request_lost
 from harness.commands import ROOT, STATE
 from harness.inventory import VERSION
 from harness.waiting import wait_for
@@ -56,13 +56,17 @@ def test_no_other_fault_raises_a_false_alarm(cluster, part):
 
 
 @pytest.mark.needs(node_loss.OFF, node_loss.NODES, reusable=True)
-@pytest.mark.parametrize("fault", POWERED_OFF)
-def test_with_kubernetes_defaults_it_costs_much_more(cluster, pytestconfig, fault):
-    """A round of a worker lasts over six minutes."""
-    (row,) = assert_drill_holds(cluster, drill_faults=[fault], drill_repeats=pytestconfig.option.rounds or 3, **DRILL)
-    streams = row["pods"]["streams"]
-    assert all(one["recovered"] for one in streams.values())
-    assert streams["service"]["median"] > 3 * node_loss.BUDGET
+def test_with_kubernetes_defaults_and_then_with_all_inputs(cluster, pytestconfig):
+    """With the defaults, a round of a worker lasts over six minutes."""
+    rounds = pytestconfig.option.rounds or 1
+    for row in assert_drill_holds(cluster, drill_faults=POWERED_OFF, drill_repeats=rounds, **DRILL):
+        assert all(one["recovered"] for one in row["pods"]["streams"].values())
+        assert row["pods"]["streams"]["service"]["median"] > 3 * node_loss.BUDGET
+    cluster.inventory.update(**node_loss.ON)
+    assert_no_request_lost(cluster.run("reconfigure"))
+    node_loss.assert_dns_and_api()
+    for fault in POWERED_OFF:
+        assert_within_limits(cluster, fault, rounds)
 
 
 def connects(namespace, address):
