@@ -42,6 +42,7 @@ plugin_routing:
     etcd_snapshot: *on_host
     etcd_upgrade: *on_host
     file_part: *on_host
+    forwarded_node: *on_host
     gate_command: *on_host
     host_firewall: *on_host
     hosts_entries: *on_host

@@ -12,11 +12,13 @@ from ansible.errors import AnsibleError
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.ansible_values import plain
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.host_action import HostAction
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.stored_results import progress_of
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._forwarding.visits import surplus
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import SKIP_DRAIN
 
 OPTIONS = {
     "hosts": {"type": "list", "elements": "str", "required": True},
     "drain": {"type": "bool", "default": True},
+    "serving": {"type": "dict"},
 }
 
 
@@ -36,6 +38,9 @@ class ActionModule(HostAction):
         own = next((number for number, group in enumerate(waves["groups"]) if waiting[-1] in group), 0)
         later = [host for group in waves["groups"][own + 1 :] for host in group]
         postponed = [host for host in waiting if host in waves["apart"]][1:]
+        # Those that are out already may wait for each other's pods.
+        backends = {names[host]: host for host in waiting if "forwarders" in plan["visits"][host] and host not in [*postponed, *waves["out"]]}
+        postponed += [backends[name] for name in (list(backends)[1:] if given["serving"] is None else surplus(list(backends), given["serving"]))]
         candidates = [host for host in waiting if host not in postponed]
         hosts = candidates[:limit]
         if len(hosts) > 1 and waves["groups"] and (plan["drains"] or plan["words"].get(SKIP_DRAIN)):

@@ -28,6 +28,12 @@ options:
     description: Whether their pods are evicted.
     type: bool
     default: true
+  serving:
+    description:
+      - The Nodes that serve each forwarded port. A wave takes at most half of them, or one.
+      - Without it, a wave takes one of the nodes to which ports are forwarded.
+    type: dict
+    version_added: 0.22.0
 """
 
 EXAMPLES = r"""

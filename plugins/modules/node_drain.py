@@ -91,6 +91,11 @@ options:
     type: bool
     default: false
     version_added: 0.21.0
+  keep_mark:
+    description: With O(state=left), whether the node stays marked as under maintenance, because another step has to follow.
+    type: bool
+    default: false
+    version_added: 0.22.0
   booted:
     description:
       - With O(state=left), when the node booted, in seconds since the epoch by its own clock.
@@ -165,6 +170,7 @@ def main() -> None:
             "replace_first": {"type": "bool", "default": False},
             "interrupted": {"type": "list", "elements": "str", "default": []},
             "leave_balancers": {"type": "bool", "default": False},
+            "keep_mark": {"type": "bool", "default": False},
             "booted": {"type": "float", "default": 0},
             "timeout": {"type": "float", "default": 600},
         },
@@ -176,7 +182,7 @@ def main() -> None:
         guard = DrainGuard(given["node"], kubectl, Api(transport), given["ignore_admission"], wave=given["wave"])
         drain = PacedDrain(given["node"], given["run"], kubectl, transport, Settings(*(given[name] for name in Settings._fields)), guard=guard)
         if given["state"] == "left":
-            result = drain.leave(module.check_mode, given["booted"])
+            result = drain.leave(module.check_mode, given["booted"], given["keep_mark"])
         elif given["state"] == "moved":
             result = drain.moved(module.check_mode)
         else:

@@ -1,8 +1,21 @@
 ---
+- name: Find the nodes that serve the forwarded ports
+  quorum.kubeadm.forwarded_node:
+  vars:
+    __forwarders: "{{ ansible_play_batch | map('extract', plan.visits) | map(attribute='forwarders', default=[]) | flatten }}"
+  delegate_to: "{{ __forwarders | first | default(inventory_hostname) }}"
+  become: true
+  run_once: true
+  when: plan.forwarding is defined and __forwarders | length > 0
+  register: __wave_forwarded
+  # Then such nodes go one at a time, and the visit reports the cause.
+  failed_when: false
+
 - name: Choose the next wave
   quorum.kubeadm.cluster_wave:
     hosts: "{{ ansible_play_batch }}"
     drain: "{{ plan.drains and not visit_keeps_pods | default(false) }}"
+    serving: "{{ __wave_forwarded.serving | default(omit) }}"
   delegate_to: "{{ plan.visits[inventory_hostname].serving }}"
   become: true
   run_once: true

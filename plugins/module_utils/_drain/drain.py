@@ -237,7 +237,7 @@ class Drain:
                 f"{'; '.join(missing)}. Correct that, and repeat the run"
             )
 
-    def leave(self, check_mode: bool, booted: float = 0.0) -> dict[str, Any]:
+    def leave(self, check_mode: bool, booted: float = 0.0, keep_mark: bool = False) -> dict[str, Any]:
         """Let pods back, wait for those that were evicted and for the DaemonSets, and take the marks off."""
         node = self.look()
         annotations = self.annotations(node)
@@ -258,5 +258,5 @@ class Drain:
             if excluded_for(node):
                 self._kubectl.at_least(LAST_QUESTION)("patch", "node", self.node, "--type=merge", "--patch", json.dumps(INCLUSION))
             self.await_return(annotations)
-            self.patch({MAINTENANCE: None, EVICTED: None, DAEMON_SETS: None})
+            self.patch({MAINTENANCE: self.run if keep_mark else None, EVICTED: None, DAEMON_SETS: None})
         return {"changed": changed, "evicted": [], "cordoned_by_others": others}

@@ -266,10 +266,10 @@ class PacedDrain(Drain):
             state = "cordoned" if self.look()["spec"].get("unschedulable") else "uncordoned"
             raise self._failure(f"{self.node} is {state}, and not all evicted pods are running again", missing)
 
-    def leave(self, check_mode: bool, booted: float = 0.0) -> dict[str, Any]:
+    def leave(self, check_mode: bool, booted: float = 0.0, keep_mark: bool = False) -> dict[str, Any]:
         """Also undo what a killed drain has done to pods."""
         returned = self.put_back(check_mode)
-        result = super().leave(check_mode, booted)
+        result = super().leave(check_mode, booted, keep_mark)
         return {**result, "changed": result["changed"] or returned}
 
     def _does_without(self, _owner: Owner, recovery: Recovery) -> bool:

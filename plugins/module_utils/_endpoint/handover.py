@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import ipaddress
+import os
 from typing import Callable
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result, Runner
@@ -14,6 +15,8 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._host.machine impor
 
 # What systemd runs when HAProxy stops, of the role haproxy: it asks for the move, waits for it, and keeps the address meanwhile.
 LEAVES = "/usr/local/libexec/quorum-kubeadm/proxy-leaves"
+# What it runs before that on a host with forwarded ports: it holds their new connections back, and waits for the open ones.
+FORWARDER_LEAVES = "/usr/local/libexec/quorum-kubeadm/forwarder-leaves"
 
 
 def addresses(run: Runner) -> set[str]:
@@ -34,6 +37,8 @@ def reset_connections(address: str, run: Runner) -> None:
 
 def hand_over(address: str, state_file: str, before: set[str], run: Callable[..., Result]) -> None:
     """`before` are this host's addresses. Stop keepalived or HAProxy afterwards, or the address may come back."""
+    if os.path.exists(FORWARDER_LEAVES):
+        run([FORWARDER_LEAVES], extra_environment={"SERVICE_RESULT": "success"})
     run([LEAVES, state_file, address], extra_environment={"SERVICE_RESULT": "success"})
     # The virtual IP of the other family moves with it.
     moved = before - addresses(run)

@@ -8,6 +8,7 @@ from __future__ import annotations
 import socket
 
 PATH = "/var/lib/haproxy/stats"
+FORWARDER = "/run/quorum-forwarder/admin.sock"
 TIMEOUT = 5.0
 
 

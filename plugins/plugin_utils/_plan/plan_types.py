@@ -160,6 +160,8 @@ class PlannedVisit(TypedDict):
     later: list[str]
     enters: bool
     returns: bool
+    forwarders: NotRequired[list[str]]
+    """The proxies that forward no ports to it meanwhile."""
 
 
 class JoiningMember(TypedDict):

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._forwarding.visits import forwarders
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.leaving import is_in_service
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.network.endpoint_hosts import IS_ENDPOINT, endpoint_hosts
@@ -23,7 +24,7 @@ def _visit(host: Host, situation: Situation) -> PlannedVisit:
     # Nobody takes what the only one gives away, and kubeadm itself asks the endpoint.
     hands_over = mover and situation.request.procedure.stops_proxy and any(proxy.host != host.host for proxy in situation.proxies)
     turned_away = host.control_plane and others and situation.request.procedure.stops_api_server(situation, host)
-    return PlannedVisit(
+    visit = PlannedVisit(
         name=host.name,
         control_plane=host.control_plane,
         serving=(ready or others or [host.host])[0],
@@ -34,6 +35,9 @@ def _visit(host: Host, situation: Situation) -> PlannedVisit:
         enters=not host.etcd_only and (not leaves or is_in_service(host, situation)),
         returns=not host.etcd_only and not leaves,
     )
+    if proxies := forwarders(host, situation):
+        visit["forwarders"] = proxies
+    return visit
 
 
 def _todo(situation: Situation) -> list[str]:

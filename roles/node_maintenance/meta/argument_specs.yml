@@ -90,6 +90,17 @@ argument_specs:
         description: Seconds to wait for connections to the API server to end before HAProxy closes them.
         type: int
         default: 3
+      node_maintenance_forwarders:
+        description: The hosts that forward ports to the node with the role P(quorum.kubeadm.haproxy#role), by their names in the inventory.
+        type: list
+        elements: str
+        default: []
+        version_added: 0.22.0
+      node_maintenance_forwarded_patience:
+        description: Seconds to wait for forwarded connections to the node to end before HAProxy closes them.
+        type: int
+        default: 30
+        version_added: 0.22.0
       node_maintenance_address:
         description: The virtual IP, if the node runs keepalived of the role P(quorum.kubeadm.keepalived#role) and can hold it. Empty for none.
         type: str

@@ -2,6 +2,8 @@
 - name: Enter | Discard the results of an earlier attempt
   ansible.builtin.set_fact:
     __node_maintenance_enter_gate: {}
+    __node_maintenance_enter_marked: {}
+    __node_maintenance_enter_forwarded: {}
     __node_maintenance_enter_drained: {}
     __node_maintenance_enter_handed_over: {}
     __node_maintenance_enter_proxied: {}
@@ -22,6 +24,10 @@
       delegate_to: "{{ node_maintenance_serving }}"
       become: true
       register: __node_maintenance_enter_gate
+
+    - name: Enter | Take the node out of the forwarded ports
+      ansible.builtin.include_tasks: enter_forwarders.yml
+      when: node_maintenance_forwarders | length > 0
 
     # Its own API server still serves: a control plane's kubelet speaks to that one, and without it nobody would learn that a pod is gone.
     - name: Enter | Mark the node as in maintenance, and drain it if required

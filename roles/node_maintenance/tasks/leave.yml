@@ -37,11 +37,17 @@
     node: "{{ node_maintenance_node }}"
     state: left
     run: "{{ node_maintenance_run }}"
+    keep_mark: "{{ node_maintenance_forwarders | length > 0 }}"
     booted: "{{ __node_maintenance_leave_serves.booted | default(0) }}"
     timeout: "{{ node_maintenance_drain_timeout }}"
   delegate_to: "{{ node_maintenance_serving }}"
   become: true
   register: __node_maintenance_leave_drained
+
+# After its DaemonSets are ready: an ingress controller may pass its check before the pod network works.
+- name: Leave | Return the node to the forwarded ports
+  ansible.builtin.include_tasks: leave_forwarders.yml
+  when: node_maintenance_forwarders | length > 0 and __node_maintenance_leave_drained is not unreachable
 
 # Only now: a proxy that is unreachable must not keep the node cordoned.
 - name: Leave | Check that no connection was lost
