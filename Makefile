@@ -106,6 +106,7 @@ bench: setup-upgrade ## Run the benchmarks
 	.venv/bin/python bench/repair
 	.venv/bin/python bench/rollback
 	.venv/bin/python bench/node_loss
+	.venv/bin/python bench/forwarding
 	.venv/bin/python bench/bundle
 
 compat: check-tools ## Run the unit tests with each supported version of ansible-core and Python

@@ -17,7 +17,7 @@ import tarfile
 import urllib.request
 
 import pytest
-from harness import bundles, by_hand, checks, client, harmful, in_use, machines, repair, trial, wording
+from harness import bundles, by_hand, checks, client, forwarded, harmful, in_use, machines, repair, trial, wording
 from harness.commands import STATE
 from harness.inventory import PREVIOUS, PREVIOUS_VERSION, VERSION, load
 from harness.machines import NETWORK, Machine
@@ -49,6 +49,9 @@ ROTATED = {**MOVED, "cluster_encryption_keys": [NEW_KEY]}
 FLAG = {"apiServer": {"extraArgs": [{"name": "event-ttl", "value": "2h"}]}}
 RECONFIGURED = {**ROTATED, "cluster_extra_sans": ["k8s.lab.test"], "cluster_kubeadm_config": {**PREVIOUS["cluster_kubeadm_config"], **FLAG}}
 UPGRADED = {**RECONFIGURED, "cluster_kubernetes_version": VERSION, "cluster_kubeadm_config": FLAG}
+# With the control planes among the backends, their join and removal change those.
+PORT = {"port": 80, "target_port": client.SERVED_PORT, "nodes": ["workers", "control_planes"], "health_check": {"path": "/hostname"}}
+FORWARDING = {**UPGRADED, "cluster_forwarded_ports": [PORT]}
 
 
 def needs(inputs, nodes):
@@ -69,6 +72,13 @@ def assert_works(nodes):
     assert client.names("nodes") == [node.name for node in nodes]
     checks.assert_idle(nodes)
     in_use.assert_intact(W1)
+
+
+def assert_forwards(nodes):
+    forwarded.wait_for_backends(nodes, proxies=[node for node in nodes if node != W1])
+    assert forwarded.get().startswith("served-")
+    # This machine has no IPv6 address in the lab's network.
+    assert W1.python(f"import urllib.request as r; print(r.urlopen('http://[{VIP.ipv6}]/hostname', timeout=60).read().decode())").startswith("served-")
 
 
 def run_measured(cluster, playbook, *words, drained=False, **variables):
@@ -320,14 +330,15 @@ def test_upgrade_keeps_an_edit(cluster):
 @needs(UPGRADED, SMALL)
 def test_site_joins_two_control_planes(cluster):
     machines.create(CP2, CP3)
-    cluster.inventory.reset(UPGRADED, ALL)
+    cluster.inventory.reset(FORWARDING, ALL)
     cluster.run("site")
     assert etcd_voters() == ["cp1", "cp2", "cp3"]
     assert has_flag(CP3)
     assert_works(ALL)
+    assert_forwards(ALL)
 
 
-@needs(UPGRADED, ALL)
+@needs(FORWARDING, ALL)
 def test_renew_certificates_renews_those_of_one_node(cluster):
     before = {node: served_certificate(node) for node in (CP1, CP2, CP3)}
     checks.assert_changed_nothing(cluster.run("renew_certificates"))
@@ -336,7 +347,7 @@ def test_renew_certificates_renews_those_of_one_node(cluster):
     assert_works(ALL)
 
 
-@needs(UPGRADED, ALL)
+@needs(FORWARDING, ALL)
 def test_drill_moves_the_virtual_ip(cluster):
     # `make drill` has the real limits, and the rate that they need. That many TLS handshakes saturate a slow machine.
     budgets = {"cluster_failover_budget": 60, "drill_write_budget": 60}
@@ -344,9 +355,10 @@ def test_drill_moves_the_virtual_ip(cluster):
     assert (fault["rounds"], fault["lost_writes"]) == (1, 0)
     assert fault["moves"] >= 1
     assert_works(ALL)
+    assert_forwards(ALL)
 
 
-@needs(UPGRADED, ALL)
+@needs(FORWARDING, ALL)
 def test_repair_rebuilds_a_torn_member(cluster):
     members, containers = repair.member_ids(), repair.application_containers(ALL)
     repair.tear_database(CP3)
@@ -358,17 +370,19 @@ def test_repair_rebuilds_a_torn_member(cluster):
     assert_works(ALL)
 
 
-@needs(UPGRADED, ALL)
+@needs(FORWARDING, ALL)
 def test_remove_node_removes_a_control_plane(cluster):
     run_measured(cluster, "remove_node", remove="cp3")
-    cluster.inventory.reset(UPGRADED, SHRUNK)
+    cluster.inventory.reset(FORWARDING, SHRUNK)
     assert etcd_voters() == ["cp1", "cp2"]
     assert not CP3.exists("/etc/kubernetes/pki/ca.key")
     assert CP3.address not in CP1.read("/etc/haproxy/haproxy.cfg")
+    assert forwarded.remains(CP3) == []
     assert_works(SHRUNK)
+    assert_forwards(SHRUNK)
 
 
-@needs(UPGRADED, SHRUNK)
+@needs(FORWARDING, SHRUNK)
 def test_site_changes_only_what_differs(cluster):
     unchanged = in_terminal(cluster, "site").says("3 hosts, none changed")
     assert unchanged.lines("  ✓ |^Corrected") == []
@@ -377,12 +391,13 @@ def test_site_changes_only_what_differs(cluster):
     assert CP2.status("systemctl", "is-enabled", "keepalived.service") == 0
 
 
-@pytest.mark.needs(UPGRADED, SHRUNK)
+@pytest.mark.needs(FORWARDING, SHRUNK)
 def test_reset_removes_the_cluster(cluster):
     cluster.run("reset", reset="kubernetes")
     for node in SHRUNK:
         assert {process.program for process in node.processes()} & {"kubelet", "etcd", "kube-apiserver", "haproxy", "keepalived", "agnhost"} == set()
         assert [path for path in ("/etc/kubernetes/kubelet.conf", "/etc/kubernetes/pki/ca.key", "/var/lib/etcd/member") if node.exists(path)] == []
+    assert forwarded.remains(CP1) == []
     assert W1.exists(in_use.LEDGER)
 
 
