@@ -22,7 +22,7 @@ options:
   name:
     description: The daemon.
     type: str
-    choices: [haproxy, keepalived, quorum-api-health]
+    choices: [haproxy, keepalived, quorum-api-health, quorum-forwarder]
     required: true
   manifest:
     description: The manifest of its static pod; empty for the service.

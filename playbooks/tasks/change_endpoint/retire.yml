@@ -18,6 +18,12 @@
   ansible.builtin.include_tasks: ../endpoint/proxies.yml
   when: own.further_binds | length > 0
 
+- name: Stop forwarding ports at the old endpoint
+  ansible.builtin.include_tasks: ../endpoint/forwarder.yml
+  vars:
+    old_virtual_ips: []
+  when: found.node.forwarder is defined or (plan.forwarding is defined and inventory_hostname in plan.proxies)
+
 - name: Remove the old name from /etc/hosts
   quorum.kubeadm.hosts_entries:
     owner: endpoint

@@ -3,3 +3,4 @@
   ansible.builtin.include_tasks: ../endpoint/{{ plan.inputs.endpoint_type }}.yml
   vars:
     further_binds: "{{ own.further_binds }}"
+    old_virtual_ips: "{{ own.record.virtual }}"

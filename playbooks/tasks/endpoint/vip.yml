@@ -6,6 +6,11 @@
 - name: Set up HAProxy
   ansible.builtin.import_tasks: proxies.yml
 
+# Before keepalived brings the addresses.
+- name: Set up the forwarded ports
+  ansible.builtin.include_tasks: forwarder.yml
+  when: inventory_hostname in plan.proxies and (plan.forwarding is defined or found.node.forwarder is defined)
+
 - name: Install and configure keepalived
   ansible.builtin.include_role:
     name: quorum.kubeadm.keepalived
@@ -15,6 +20,7 @@
     __proxy: "{{ plan.proxies[inventory_hostname] }}"
     keepalived_vip: "{{ plan.inputs.endpoint_address }}"
     keepalived_second_vip: "{{ plan.inputs.endpoint_second_address }}"
+    keepalived_further_addresses: "{{ plan.inputs.forwarded_addresses if plan.forwarding is defined else [] }}"
     keepalived_interface: "{{ __proxy.interface }}"
     keepalived_address: "{{ __proxy.address }}"
     keepalived_peers: "{{ __proxy.peers }}"

@@ -83,6 +83,8 @@ class OldEndpoint(TypedDict):
     binds: list[str]
     """Where the collection's HAProxy serves the API."""
     keepalived: bool
+    virtual: list[str]
+    """As in the record."""
 
 
 def _record(root: Path) -> Record | None:
@@ -100,10 +102,12 @@ def read_old_endpoint(runner: Runner, root: Path) -> OldEndpoint:
     """Read a host that has the record of a change."""
     configuration = text_of(root / CONFIGURATIONS[HAPROXY])
     frontend = re.search(r"(?m)^frontend api\n((?: .*\n)*)", configuration) if configuration.startswith(HEADER) else None
+    record = _record(root)
     return OldEndpoint(
         ports=sorted({server.port for server in recorded_servers(root) if server.port}),
         binds=re.findall(r"(?m)^ +bind (\S+)$", frontend[1]) if frontend else [],
         keepalived=bool(read_daemons(KEEPALIVED, runner, root)),
+        virtual=record["virtual"] if record else [],
     )
 
 

@@ -15,16 +15,19 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base import yaml_r
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner, checked
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import machine
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_remains import PROXIES, SYSTEMD, to_be_stopped
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_remains import FORWARDER_SETTINGS, PROXIES, SYSTEMD, to_be_stopped
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import MANIFESTS, image
 
 HAPROXY, KEEPALIVED, REPORTER = "haproxy", "keepalived", "quorum-api-health"
-WATCHER = "quorum-proxy-state"
+WATCHER, FORWARDER, RULES = "quorum-proxy-state", "quorum-forwarder", "quorum-forwarder-rules"
+# The unit that stops after a daemon. Its file is the first of the daemon's.
+COMPANIONS = {HAPROXY: WATCHER, FORWARDER: RULES}
 # The files that the collection writes for each daemon, as patterns. The last one marks the daemon as ours, so it is removed last.
 OWN_FILES = {
     HAPROXY: (f"{SYSTEMD}/{WATCHER}.service", *PROXIES["haproxy.service"]),
     KEEPALIVED: PROXIES["keepalived.service"],
     REPORTER: (f"{SYSTEMD}/{REPORTER}.service",),
+    FORWARDER: (f"{SYSTEMD}/{RULES}.service", *FORWARDER_SETTINGS, "usr/local/libexec/quorum-kubeadm/forwarder-*", f"{SYSTEMD}/{FORWARDER}.service"),
 }
 HEADER = "# Managed by Ansible, role quorum.kubeadm."
 CONFIGURATIONS = {HAPROXY: "etc/haproxy/haproxy.cfg", KEEPALIVED: "etc/keepalived/keepalived.conf"}
@@ -98,9 +101,9 @@ def _daemon(name: str, configuration: str, own: bool = False, manifest: str = ""
 
 
 def read_daemons(name: str, runner: Runner, root: Path) -> list[Daemon]:
-    """Return the static pods and the service of one of the three daemons."""
+    """Return the static pods and the service of one of the daemons."""
     own = (root / OWN_FILES[name][-1]).exists()
-    if name == REPORTER:
+    if name not in CONFIGURATIONS:
         return [_daemon(name, "", own)] if own else []
     configurations = {path: _mounted_configuration(name, text_of(path), root) for path in _static_pods(name, root)}
     pods = [_daemon(name, text_of(file), manifest=f"/{path.relative_to(root)}") for path, file in configurations.items()]
@@ -118,9 +121,9 @@ def own_files(name: str, root: Path) -> list[Path]:
 
 
 def stop_service(name: str, runner: Runner, root: Path) -> bool:
-    """Stop and disable a service, and HAProxy's watcher after it; return whether one was in use."""
-    watcher = [WATCHER] if name == HAPROXY and (root / OWN_FILES[HAPROXY][0]).exists() else []
-    units = [f"{unit}.service" for unit in (name, *watcher) if to_be_stopped(runner, [f"{unit}.service"])]
+    """Stop and disable a service, and its companion after it; return whether one was in use."""
+    companion = [COMPANIONS[name]] if name in COMPANIONS and (root / OWN_FILES[name][0]).exists() else []
+    units = [f"{unit}.service" for unit in (name, *companion) if to_be_stopped(runner, [f"{unit}.service"])]
     for unit in units:
         checked(runner, "systemctl", "disable", "--now", unit)
     return bool(units)

@@ -43,6 +43,7 @@ KUBELET_DATA = "var/lib/kubelet"
 ENDPOINT_RECORD = "var/lib/quorum.kubeadm/endpoint-change.json"
 # A reset removes the first as a whole, and of the second only what the table says.
 STATE, STORE = "var/lib/quorum-kubeadm", "var/lib/quorum.kubeadm"
+FORWARDER_SETTINGS = (f"{SYSTEMD}/haproxy.service.d/quorum-forwarder.conf", "etc/haproxy/forwarder.nft", "etc/haproxy/forwarder.cfg")
 
 
 class Stored(NamedTuple):
@@ -82,6 +83,7 @@ STORED = {
         Stored("run/quorum-kubeadm run/quorum-renewal", "the proxy's state, the mark that keeps an API server out of HAProxy"),
         Stored(f"{STORE}/metrics/etcd_snapshots.prom var/lib/systemd/timers/stamp-quorum-*", "when the timers last ran"),
         Stored(f"usr/local/libexec/quorum-kubeadm {SYSTEMD}/quorum-*", "the collection's services and timers, Helm"),
+        Stored(" ".join((*FORWARDER_SETTINGS, "run/quorum-forwarder")), "the configuration, packet rules and state of the forwarded ports"),
         Stored(f"{SYSTEMD}/{KUBELET}.d/20-quorum-kubeadm.conf {STANDALONE_KUBELET}", "the kubelet's drop-ins for the API server and etcd"),
         Stored(f"{SYSTEMD}/{KUBELET}.d/25-quorum-kubeadm-heartbeat.conf", "the kubelet's timeouts for `cluster_node_loss_budget`"),
         Stored(f"{MODULES} etc/sysctl.d/00-00-quorum-kubeadm.conf {SYSCTLS}", "kernel modules and parameters"),

@@ -41,3 +41,9 @@ haproxy_virtual_address: ""
 haproxy_node: {}
 
 haproxy_bundle_path: ""
+
+# Of the entry point `forwarder`.
+haproxy_forwarded_ports: []
+haproxy_forwarded_addresses: []
+haproxy_forwarded_exclusive: false
+haproxy_forwarded_max_connections: 10000

@@ -145,3 +145,30 @@ argument_specs:
         description: The result C(node) of M(quorum.kubeadm.node_info), if the play has it already. If empty, the role runs the module.
         type: dict
         default: {}
+  forwarder:
+    short_description: Forward the ports of applications with a second HAProxy
+    version_added: 0.22.0
+    description:
+      - Runs C(quorum-forwarder.service), which has its own limits, on a host on which the entry point C(main) has run. Installs nftables.
+    author: Quorum contributors
+    options:
+      haproxy_forwarded_ports:
+        description: >-
+          The TCP ports. Each has C(port) and C(backends), a list with C(name) and C(address), and optionally C(target_port), C(proxy_protocol), and
+          C(health_check) with C(path) and C(port). Empty removes the forwarder.
+        type: list
+        elements: dict
+        default: []
+      haproxy_forwarded_addresses:
+        description: The IP addresses on which the forwarder listens. The host need not have them.
+        type: list
+        elements: str
+        default: []
+      haproxy_forwarded_exclusive:
+        description: Whether the host refuses connections to its other TCP ports at these addresses.
+        type: bool
+        default: false
+      haproxy_forwarded_max_connections:
+        description: The maximum number of concurrent connections to all forwarded ports together. The memory limit follows from it.
+        type: int
+        default: 10000

@@ -116,3 +116,30 @@ __haproxy_key_files:
     secret_content: "{{ haproxy_statistics_certificate }}"
     mode: "0600"
     hidden: (?s).+
+
+__haproxy_forwarder_directory: /run/quorum-forwarder
+__haproxy_forwarder_file: /etc/haproxy/forwarder.cfg
+__haproxy_forwarder_rules: /etc/haproxy/forwarder.nft
+# By the first one a host tells that it has a forwarder, or a part of one.
+__haproxy_forwarder_files:
+  - path: /etc/systemd/system/quorum-forwarder.service
+    content: "{{ lookup('quorum.kubeadm.role_template', 'forwarder.service.j2') }}"
+  - path: "{{ __haproxy_forwarder_file }}"
+    content: "{{ lookup('quorum.kubeadm.role_template', 'forwarder.cfg.j2') }}"
+    validate: [haproxy, -c, -f, "%s"]
+  - path: "{{ __haproxy_programs }}/forwarder-state"
+    content: "#!/usr/bin/python3\n{{ lookup('ansible.builtin.file', 'forwarder_state.py', rstrip=false) }}"
+    mode: "0755"
+  - path: "{{ __haproxy_forwarder_rules }}"
+    content: "{{ lookup('quorum.kubeadm.role_template', 'forwarder.nft.j2') }}"
+  - path: /etc/systemd/system/quorum-forwarder-rules.service
+    content: "{{ lookup('quorum.kubeadm.role_template', 'forwarder-rules.service.j2') }}"
+  - path: "{{ __haproxy_programs }}/forwarder-leaves"
+    content: "{{ lookup('quorum.kubeadm.role_template', 'forwarder-leaves.j2') }}"
+    mode: "0755"
+  # Its name sorts before that of the drop-in which hands the address over.
+  - path: /etc/systemd/system/haproxy.service.d/quorum-forwarder.conf
+    content: |
+      # Managed by Ansible, role quorum.kubeadm.haproxy: changes made here are overwritten.
+      [Service]
+      ExecStop=-{{ __haproxy_programs }}/forwarder-leaves

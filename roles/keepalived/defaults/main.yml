@@ -6,6 +6,7 @@
 # keepalived_priority: 200
 
 keepalived_second_vip: ""
+keepalived_further_addresses: []
 keepalived_peers: []
 # Milliseconds, in steps of ten.
 keepalived_advert_interval: 100

@@ -14,6 +14,12 @@ argument_specs:
         description: A virtual IP address of the other IP family, which moves together with the first.
         type: str
         default: ""
+      keepalived_further_addresses:
+        description: Further IP addresses on the same interface, which follow the virtual IP and never cause it to move.
+        type: list
+        elements: str
+        default: []
+        version_added: 0.22.0
       keepalived_interface:
         description: The interface for the virtual IP.
         type: str

@@ -39,6 +39,8 @@ class Daemons:
         self.endpoints, self.situation = endpoints, endpoints.situation
         self.vip = str(self.situation.endpoint_address) if self.situation.endpoint_type.floating else None
         self.vips = {str(address) for address in self.situation.virtual_ips.values()}
+        # The new keepalived takes these over too, so the last stage must not release them.
+        self.vips.update(self.situation.inputs.forwarded_addresses if self.situation.inputs.forwarded_ports else ())
 
     def named(self, name: str) -> list[Running]:
         return [Running(host, name, daemon) for host in self.endpoints.hosts for daemon in use(host)["daemons"][name]]
