@@ -44,6 +44,21 @@ options:
     type: bool
     default: false
     version_added: 0.21.0
+  port_claims:
+    description: Return the pods and Services that have some TCP ports on some nodes.
+    type: dict
+    version_added: 0.22.0
+    suboptions:
+      ports:
+        description: The ports.
+        type: list
+        elements: int
+        required: true
+      nodes:
+        description: The names of the nodes.
+        type: list
+        elements: str
+        required: true
   drained_nodes:
     description: The only nodes that RV(cluster.drain_facts) has to cover; all by default. If they are a small part of the cluster, only their pods are read.
     type: list
@@ -222,6 +237,12 @@ cluster:
       returned: with O(pod_demands)
       type: dict
       version_added: 0.21.0
+    port_claims:
+      description: Each has a C(kind) (V(hostPort), V(nodePort) or V(external)), the C(name) of the pod or Service, C(port), C(node) and C(address).
+      returned: with O(port_claims)
+      type: list
+      elements: dict
+      version_added: 0.22.0
     dns_and_api:
       description:
         - C(dns) is the state of DNS on every node, empty without it. C(api) has what each object of the Service C(kubernetes) lists.
@@ -250,7 +271,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl impor
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.topology_spread import strict_constraints
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss import dns_and_api
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.pod_demands import pod_demands
-from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads import feature_use
+from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads import feature_use, port_claims
 from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads.survey import ACTIVE
 
 # Seconds for a page of pods, at least.
@@ -304,6 +325,10 @@ def main() -> None:
             "local_volumes": {"type": "bool", "default": False},
             "feature_use": {"type": "bool", "default": False},
             "pod_demands": {"type": "bool", "default": False},
+            "port_claims": {
+                "type": "dict",
+                "options": {"ports": {"type": "list", "elements": "int", "required": True}, "nodes": {"type": "list", "elements": "str", "required": True}},
+            },
             "drained_nodes": {"type": "list", "elements": "str", "default": []},
             "obstacles_only": {"type": "bool", "default": False},
             "timeout": {"type": "float", "default": 15},
@@ -327,6 +352,8 @@ def main() -> None:
         if module.params["pod_demands"]:
             patient = local_kubectl(Deadline(PODS_TIMEOUT))
             answer["cluster"]["pod_demands"] = pod_demands(all_nodes(patient), patient.pages("/api/v1/pods", ACTIVE, PODS_PAGE))
+        if module.params["port_claims"]:
+            answer["cluster"]["port_claims"] = port_claims.read(local_kubectl(Deadline(PODS_TIMEOUT)), **module.params["port_claims"])
         if module.params["local_volumes"]:
             answer["cluster"]["local_volumes"] = read_local_volumes(local_kubectl(Deadline(module.params["timeout"])), answer["cluster"]["nodes"])
     except (KubectlError, NoControlPlane, OSError) as error:

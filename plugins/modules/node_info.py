@@ -74,6 +74,12 @@ options:
     description: Another such address.
     type: str
     version_added: 0.11.0
+  unused_addresses:
+    description: Any number of further such addresses.
+    type: list
+    elements: str
+    default: []
+    version_added: 0.22.0
   snapshot:
     description: A file on this host, of which to tell whether a cluster can be restored from it.
     type: path
@@ -186,6 +192,11 @@ node:
       returned: with that option
       type: str
       version_added: 0.11.0
+    addresses_taken_by:
+      description: The same for each of O(unused_addresses).
+      returned: with that option
+      type: dict
+      version_added: 0.22.0
     default_address:
       description: The address from which the default route is used, or None.
       type: str
@@ -420,6 +431,13 @@ node:
           that have an older copy of that file, with the template that cloud-init makes it from at every boot, if that says something else.
       type: dict
       sample: {addresses: [192.0.2.10], hosts_file: [192.0.2.10], stale_copies: []}
+    forwarder:
+      description: >-
+        The C(addresses), C(max_connections) and C(ports) in the configuration of the HAProxy that forwards ports to applications. C(running) has the status
+        of its servers by port and name, or is None if it does not answer.
+      returned: if its configuration or its unit exists
+      type: dict
+      version_added: 0.22.0
     exposes_metrics:
       description: Whether the service of the role P(quorum.kubeadm.metrics#role) is installed.
       type: bool
@@ -548,6 +566,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.processes import NAME_LENGTH, Process, all_processes
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.forwarder_facts import read_forwarder
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.address_movers import read_movers
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.facts import read_endpoint_use, read_old_endpoint
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import firewall, hosts_file, machine, node_settings, registries
@@ -776,6 +795,7 @@ def node(
     endpoint_use: bool = False,
     unused_second_address: str | None = None,
     thorough: bool = False,
+    unused_addresses: Iterable[str] = (),
 ) -> dict[str, Any]:
     """Read the node."""
     busy = wait_for_earlier(root, patience)
@@ -820,6 +840,7 @@ def node(
         "condition": condition.result(),
         "taken_by": taken.result() if taken else None,
         **({"second_taken_by": taken_by(unused_second_address, interfaces, root)} if unused_second_address else {}),
+        **({"addresses_taken_by": {one: taken_by(one, interfaces, root) for one in unused_addresses}} if unused_addresses else {}),
         "default_address": outward,
         "default_interface": default_interface,
         "node_ip": read_node_ip(root),
@@ -865,6 +886,7 @@ def node(
         "packages_interrupted": is_interrupted(root),
         "firewall": firewall.left(root),
         "own_proxies": own_proxies(root),
+        **({"forwarder": forwarder} if (forwarder := read_forwarder(root)) else {}),
         "expiring_keys": keys.result(),
         "exempt_daemons": daemons.exempt(root),
         **({"pending_updates": updates.result()} if updates else {}),
@@ -908,6 +930,7 @@ def main() -> None:
             "kernel_modules": {"type": "list", "elements": "str", "default": []},
             "unused_address": {"type": "str"},
             "unused_second_address": {"type": "str"},
+            "unused_addresses": {"type": "list", "elements": "str", "default": []},
             "snapshot": {"type": "path"},
             "endpoint_use": {"type": "bool", "default": False},
             "thorough": {"type": "bool", "default": False},

@@ -33,6 +33,10 @@
         drained_nodes: "{{ ansible_play_hosts | quorum.kubeadm.node_names(hostvars, elsewhere.results) if found.drains else [] }}"
         obstacles_only: true
         pod_demands: "{{ found.demands | default(false) }}"
+        port_claims: >-
+          {{ {'ports': found.claimed_ports,
+              'nodes': groups.proxies | default(groups.control_planes, true) | quorum.kubeadm.node_names(hostvars, elsewhere.results)}
+             if found.claimed_ports is defined else omit }}
         feature_use: "{{ found.node.upgrade | default(none) is not none }}"
       delegate_to: "{{ serving | first | default(inventory_hostname) }}"
       run_once: true

@@ -108,7 +108,8 @@ def pod_requests(spec: Mapping[str, Any]) -> dict[str, int]:
     return _sum({**running, **_requested(spec)}, amounts_of({"pods": "1", **spec.get("overhead", {})}))
 
 
-def _ports(spec: Mapping[str, Any]) -> list[tuple[str, int, str]]:
+def host_ports(spec: Mapping[str, Any]) -> list[tuple[str, int, str]]:
+    """Return the protocol, number and address of each port that a pod takes of its node."""
     containers = [*filter(_is_sidecar, spec.get("initContainers", [])), *spec.get("containers", [])]
     ports = (port for container in containers for port in container.get("ports", []) if port.get("hostPort"))
     return [(port.get("protocol", "TCP"), port["hostPort"], port.get("hostIP", ANY_ADDRESS)) for port in ports]
@@ -243,7 +244,7 @@ class Placement:
             priority=spec.get("priority", 0),
             # A resource that no node has comes from a scheduler extender or a DRA driver.
             requests={name: amount for name, amount in pod_requests(spec).items() if amount and name in self._resources},
-            ports=_ports(spec),
+            ports=host_ports(spec),
             anti_affinity=affinity.get("podAntiAffinity", {}).get(REQUIRED, []),
             tolerates_cordon=tolerates(spec.get("tolerations", []), CORDON, "", "NoSchedule"),
             tolerated=self._tolerated(spec.get("tolerations", [])),

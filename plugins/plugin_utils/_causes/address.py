@@ -49,7 +49,7 @@ def _has_moved(facts: Facts, host: str) -> bool:
 
 def _new_address(facts: Facts, machine: Machine, old: str) -> str:
     found = facts.found[machine.host]
-    virtual = (facts.inputs.get("endpoint_address"), facts.inputs.get("endpoint_second_address"))
+    virtual = (facts.inputs.get("endpoint_address"), facts.inputs.get("endpoint_second_address"), *facts.inputs.get("forwarded_addresses", ()))
     interface: list[Any] = next((one["addresses"] for one in found["interfaces"] if machine.address in [own["address"] for own in one["addresses"]]), [])
     prefixes = {one["address"]: one["prefix"] for one in interface if (":" in one["address"]) == (":" in old)}
     if machine.address not in prefixes:

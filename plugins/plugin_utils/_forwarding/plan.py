@@ -8,6 +8,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import TypedDict
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.forwarder_facts import Forwarder
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import abridged, listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 
@@ -45,10 +47,16 @@ class Forwarding(TypedDict):
     ports: list[ForwardedPort]
 
 
+def addresses(situation: Situation) -> list[str]:
+    """Where clients connect."""
+    return situation.inputs.forwarded_addresses or [str(address) for address in situation.virtual_ips.values()]
+
+
 def groups(situation: Situation) -> dict[str, Sequence[str]]:
     """The groups that `nodes` may name. A control plane that is in the group workers counts as one."""
     workers = [host.host for host in situation.nodes if host.also_worker or not host.control_plane]
-    return {**situation.request.all_groups, "control_planes": situation.inventory.control_planes, "workers": workers}
+    given = situation.request.all_groups
+    return {**given, "control_planes": situation.inventory.control_planes, "workers": [*workers, *given.get("workers", ())]}
 
 
 def selected(names: Sequence[str], situation: Situation) -> list[Host]:
@@ -77,7 +85,7 @@ def forwarding(situation: Situation) -> Forwarding | None:
     if not (inputs.forwarded_ports and situation.virtual_ips):
         return None
     return Forwarding(
-        addresses=inputs.forwarded_addresses or [str(address) for address in situation.virtual_ips.values()],
+        addresses=addresses(situation),
         max_connections=inputs.forwarded_max_connections,
         ports=[
             ForwardedPort(
@@ -90,3 +98,23 @@ def forwarding(situation: Situation) -> Forwarding | None:
             for item in inputs.forwarded_ports
         ],
     )
+
+
+def is_configured(port: ForwardedPort, at: Sequence[str], there: Forwarder) -> bool:
+    """Whether a proxy's file has a port as planned. It may have an old virtual IP too, and without backends it does not show their settings."""
+    wanted = {**port, "backends": {one["name"]: one["address"] for one in port["backends"]}}
+    keys = list(wanted) if port["backends"] else ["port", "backends"]
+    return set(at) <= set(there["addresses"]) and any(all(one[key] == wanted[key] for key in keys) for one in there["ports"])
+
+
+def summary_rows(situation: Situation) -> list[tuple[list[str], str]]:
+    """A row of the printed plan for each port that this run adds, changes or removes."""
+    wanted, rows = forwarding(situation), []
+    found = [there for proxy in situation.proxies if proxy.found and (there := proxy.found.get("forwarder"))]
+    ports = wanted["ports"] if wanted else []
+    for port in ports:
+        if not any(is_configured(port, addresses(situation), there) for there in found):
+            nodes = abridged([one["host"] for one in port["backends"]], 5) or "no node yet"
+            rows.append(([f"port {port['port']}"], f"is forwarded from {listed(addresses(situation))} to port {port['target_port']} of {nodes}"))
+    gone = {one["port"] for there in found for one in there["ports"]} - {port["port"] for port in ports}
+    return [*rows, *(([f"port {number}"], "is no longer forwarded") for number in sorted(gone))]

@@ -100,7 +100,7 @@ def feature_packages(inputs: ClusterInputs) -> list[str]:
         "haproxy": endpoint.check_interval > 0,
         "keepalived": endpoint.mover == "keepalived",
         "containerd": inputs.containerd_source == "distribution",
-        "nftables": inputs.firewall == "nftables",
+        "nftables": inputs.firewall == "nftables" or bool(inputs.forwarded_ports),
         "age": bool(inputs.snapshot_destination),
         "rclone": inputs.snapshot_destination.startswith("s3://"),
     }

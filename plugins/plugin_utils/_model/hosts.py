@@ -58,6 +58,11 @@ def members_of(request: Request) -> list[Member]:
     return request.cluster["external_etcd"]["members"] if request.etcd_hosts and "external_etcd" in request.cluster else request.cluster["etcd_members"]
 
 
+def forwarded_addresses(found: Mapping[str, Any] | None) -> list[str]:
+    """The addresses of a proxy's forwarded ports, which come and go, and so are never its own."""
+    return list(found["forwarder"]["addresses"]) if found and "forwarder" in found else []
+
+
 def _networks(found: Node | None) -> Iterator[tuple[str, Address, Network]]:
     for interface in found["interfaces"] if found else []:
         for entry in interface["addresses"]:
@@ -157,6 +162,7 @@ class Host:
     def second_address(self, version: int, vip: Address | None) -> Address | None:
         """The address of another family on the same interface, for a dual-stack cluster; not the virtual one, which comes and goes."""
         own = [address for name, address, _network in self.networks() if name == self.interface and address.version == version and address != vip]
+        own = [address for address in own if str(address) not in forwarded_addresses(self.found)]
         # The kernel lists the newest IPv6 address first.
         return next((address for address in (*self.known_addresses, *own) if address in own), None)
 
@@ -202,8 +208,9 @@ def _in_family(machine: Machine, found: Node | None, family: int) -> Machine:
 
 def _machine(host: str, request: Request, vip: Address | None) -> Machine:
     found, variables = request.found.get(host), request.variables.get(host, {})
+    virtual = {vip, *map(as_address, forwarded_addresses(found))}
     return Machine(
-        networks={address: network for name, address, network in _networks(found) if address != vip and not (address.is_loopback or is_pod_interface(name))},
+        networks={address: network for name, address, network in _networks(found) if not (address in virtual or address.is_loopback or is_pod_interface(name))},
         default=as_address(_outward(found, vip) or "") if found else None,
         named=_candidates(
             (variables.get("ip"), address_choice.IP), (variables.get("ansible_host"), address_choice.ANSIBLE_HOST), (host, address_choice.NAME)

@@ -12,6 +12,7 @@ from datetime import datetime, timezone
 from typing import Any, NotRequired, TypedDict
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import Cluster
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.forwarder_facts import Forwarder
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.address_movers import Mover
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.facts import EndpointUse, OldEndpoint
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd.scheduled_snapshots import ScheduledSnapshots
@@ -93,6 +94,7 @@ class Node(Membership):
     condition: Condition
     taken_by: str | None
     second_taken_by: NotRequired[str | None]
+    addresses_taken_by: NotRequired[dict[str, str | None]]
     clock_ahead: tuple[float, float]
     """By how many seconds the host's clock is ahead of the controller's, at least and at most."""
     default_address: str | None
@@ -120,6 +122,7 @@ class Node(Membership):
     images: dict[str, str]
     trial: NotRequired[dict[str, ComponentTrial]]
     own_proxies: list[str]
+    forwarder: NotRequired[Forwarder]
     api_ready: bool
     api_problem: str | None
     firewall: list[str]

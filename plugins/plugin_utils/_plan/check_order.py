@@ -41,6 +41,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.c
     check_validity,
     warn_of_files,
 )
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.forwarding_checks import check_forwarding, warn_of_forwarding
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.input_warnings import _eviction_warnings, _input_warnings, check_variables
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.kubelet_checks import (
     check_component_configs,
@@ -119,6 +120,7 @@ CHECKS: tuple[tuple[Aspect, Check], ...] = (
     ("machines", endpoint_checks.check_ports),
     ("machines", endpoint_checks.check_other_proxies),
     ("machines", endpoint_checks.check_statistics),
+    ("building", check_forwarding),
     ("machines", machine_checks.check_sysctls),
     ("machines", machine_checks.check_kernel_modules),
     ("machines", check_containerd),
@@ -198,6 +200,7 @@ OF_ENDPOINT_TYPE = (
     endpoint_checks.check_endpoint_port,
     endpoint_checks.check_ports,
     endpoint_checks.check_statistics,
+    check_forwarding,
 )
 # What reports only symptoms once check_damage has named a cause, with advice that would do more harm than the repair.
 OF_DAMAGE = (
@@ -297,6 +300,7 @@ def warnings_of(situation: Situation) -> list[str]:
     warnings += _eviction_warnings(situation) if "new settings" in situation.request.procedure.aspects else []
     warnings += warn_of_budget(situation) if "new settings" in situation.request.procedure.aspects else []
     warnings += warn_of_firewalls(situation) if situation.request.procedure.gives_steps else []
+    warnings += warn_of_forwarding(situation) if situation.request.procedure.gives_steps else []
     warnings += warn_of_metrics(situation) if situation.request.procedure.gives_steps else []
     warnings += package_checks.warn_of_upload_packages(situation) if situation.request.procedure.gives_steps else []
     warnings += warn_of_stale_caches(situation)

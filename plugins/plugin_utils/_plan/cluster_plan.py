@@ -21,6 +21,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases impor
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem, RefusedValue
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import as_address
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster import expired_nodes
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.forwarding_checks import set_aside
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines import bundle_checks, network_tests
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.visits import left_behind, obstacles
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.drift import by_name, changes
@@ -263,6 +264,7 @@ def make_plan(request: Request) -> Plan:
 
 def _plan(request: Request) -> Plan:
     situation, of_inputs = _situation(request)
+    situation, not_forwarded = set_aside(situation)
     found, is_postponed = run_checks(situation, checks_of(request.procedure))
     problems = [*of_inputs, *found] or obstacles.problems(situation, _todo(situation), _drains(situation))
     if problems:
@@ -369,7 +371,7 @@ def _plan(request: Request) -> Plan:
         restore=None,
         change_endpoint=None,
         encryption=encryption.planned(situation),
-        warnings=[*warnings_of(situation), *obstacles.warnings(situation, _todo(situation), _drains(situation))],
+        warnings=[*not_forwarded, *warnings_of(situation), *obstacles.warnings(situation, _todo(situation), _drains(situation))],
         summary=[*request.procedure.summary(situation), *_beside_profile(situation)],
         closing=list(request.procedure.closing(situation)),
     )

@@ -22,7 +22,7 @@ NAMES = tuple(
     PREFIX + name
     for name in (
         "endpoint_name endpoint_address endpoint_type containerd_source kernel_modules sysctls kubelet_config kubeadm_config "
-        "kube_proxy_config pod_network calico_encapsulation endpoint_second_address node_loss_budget reserve_resources"
+        "kube_proxy_config pod_network calico_encapsulation endpoint_second_address node_loss_budget reserve_resources forwarded_ports forwarded_addresses"
     ).split()
 )
 
@@ -53,6 +53,7 @@ def questions(variables: Mapping[str, Any], procedure: str, host: str = "", word
         "kernel_modules": wanted_modules(inputs, read.hosts[""]) if joins else [],
         "unused_address": (needs_address and ENDPOINT_TYPES[inputs.endpoint_type].floating and inputs.endpoint_address) or None,
         **({"unused_second_address": inputs.endpoint_second_address} if inputs.endpoint_second_address and needs_address else {}),
+        **({"unused_addresses": inputs.forwarded_addresses} if inputs.forwarded_addresses and "building" in row.aspects else {}),
         "snapshot": None,
         "etcd_revision": False,
         **row.questions(host, words or {}),
@@ -67,3 +68,11 @@ def needs_pod_demands(variables: Mapping[str, Any], procedure: str, node: Mappin
     inputs = read_inputs({"": variables}).cluster
     has_budget = bool(inputs.node_loss_budget or node.get("heartbeats", {}).get("budget"))
     return (has_budget and "tolerations" in aspects) or (inputs.reserve_resources and "requests" in aspects)
+
+
+def claimed_ports(variables: Mapping[str, Any], procedure: str) -> list[int]:
+    """The forwarded ports, if the procedure has to know which pods and Services have them."""
+    aspects = PROCEDURES[procedure].aspects if procedure in PROCEDURES else frozenset()
+    if not variables.get("cluster_forwarded_ports") or "building" not in aspects or "restoring" in aspects:
+        return []
+    return [item["port"] for item in read_inputs({"": variables}).cluster.forwarded_ports]

@@ -16,6 +16,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases impor
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import as_address
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.calico_manifest import ENCAPSULATIONS
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._forwarding.plan import forwarding, selected
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.document_checks import FIREWALL_PEERS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.etcd import dedicated
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.former_addresses import former
@@ -125,6 +126,26 @@ def _openings(host: Host, situation: Situation, vrrp_peers: Sequence[str]) -> It
         yield from old_endpoint_openings(host, {one["port"] for one in host.found["listening"]}.intersection(old["ports"]), old["keepalived"])
 
 
+def _add_forwarded(openings: Mapping[str, list[Opening]], situation: Situation) -> None:
+    inputs = situation.inputs
+    for proxy in situation.proxies:
+        for item in inputs.forwarded_ports:
+            openings[proxy.host].append(Opening(purpose="a forwarded port", protocol="tcp", port=str(item["port"]), sources=[EVERYBODY]))
+    # There, an opening would take a port that is open from all its other clients.
+    is_open = inputs.firewall == "nftables" and inputs.firewall_default == "accept"
+    for item in inputs.forwarded_ports:
+        for number in sorted({item["target_port"], *([item["health_check"]["port"]] if item["health_check"] else [])}):
+            behind = Opening(purpose="the target of a forwarded port", protocol="tcp", port=str(number), sources=[PROXIES])
+            for own in (openings[host.host] for host in selected(item["nodes"], situation)):
+                if behind not in own and (not is_open or any(_covers(opening, number) for opening in own)):
+                    own.append(behind)
+
+
+def _covers(opening: Opening, number: int) -> bool:
+    first, _dash, last = opening["port"].partition("-")
+    return opening["protocol"] == "tcp" and int(first) <= number <= int(last or first)
+
+
 def _ssh_ports(host: Host, variables: Mapping[str, Any]) -> list[int]:
     """Where SSH can be reached: on some systems no sshd listens, but systemd for it (ssh.socket), also at a port that a router translates."""
     listening = host.found["listening"] if host.found else []
@@ -135,6 +156,9 @@ def _ssh_ports(host: Host, variables: Mapping[str, Any]) -> list[int]:
 def plan_firewall(situation: Situation, vrrp_peers: Mapping[str, Sequence[str]]) -> PlannedFirewall:
     """What each host lets in; `vrrp_peers` are the addresses from which a proxy hears the others."""
     hosts = list(situation.hosts.values())
+    openings = {host.host: list(_openings(host, situation, vrrp_peers.get(host.host, ()))) for host in hosts}
+    if forwarding(situation):
+        _add_forwarded(openings, situation)
     return PlannedFirewall(
         peers={
             NODES: _addresses(situation.nodes, situation),
@@ -142,7 +166,7 @@ def plan_firewall(situation: Situation, vrrp_peers: Mapping[str, Sequence[str]])
             CONTROL_PLANES: _addresses(situation.control_planes, situation),
             PROXIES: _addresses(situation.proxies, situation),
         },
-        openings={host.host: list(_openings(host, situation, vrrp_peers.get(host.host, ()))) for host in hosts},
+        openings=openings,
         ssh_ports={host.host: _ssh_ports(host, situation.request.variables.get(host.host, {})) for host in hosts},
     )
 

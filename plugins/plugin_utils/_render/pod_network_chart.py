@@ -100,7 +100,8 @@ def _flannel_address_flags(situation: Situation) -> list[str]:
     if not names:
         # The route's source address. Unlike Flannel's default, this needs no IPv6 default route in a dual-stack cluster.
         return [f"--iface-can-reach={BEYOND_THE_GATEWAY}"] if 4 in families(situation.inputs) else []
-    holders = [host for host in situation.nodes if situation.is_proxy(host)] if 4 in situation.virtual_ips else []
+    floats = 4 in situation.virtual_ips or any(":" not in address for address in situation.inputs.forwarded_addresses)
+    holders = [host for host in situation.nodes if situation.is_proxy(host)] if floats else []
     addresses = sorted(address for host in holders for address in node_addresses(host, situation) if ":" not in address)
     return [f"--iface={one}" for one in (*addresses, *names)]
 

@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import MEMBER_STATES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
@@ -13,6 +13,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems impo
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import Address, as_address
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.endpoint_checks import check_virtual_ip
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Node
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 
 SUBJECT = "cluster_endpoint_second_address"
@@ -24,7 +25,7 @@ def _is_on_segment(proxy: Host, second: Address, situation: Situation) -> bool:
     return carrier is None or any(name == carrier[0] and second in network and address != second for name, address, network in proxy.networks())
 
 
-def _users(second: Address, situation: Situation) -> Iterator[str]:
+def _users(second: Address, situation: Situation, neighbour: Callable[[Node], str | None] = lambda node: node.get("second_taken_by")) -> Iterator[str]:
     """Who has the address, besides our keepalived, which adds it without a network."""
     holders = [(host, network) for host in situation.hosts.values() for _name, address, network in host.networks() if address == second]
     yield from (host.host for host, network in holders if network.num_addresses > 1 or not situation.is_proxy(host))
@@ -32,7 +33,7 @@ def _users(second: Address, situation: Situation) -> Iterator[str]:
     if any(route["gateway"] == str(second) for node in found for route in node["routes"]):
         yield "a gateway"
     elif not holders and all(proxy.found for proxy in situation.proxies):
-        yield from (f"the machine with the hardware address {node['second_taken_by']}" for node in found if node.get("second_taken_by"))
+        yield from (f"the machine with the hardware address {neighbour(node)}" for node in found if neighbour(node))
 
 
 def check_unused_address(situation: Situation) -> Iterator[Problem]:
