@@ -19,7 +19,15 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift import addon
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.authorities.lineage import authorities_of
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import Procedure
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Request
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.adopt import discovery, documents, endpoint, hand_edits, machines, software
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.adopt import (
+    discovery,
+    documents,
+    endpoint,
+    forwarded_ports,
+    hand_edits,
+    machines,
+    software,
+)
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.adopt.facts import Description, Facts, RefusedAdoption
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.site.procedure import SITE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.procedure import VERIFY
@@ -55,6 +63,7 @@ def draft(facts: Facts) -> Description:
     description = discovery.nodes(facts)
     documents.describe_cluster(facts, description)
     endpoint.describe(facts, description)
+    forwarded_ports.describe(facts, description)
     machines.describe_swap(facts, description)
     documents.describe(facts, description)
     software.describe(facts, description)

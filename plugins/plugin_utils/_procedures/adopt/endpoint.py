@@ -21,6 +21,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.e
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import ENDPOINT_TYPES, split_endpoint
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.failover import router_id
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.adopt.facts import Description, Facts, RefusedAdoption
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.adopt.forwarded_ports import own_addresses
 
 # What the role haproxy adds to the timeout of its first check where a health reporter answers it, in milliseconds.
 REPORTER_WAIT = 100
@@ -86,7 +87,7 @@ def _keepalived(facts: Facts, description: Description, routers: Sequence[str]) 
     interval = _value(r"advert_int ([0-9.]+)", text)
     description.set(
         endpoint_address=str(address) if address else None,
-        endpoint_second_address=next(iter(virtual_addresses(text)[1:]), None),
+        endpoint_second_address=next((one for one in virtual_addresses(text)[1:] if one not in own_addresses(text)), None),
         vrrp_router_id=None if address and identity == router_id(int(address)) else identity,
         vrrp_advert_interval=round(1000 * float(interval)) if interval else None,
     )

@@ -9,7 +9,8 @@ from collections.abc import Iterator
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.state_file import WEIGHT, Worth
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import as_address
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import Check, Evidence, _judge, _listed, _together
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._forwarding import findings
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import NO_HOST, Check, Evidence, _judge, _listed, _several, _together
 
 # Seconds.
 SETTLED = 2
@@ -95,6 +96,22 @@ def _backends(evidence: Evidence) -> Iterator[Check]:
     check = _judge("Every HAProxy sees every API server", problems + _unasked(evidence), f"{len(wanted)} backends up on each of {_listed(evidence.proxies)}")
     late = f"the health checks of {_listed(sorted(slow))} are late, so quicker servers are preferred: look at the load and the disk there"
     yield check._replace(detail=late, warning=True) if slow and check.passed else check
+
+
+def _forwarded(evidence: Evidence) -> Iterator[Check]:
+    name, wanted = "Forwarded ports reach their nodes", evidence.plan.get("forwarding")
+    forwarders = {host: found["forwarder"] for host, found in evidence.found.items() if "forwarder" in found}
+    proxies = {host: evidence.found[host] for host in evidence.plan["proxies"] if host in evidence.found}
+    if wanted:
+        vip = str(as_address(evidence.plan["inputs"]["endpoint_address"]))
+        problems = _together((host, fault) for host, found in proxies.items() for fault in findings.faults(wanted, found, forwarders, vip))
+        check = _judge(name, problems, findings.overview(wanted, forwarders), unchecked="" if proxies else NO_HOST)
+    elif forwarders:
+        check = Check(name, True, "")
+    else:
+        return
+    warnings = list(findings.warnings(wanted, forwarders))
+    yield check._replace(detail=_several(warnings), warning=True) if warnings and check.passed else check
 
 
 def _balancer(evidence: Evidence) -> Iterator[Check]:

@@ -13,7 +13,15 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._software.repositor
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.certificates import _certificates, _kubelets, _rotation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.charts import _charts
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.edits import _edits
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.endpoint import _backends, _balancer, _endpoint, _name, _proxies, _vip
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.endpoint import (
+    _backends,
+    _balancer,
+    _endpoint,
+    _forwarded,
+    _name,
+    _proxies,
+    _vip,
+)
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.etcd import NEARLY_FULL, _etcd, _room, _snapshots, _zones
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import BELOW, Check, Evidence, _judge
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.extensions import _apis, _exemptions, _webhooks
@@ -132,6 +140,14 @@ JUDGES: dict[Callable[[Evidence], Iterator[Check]], list[Line]] = {
         ),
     ],
     _endpoint: [Line("The endpoint answers, with a certificate for its name", fails="a node cannot connect, cannot verify the certificate, or gets an error")],
+    _forwarded: [
+        Line(
+            "Forwarded ports reach their nodes",
+            fails="a proxy's forwarder does not run, lacks its address, has a node out of service, or alone reaches no node",
+            warns="no node answers for a port, or `site` would change the ports",
+            only_if="`cluster_forwarded_ports` is set, or a host still forwards ports",
+        ),
+    ],
     _errors: [
         Line("Everything could be inspected", fails="the pod test, or the reading of APIs, webhooks or Helm releases ended with an error", only_if="it fails"),
     ],
