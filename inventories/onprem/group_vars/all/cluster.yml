@@ -112,6 +112,11 @@ cluster_swap: "off"
 # Opens the cluster's ports between the right hosts: firewalld, ufw or nftables.
 # cluster_firewall: nftables
 
+# Applications.
+
+# Ports of the VIP that lead to NodePorts of the workers, such as those of an ingress controller; see docs/configuration/forwarded-ports.md.
+# cluster_forwarded_ports: [{port: 80, target_port: 30080}, {port: 443, target_port: 30443}]
+
 # etcd and snapshots.
 
 # Milliseconds. If all control planes are at one site and have fast disks, 500 about halves the wait of writes for a new leader.

@@ -65,7 +65,7 @@ def _former_virtual_ips(situation: Situation) -> Iterator[str]:
     if stored := split_endpoint(cluster["endpoint"] if cluster else None):
         yield stored[0]
     for found in situation.request.found.values():
-        yield from found["old_endpoint"]["virtual"] if "old_endpoint" in found else ()
+        yield from found["old_endpoint"].get("virtual", ()) if "old_endpoint" in found else ()
         yield from found["resolved"]["hosts_file"] if found["resolved"] and runs_pods(found) else ()
         yield from (one for daemon in found["endpoint_use"]["daemons"]["keepalived"] for one in daemon["addresses"][:1]) if "endpoint_use" in found else ()
 

@@ -57,11 +57,12 @@ def _distribution_packages(situation: Situation, host: Host) -> list[str]:
     sets_up = situation.request.procedure.gives_steps or "new endpoint" in situation.request.procedure.aspects
     proxy = sets_up and situation.is_proxy(host)
     without_runtime = (host.node or host.etcd_only) and not host.has_own_runtime and host.found is not None and not host.found["containerd"]["version"]
+    lacks_nft = host.found is not None and "nft" in host.found["condition"]["missing_programs"]
     needed = {
         "haproxy": proxy and _lacks(host, "haproxy"),
         "keepalived": proxy and _lacks(host, "keepalived"),
         "containerd": without_runtime,
-        "nftables": sets_up and host.found is not None and "nft" in host.found["condition"]["missing_programs"],
+        "nftables": (sets_up if situation.inputs.firewall == "nftables" else proxy) and lacks_nft,
     }
     of_node = packages_to_install(situation.inputs, host) if situation.request.procedure.gives_steps else []
     return [*of_node, *(package for package in feature_packages(situation.inputs) if needed.get(package))]
