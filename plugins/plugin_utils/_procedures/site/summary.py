@@ -24,8 +24,9 @@ def summary(situation: Situation, first: str = "initialises the cluster", headin
     inputs, course = situation.inputs, situation.course
     cluster = f"the cluster {inputs.name} (Kubernetes {inputs.kubernetes_version})"
     members = [host.host for host in dedicated.joining(situation)]
+    ports = forwarding.summary_rows(situation)
     if not course.initialise and not course.joining and not course.registering and not members:
-        return [f"Plan: every host of this run belongs to {cluster} already; none has to join.", *aligned(forwarding.summary_rows(situation))]
+        return [f"Plan: every host of this run belongs to {cluster} already; none has to join.", *aligned(ports)]
     restored = situation.request.restoration
     control_planes, workers = situation.joining_as(control_plane=True), situation.joining_as(control_plane=False)
     left = grouped((situation.hosts[host] for host in course.registering), lambda host: what_is_left(host, situation.request.cluster, restored is not None))
@@ -46,4 +47,4 @@ def summary(situation: Situation, first: str = "initialises the cluster", headin
     grows = "hosts join" if course.joining or members else "complete"
     usual = f"Plan: build {cluster}." if course.initialise else f"Plan: {grows} {cluster}, which {course.primary} serves."
     etcd = [] if situation.etcd.ours else [(["etcd"], f"{situation.etcd.meaning}, who also backs it up and upgrades it")]
-    return [heading or usual, *aligned([*rows, *etcd, *further, *new_nodes.summary_rows(situation), (["endpoint"], endpoint), *forwarding.summary_rows(situation)])]
+    return [heading or usual, *aligned([*rows, *etcd, *further, *new_nodes.summary_rows(situation), (["endpoint"], endpoint), *ports])]
