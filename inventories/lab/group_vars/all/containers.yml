@@ -6,6 +6,7 @@ cluster_cgroup_driver: cgroupfs
 cluster_restrict_oom_score_adj: true
 # The hard limit on open files is 1024 in these containers.
 cluster_proxy_maxconn: 400
+cluster_forwarded_max_connections: 400
 cluster_ignore_preflight_errors: [SystemVerification, Swap, FileContent--proc-sys-net-bridge-bridge-nf-call-iptables]
 cluster_kubelet_config:
   failCgroupV1: false
