@@ -29,6 +29,8 @@
             # Only in a dual-stack cluster does every node have both families.
             drill_endpoint_second_address: "{{ (plan.inputs.pod_subnets | length > 1) | ternary(plan.inputs.endpoint_second_address, '') }}"
             drill_endpoint_port: "{{ plan.endpoint.port }}"
+            drill_forwarded_addresses: "{{ plan.inputs.forwarded_addresses }}"
+            drill_forwarded_ports: "{{ plan.forwarding.ports | default([]) | map(attribute='port') }}"
             drill_ca_certificate: "{{ hostvars[plan.primary].found.node.ca_certificate }}"
             drill_cluster_name: "{{ plan.inputs.name }}"
             drill_budget: "{{ plan.inputs.failover_budget }}"

@@ -14,7 +14,7 @@ from ansible.utils.display import Display
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic
 from ansible_collections.quorum.kubeadm.plugins.module_utils._compat.drill_names import FAULT_ALIASES, current_fault, with_aliases, without_aliases
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill import pod_view
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill import forwarded_ports, pod_view
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_analysis import analyse
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_faults import FAULTS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_overload import connections, summary
@@ -46,6 +46,7 @@ class ActionModule(ControllerAction):
         loaded = connections(arguments["load"]) if fault.load else None
         view = scene.get("pods")
         pods = pod_view.of_round(view, arguments["pods"], records.get(view["host"], []), events) if view else None
+        ports = forwarded_ports.of_round(records, events)
         kept = {
             "fault": arguments["fault"],
             "repeat": repeat,
@@ -57,6 +58,7 @@ class ActionModule(ControllerAction):
             "records": records,
             **({"connections": loaded, "load": arguments["load"]} if loaded else {}),
             **({"pods": pods} if pods else {}),
+            **({"ports": ports} if ports else {}),
             **({"stalls": arguments["stalls"]} if arguments["stalls"] else {}),
             **({} if arguments["alerts"] is None else {"alerts": arguments["alerts"]}),
         }
@@ -69,6 +71,9 @@ class ActionModule(ControllerAction):
                 f"watch stalled for {one['watch_stalled']:.2f} s, no write for {one['writes_stalled']:.2f} s, seen from {host}",
                 color=constants.COLOR_ERROR if bad else constants.COLOR_OK,
             )
+        if ports:
+            colour = constants.COLOR_WARN if ports["warnings"] else constants.COLOR_OK
+            Display().display(f"{fault.title}, {repeat}, forwarded ports: {forwarded_ports.summary(ports)}", color=colour)
         if pods:
             colour = constants.COLOR_WARN if pods["problems"] else constants.COLOR_OK
             Display().display(f"{fault.title}, {repeat}, from a pod: {pod_view.summary(pods)}", color=colour)

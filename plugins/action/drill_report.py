@@ -15,7 +15,7 @@ from ansible.utils.display import Display
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic
 from ansible_collections.quorum.kubeadm.plugins.module_utils._compat.drill_names import current_fault, current_round, with_aliases, without_aliases
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill import drill_alerts, drill_moves, pod_view
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill import drill_alerts, drill_moves, forwarded_ports, pod_view
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_analysis import Row, columns, doubt, row, table
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_faults import FAULTS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_page import page
@@ -54,6 +54,12 @@ class ActionModule(ControllerAction):
             if (views := [one["pods"] for one in rounds if one["fault"] == name and "pods" in one])
         }
         failing = {name: one["problems"] for name, one in pods.items() if one["required"]}
+        ports = {
+            name: forwarded_ports.of_fault(fault, kept, arguments["budget"])
+            for name, fault in FAULTS.items()
+            if (kept := [one["ports"] for one in rounds if one["fault"] == name and "ports" in one])
+        }
+        failing |= {name: [*failing.get(name, ()), *forwarded_ports.problems(one)] for name, one in ports.items()}
         rows: list[Row] = []
         for fault in FAULTS.values():
             of_it = [one for one in rounds if one["fault"] == fault.name]
@@ -79,16 +85,21 @@ class ActionModule(ControllerAction):
         # Programs find a fault under the name by which they asked for it.
         asked = {current_fault(one["fault"]): one["fault"] for one in stored}
         alerts = {one["fault"]: {"alerts": one["alerts"]} for one in rounds if "alerts" in one}
-        seen = {name: {"pods": one} for name, one in pods.items()}
+        seen = {name: {key: part[name] for key, part in (("pods", pods), ("ports", ports)) if name in part} for name in FAULTS}
         faults = [with_aliases({**one, "fault": asked[one["fault"]], **alerts.get(one["fault"], {}), **seen.get(one["fault"], {})}) for one in rows]
         summary = {"cluster": arguments["cluster"], "timings": with_aliases(timings.__dict__), "faults": faults, "doubt": doubted}
         atomic.write(directory / "drill.json", json.dumps(summary, indent=2) + "\n", mode=None)
         computed_from = {name: case.computed_from for name, case in computed.items()}
-        atomic.write(directory / "drill.html", page(arguments["cluster"], rows, rounds, computed_from, doubted, pod_view.cells(pods)), mode=None)
+        of_ports = forwarded_ports.cells(ports)
+        atomic.write(directory / "drill.html", page(arguments["cluster"], rows, rounds, computed_from, doubted, pod_view.cells(pods), of_ports), mode=None)
         for index, line in enumerate(table(rows)):
             Display().display(line, color=None if index == 0 else constants.COLOR_OK if rows[index - 1]["held"] else constants.COLOR_ERROR)
         # docs/reference/failover.md has the whole of it.
         Display().display("In seconds. The limit is for the outage, or for writes (w). The client can measure up to 0.1 s more than is computed.")
+        if of_ports:
+            Display().display("\n".join(["", *columns([forwarded_ports.HEADS, *of_ports], left=(0, 1, 2)), forwarded_ports.LEGEND]))
+        for warning in dict.fromkeys(text for one in rounds if "ports" in one for text in one["ports"]["warnings"]):
+            Display().warning(warning)
         if pods:
             Display().display("\n".join(["", *columns([pod_view.HEADS, *pod_view.cells(pods)], left=(0, 1)), pod_view.LEGEND]))
         for name, view in pods.items():

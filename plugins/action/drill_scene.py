@@ -30,7 +30,7 @@ class ActionModule(ControllerAction):
         "probe_count": {"type": "int", "default": 1},
         "commands": {"type": "dict", "default": {}},
         "worker": {"type": "str", "default": ""},
-        "pod_view": {"type": "str", "choices": ["auto", "required", "never"], "default": "auto"},
+        "pod_view": {"type": "str", "choices": ["auto", "required", "never", "lost"], "default": "auto"},
         "node_loss_budget": {"type": "float", "default": 0},
     }
 

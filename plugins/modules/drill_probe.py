@@ -95,6 +95,10 @@ options:
     description: HTTP and HTTPS URLs that are asked as often as the endpoint; a list, or a text with commas. No login or query is recorded.
     type: raw
     version_added: 0.16.0
+  forwarded:
+    description: The lists C(addresses) and C(ports). Ports that are also in the list C(http) or C(tls) are asked as often as the endpoint.
+    type: dict
+    version_added: 0.22.0
   timeout:
     description: Seconds after which an unanswered request has failed.
     type: float
@@ -175,7 +179,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._proof import harm
 from ansible_collections.quorum.kubeadm.plugins.module_utils._proof.credentials import claims
 
 JOB = (
-    *("address", "port", "server_name", "ca_certificate", "token", "namespace", "labels", "object", "hosts", "readyz"),
+    *("address", "port", "server_name", "ca_certificate", "token", "namespace", "labels", "object", "hosts", "readyz", "forwarded"),
     *("rate", "write_rate", "service_port", "timeout", "watch_keepalive", "seconds", "api_servers", "api_server_port", "keep_connections", "services"),
 )
 # Old objects listed and deleted, its own made, the endpoint calm, and what may be in flight.
@@ -231,6 +235,7 @@ def main() -> None:
             "service_port": {"type": "int", "default": 0},
             "services": {"type": "bool", "default": False},
             "urls": {"type": "raw", "no_log": True},
+            "forwarded": {"type": "dict"},
             "timeout": {"type": "float", "default": 2},
             "watch_keepalive": {"type": "int", "default": 1},
             "seconds": {"type": "float", "default": 600},
@@ -259,7 +264,8 @@ def main() -> None:
             job = {**{name: options[name] for name in JOB}, "after": after, "urls": url_list(options["urls"] or [])}
             # The API server may have shortened the token's life, and its 401 would look like harm.
             job["seconds"] = min(options["seconds"], claims(options["token"]).get("exp", math.inf) - began - END)
-            probe.start(application_client if job["services"] or job["urls"] else drill_client, job, options["seconds"], keep=options["continued"])
+            program = application_client if job["services"] or job["urls"] or job["forwarded"] else drill_client
+            probe.start(program, job, options["seconds"], keep=options["continued"])
             records = probe.wait_started(START, lambda found: any(one[0] in "bx" for one in found))
             if not any(one[0] == "b" for one in records):
                 reason = next((one[2] for one in records if one[0] == "x"), probe.words() or "it ended at once")

@@ -62,9 +62,11 @@ options:
     default: ""
     version_added: 0.21.0
   pod_view:
-    description: Whether a fault of the endpoint is also measured from a pod; with V(auto), if there is a O(node_loss_budget).
+    description:
+      - Whether a fault of the endpoint is also measured from a pod; with V(auto), if there is a O(node_loss_budget).
+      - With V(lost) only lost machines are, and with V(never) only a lost leader.
     type: str
-    choices: [auto, required, never]
+    choices: [auto, required, never, lost]
     default: auto
     version_added: 0.21.0
   node_loss_budget:

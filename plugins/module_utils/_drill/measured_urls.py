@@ -1,7 +1,7 @@
 # Copyright: Quorum contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The URLs of applications that a user wants measured. Their logins and queries are secrets, which no message repeats."""
+"""The URLs and forwarded ports of applications that a user wants measured. Logins and queries are secrets, which no message repeats."""
 
 from __future__ import annotations
 
@@ -10,6 +10,7 @@ import base64
 import contextlib
 import re
 import socket
+import ssl
 import string
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any, NamedTuple
@@ -113,3 +114,35 @@ class UrlRequests:
         except FAILURES as error:
             return why(error, doing, self._timeout)
         return None
+
+
+def greeting(protocol: str, address: str) -> bytes:
+    """What an HTTP or a TLS server answers by itself, without an application's data."""
+    if protocol == "http":
+        host = f"[{address}]" if ":" in address else address
+        return f"OPTIONS * HTTP/1.1\r\nHost: {host}\r\nUser-Agent: quorum.kubeadm\r\nConnection: close\r\n\r\n".encode()
+    hello = ssl.MemoryBIO()
+    with contextlib.suppress(ssl.SSLWantReadError):
+        system_context().wrap_bio(ssl.MemoryBIO(), hello, server_hostname=address).do_handshake()
+    return hello.read()
+
+
+async def greet(address: str, port: int, sent: bytes, timeout: float) -> str | None:
+    """Why no backend has answered a new connection, or None. HAProxy accepts one without any backend, but in TCP mode it sends no byte of its own."""
+    doing = "connect"
+
+    async def steps() -> None:
+        nonlocal doing
+        reader, writer = await asyncio.open_connection(address, port)
+        try:
+            doing = "request"
+            writer.write(sent)
+            await reader.readexactly(1)
+        finally:
+            writer.transport.abort()
+
+    try:
+        await asyncio.wait_for(steps(), timeout)
+    except FAILURES as error:
+        return why(error, doing, timeout)
+    return None

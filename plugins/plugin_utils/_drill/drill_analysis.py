@@ -208,6 +208,18 @@ class Row(Cost):
     problems: list[str]
 
 
+def beside(seconds: float, limit: float | None, digits: int = 2) -> str:
+    """A figure with as many more digits as it takes to see on which side of its limit it is."""
+    texts = (f"{seconds:.{count}f}" for count in range(digits, 5))
+    return next((text for text in texts if limit is None or (float(text) > limit) == (seconds > limit)), str(seconds))
+
+
+def against_limit(one: Row) -> tuple[str, str]:
+    """The worst outage and the longest time without a write, as they are shown."""
+    limits = {one["limit_of"]: one["limit"]}
+    return beside(one["worst"], limits.get("outage")), beside(one["writes_stalled"], limits.get("writes"))
+
+
 def row(
     fault: str,
     title: str,
@@ -232,7 +244,7 @@ def row(
         problems.append(f"{lost} acknowledged writes are lost")
     over = worst_stall if writes else worst
     if limit is not None and over > limit:
-        problems.append(f"{'nothing was written for' if writes else 'an outage of'} {over:.2f} s is more than {limit:g} s")
+        problems.append(f"{'nothing was written for' if writes else 'an outage of'} {beside(over, limit)} s is more than {limit:g} s")
     zero: dict[Count, str] = {figure: UNNOTICED[figure] for figure in undisturbed}
     if planned:
         zero.update(COSTS_NOBODY)
@@ -275,8 +287,8 @@ def doubt(rounds: Sequence[Sequence[Figures]]) -> str:
 
 def costs(one: Row) -> tuple[str, ...]:
     """What a fault cost beside the outage, as it is shown: requests failed and slow, the slowest, watches and writes stalled, writes lost."""
-    seconds = (f"{figure:.2f}" for figure in (one["slowest"], one["watch_stalled"], one["writes_stalled"]))
-    return (str(one["failed"]), str(one["slow"]), *seconds, str(one["lost_writes"]))
+    seconds = (f"{figure:.2f}" for figure in (one["slowest"], one["watch_stalled"]))
+    return (str(one["failed"]), str(one["slow"]), *seconds, against_limit(one)[1], str(one["lost_writes"]))
 
 
 def table(rows: Sequence[Row]) -> list[str]:
@@ -291,7 +303,7 @@ def table(rows: Sequence[Row]) -> list[str]:
             one["title"],
             computed,
             f"{one['median']:.2f}",
-            f"{one['worst']:.2f}",
+            against_limit(one)[0],
             limit,
             *costs(one),
         )

@@ -9,8 +9,8 @@ import math
 from html import escape
 from typing import Any, Iterable, Mapping, NamedTuple, Sequence
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill import drill_alerts, pod_view
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_analysis import Row, costs, outage_of, requests_of, windows
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill import drill_alerts, forwarded_ports, pod_view
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_analysis import Row, against_limit, costs, outage_of, requests_of, windows
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_overload import summary
 
 WIDTH, LEFT, RIGHT = 1120, 96, 16
@@ -188,7 +188,7 @@ def _line(one: Row, scale: float) -> str:
         str(one["rounds"]),
         computed,
         f"{one['median']:.2f}",
-        f"<b>{one['worst']:.2f}</b>",
+        f"<b>{against_limit(one)[0]}</b>",
         *costs(one),
     ]
     return "<tr>" + "".join(f"<td>{cell}</td>" for cell in cells) + f'<td class="bar">{_bar(one, scale)}</td></tr>'
@@ -216,7 +216,13 @@ def _section(title: str, style: str, names: Sequence[str], cells: Sequence[Seque
 
 
 def page(
-    cluster: str, rows: Sequence[Row], rounds: Sequence[Mapping[str, Any]], computed_from: Mapping[str, str], doubt: str, pods: Sequence[Sequence[str]] = ()
+    cluster: str,
+    rows: Sequence[Row],
+    rounds: Sequence[Mapping[str, Any]],
+    computed_from: Mapping[str, str],
+    doubt: str,
+    pods: Sequence[Sequence[str]] = (),
+    ports: Sequence[Sequence[str]] = (),
 ) -> str:
     """The whole page; `doubt`: what speaks against its figures."""
     held = [one for one in rows if one["held"]]
@@ -235,6 +241,7 @@ def page(
         *(_line(one, scale) for one in rows),
         "</tbody></table></div><p class='soft'>Seconds. Bar: worst measured; solid mark: computed; dashed mark: the limit.</p>",
         "<dl>" + "".join(f"<dt>{name}</dt><dd>{meaning}</dd>" for name, meaning in TERMS) + "</dl>",
+        _section("Forwarded ports", "scroll", forwarded_ports.HEADS, ports, forwarded_ports.LEGEND),
         _section("The view from a pod", "scroll", pod_view.HEADS, pods, pod_view.LEGEND),
         _section("Alerts", "scroll alerts", drill_alerts.HEADS, drill_alerts.cells(rounds), drill_alerts.LEGEND),
         '<div class="key"><b>In the pictures</b><span><i class="dot" style="background:var(--point)"></i>answered</span><span><i class="dot" '

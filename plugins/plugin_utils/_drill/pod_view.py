@@ -14,7 +14,7 @@ from typing import Any, TypedDict
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_faults import FAULTS, Fault
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import RefusedValue
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_analysis import Record, Request, watch_stalled, windows
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_analysis import Record, Request, beside, watch_stalled, windows
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_scene import Scene
 
 TITLES = {"api": "API", "dns": "DNS", "service": "Service", "single": "single replica", "deployment": "new Deployment", "watch": "watch"}
@@ -36,6 +36,8 @@ class Outage(TypedDict):
 
 def view_of(fault: Fault, scene: Scene, nodes: Mapping[str, Mapping[str, Any]], mode: str, budget: float) -> dict[str, Any]:
     """Where the pods of a round run; empty for none. A view that was not asked for must never fail a drill."""
+    if mode == "never" and fault.target == "worker":
+        return {}
     required = fault.lasts or mode == "required"
     host = next((host for host in scene["probes"] if host in nodes), "")
     if required and not host:
@@ -157,7 +159,7 @@ def cells(faults: Mapping[str, Mapping[str, Any]]) -> list[tuple[str, ...]]:
     """The rows below HEADS."""
 
     def cell(one: Mapping[str, Any] | None) -> str:
-        return f"{one['median']:.1f} / {'' if one['recovered'] else '>'}{one['worst']:.1f}" if one else ""
+        return f"{one['median']:.1f} / {'' if one['recovered'] else '>'}{beside(one['worst'], one['limit'], 1)}" if one else ""
 
     return [
         (

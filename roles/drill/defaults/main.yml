@@ -58,3 +58,8 @@ drill_pod_view: auto
 drill_node_loss_budget: 0
 drill_pod_limits: {}
 drill_longest_hold: 600
+
+drill_forwarded_addresses: []
+drill_forwarded_ports: []
+drill_http_ports: [80]
+drill_tls_ports: [443]

@@ -213,7 +213,7 @@ argument_specs:
       drill_pod_view:
         description: >-
           Whether the faults of the endpoint are also measured from a pod. C(auto) does so if there is a budget for a lost node, and only warns. With
-          C(required), a false alarm fails the drill. C(never) leaves it out.
+          C(required), a false alarm fails the drill. C(never) leaves it out, and for a lost worker too unless there are C(drill_pod_limits).
         type: str
         choices: [auto, required, never]
         default: auto
@@ -252,3 +252,27 @@ argument_specs:
         type: float
         default: 600
         version_added: 0.21.0
+      drill_forwarded_addresses:
+        description: The addresses of the forwarded ports. Empty for the virtual IPs.
+        type: list
+        elements: str
+        default: []
+        version_added: 0.22.0
+      drill_forwarded_ports:
+        description: The ports that the proxies forward to applications.
+        type: list
+        elements: int
+        default: []
+        version_added: 0.22.0
+      drill_http_ports:
+        description: The forwarded ports that are measured with the HTTP request C(OPTIONS *).
+        type: list
+        elements: int
+        default: [80]
+        version_added: 0.22.0
+      drill_tls_ports:
+        description: The forwarded ports that are measured with the start of a TLS handshake.
+        type: list
+        elements: int
+        default: [443]
+        version_added: 0.22.0

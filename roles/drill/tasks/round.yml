@@ -26,6 +26,7 @@
         hosts: "{{ __drill_addresses }}"
         readyz: "{{ __drill_scene.readyz }}"
         rate: "{{ drill_rate }}"
+        forwarded: "{{ __drill_forwarded if drill_forwarded_ports else omit }}"
         seconds: "{{ __drill_longest_round }}"
       delegate_to: "{{ item }}"
       become: true

@@ -13,7 +13,7 @@
     probe_count: "{{ drill_probe_count }}"
     commands: "{{ __drill_commands }}"
     worker: "{{ drill_worker }}"
-    pod_view: "{{ 'never' if __drill_without_pods is defined else drill_pod_view }}"
+    pod_view: "{{ 'lost' if __drill_without_pods is defined or (drill_pod_view == 'never' and drill_pod_limits) else drill_pod_view }}"
     node_loss_budget: "{{ drill_node_loss_budget }}"
   register: __drill_set
 

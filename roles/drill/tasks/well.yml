@@ -33,3 +33,7 @@
     inventory_dir: "{{ hostvars[inventory_hostname].inventory_dir }}"  # noqa: var-naming[read-only]
   become: false
   when: drill_foreign_proxies
+
+- name: Health | Wait for the backends of forwarded ports
+  ansible.builtin.include_tasks: backends.yml
+  when: drill_forwarded_ports | length > 0

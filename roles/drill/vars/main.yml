@@ -37,3 +37,8 @@ __drill_where: "{{ __drill_own_means | ternary(__drill_scene.targets, ['localhos
 __drill_where_directory: "{{ __drill_own_means | ternary('/run/quorum-drill', __drill_directory.path | dirname) }}"
 # With a virtual IP of each family, the probes take turns.
 __drill_endpoints: "{{ [drill_endpoint_address, drill_endpoint_second_address] | select }}"
+__drill_forwarded:
+  addresses: "{{ drill_forwarded_addresses or __drill_endpoints }}"
+  ports: "{{ drill_forwarded_ports | map('int') }}"
+  http: "{{ drill_http_ports | map('int') }}"
+  tls: "{{ drill_tls_ports | map('int') }}"

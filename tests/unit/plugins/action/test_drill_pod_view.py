@@ -83,6 +83,12 @@ def test_there_are_no_pods_without_a_budget_or_a_new_fault():
     assert "drill_probes" in scene(OFF, probes=["bastion"])["problems"][0]
 
 
+def test_a_worker_can_be_lost_without_pods_but_a_leader_needs_their_tasks():
+    assert scene(OFF, pod_view="never")["pods"] == scene("haproxy_killed", node_loss_budget=10, pod_view="lost")["pods"] == {}
+    assert scene(OFF, pod_view="lost")["pods"]["lasts"]
+    assert scene("leader_powered_off", pod_view="never")["pods"]["followers"]
+
+
 def test_targets():
     assert [(one["target"], one["pods"]["host"]) for one in (scene(OFF), scene(OFF, worker="w1"))] == [("w2", "w1"), ("w1", "w2")]
     assert scene("leader_powered_off")["pods"]["followers"] == ["cp1", "cp3"]

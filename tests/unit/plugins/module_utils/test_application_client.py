@@ -178,3 +178,26 @@ def test_a_login_or_a_url_in_the_printed_part_is_refused(rest):
     with pytest.raises(ValueError, match="^has @ or :// after its host$"):
         parse_url(f"https://{rest}")
     assert parse_url("https://u:p@shop/%40a?to=https://b@c").shown == "shop/%40a"
+
+
+@pytest.mark.parametrize(("protocol", "backend"), [("http", True), ("tls", True), ("http", False), ("tls", False), ("unknown", True)])
+def test_only_the_answer_of_a_backend_counts_at_a_forwarded_port(tmp_path, protocol, backend):
+    (context, pem), file, received = tls(tmp_path), io.StringIO(), []
+
+    async def serve(reader, writer):
+        with contextlib.closing(writer):
+            received.append(await reader.read(9))
+            writer.write(b"HTTP/1.1 400 Bad Request\r\n\r\n" * backend)
+
+    async def run():
+        api = await asyncio.start_server(Replay().serve, "127.0.0.1", 0, ssl=context)
+        forwarder = await asyncio.start_server(serve, "127.0.0.1", 0, ssl=context if backend and protocol == "tls" else None)
+        with contextlib.closing(api), contextlib.closing(forwarder):
+            api_port, port = (one.sockets[0].getsockname()[1] for one in (api, forwarder))
+            job = {**JOB, "port": api_port, "ca_certificate": pem, "seconds": 0.2, "hosts": {}, "timeout": 20, "services": False, "urls": []}
+            await ApplicationClient({**job, "forwarded": {"addresses": ["127.0.0.1"], "ports": [port], protocol: [port]}}, file).main()
+
+    asyncio.run(run())
+    answered = {one[3] is None for one in map(json.loads, file.getvalue().splitlines()) if one[0] == "f0"}
+    assert answered == (set() if protocol == "unknown" else {backend})
+    assert protocol == "tls" or set(received) == ({b"OPTIONS *"} if protocol == "http" else set())
