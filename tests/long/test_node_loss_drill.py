@@ -10,14 +10,12 @@ import json
 import pytest
 from harness import client, ingress, machines, node_loss
 from harness.checks import assert_drill_holds, assert_no_request_lost
-from harness.commands import ROOT, STATE
+from harness.commands import STATE
 from harness.inventory import VERSION
 from harness.waiting import wait_for
 
-# The kernel would close the connections of a killed container, which a machine without power cannot do.
-POWER_OFF = ["sh", "-c", '"$0" off "$1" && docker kill "$1"', str(ROOT / "lab/cable"), machines.NETWORK.containers + "{host}"]
 # The endpoint has tests of its own, and its client at the usual rate would take the CPU time that the recovery needs.
-DRILL = {"drill_rate": 5, "drill_power_off_command": POWER_OFF}
+DRILL = {"drill_rate": 5, "drill_power_off_command": node_loss.POWER_OFF}
 LIMITS = {
     "leader_powered_off": {"dns": 0, "api": 1, "deployment": 15},
     **{fault: {"dns": 0, "api": 0, "single": 30} for fault in ("worker_powered_off", "worker_frozen", "worker_cut_off")},

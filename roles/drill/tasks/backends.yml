@@ -1,6 +1,6 @@
 ---
 # A node is Ready before its ingress controller serves, and the loss of a worker that gets no connections would prove nothing.
-- name: Backends | Wait until every proxy has as many as before the fault
+- name: Backends | Wait until as many nodes serve the forwarded ports as before the fault
   quorum.kubeadm.proxy_info:
     socket: /run/quorum-forwarder/admin.sock
     # HAProxy's word for all of them.

@@ -8,11 +8,14 @@ from __future__ import annotations
 import pytest
 
 from . import client, machines
+from .commands import ROOT
 from .waiting import wait_for
 
 SYSTEM, VIP = "--namespace=kube-system", f"{machines.NETWORK.addresses}10"
 NODES = (*machines.CONTROL_PLANES, machines.W1, machines.W2)
 BUDGET = 10
+# The kernel would close the connections of a killed container, which a machine without power cannot do.
+POWER_OFF = ["sh", "-c", '"$0" off "$1" && docker kill "$1"', str(ROOT / "lab/cable"), machines.NETWORK.containers + "{host}"]
 # By default containerd reads the statistics of every container each second.
 OFF = {"cluster_containerd_config": {"plugins": {"io.containerd.cri.v1.runtime": {"stats_collect_period": "30s"}}}}
 ON = {

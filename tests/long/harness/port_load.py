@@ -1,0 +1,70 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Forwarded ports in the drill, and under the load of wrk."""
+
+from __future__ import annotations
+
+import contextlib
+import re
+import signal
+import subprocess
+
+from . import forwarded
+from .checks import assert_drill_holds
+from .commands import report
+from .node_loss import POWER_OFF
+from .waiting import meanwhile, wait_for
+
+INFO = """
+import socket
+admin = socket.socket(socket.AF_UNIX)
+admin.connect("/run/quorum-forwarder/admin.sock")
+admin.sendall(b"show info\\n")
+print(admin.makefile().read())
+"""
+
+
+def assert_ports_recover(cluster, fault, rounds):
+    (row,) = assert_drill_holds(cluster, drill_faults=[fault], drill_repeats=rounds, drill_pod_view="never", drill_power_off_command=POWER_OFF)
+    assert {name: one["rounds"] for name, one in row["ports"].items()} == {f"{forwarded.VIP}:{one['port']}": rounds for one in forwarded.PORTS}
+    assert max(one["worst"] for one in row["ports"].values()) <= 1
+    assert all(one["failed"] or one["slowest"] > 0.2 for one in row["ports"].values()), "no connection has met the fault"
+
+
+def connections(proxy):
+    """How many the forwarder has, and its limit."""
+    info = dict(re.findall(r"^(\w+): (\d+)$", proxy.python(INFO), re.MULTILINE))
+    return int(info["CurrConns"]), int(info["Maxconn"])
+
+
+@contextlib.contextmanager
+def saturated(url):
+    """Twice as many clients as the forwarder admits ask as fast as they can. The VIP must stay. If the test is killed, they end after 15 minutes."""
+    (holder,) = forwarded.holders()
+    limit = connections(holder)[1]
+
+    def sample(ended):
+        return [connections(holder)[0] for _ in iter(lambda: ended.wait(5), True)]
+
+    words = ["wrk", "--threads=1", f"--connections={2 * limit}", "--duration=15m", "--timeout=30s", url]
+    with subprocess.Popen(words, stdout=subprocess.PIPE, text=True) as wrk:
+        try:
+            wait_for("a full forwarder", lambda: connections(holder)[0], accept=lambda seen: seen >= limit, seconds=60)
+            with meanwhile(sample) as samples:
+                yield
+            assert wrk.poll() is None
+        finally:
+            wrk.send_signal(signal.SIGINT)
+            report(*wrk.communicate(timeout=30)[0].splitlines())
+    report(f"the forwarder had at least {min(samples.result())} of {limit} connections in {len(samples.result())} samples")
+    assert min(samples.result()) >= 0.95 * limit
+    assert forwarded.holders() == [holder]
+
+
+def assert_api_is_unharmed(cluster, url):
+    """With faults that are no reason for the VIP to move. The full ports have no room for the drill's client."""
+    faults = ["haproxy_reloaded", "api_server_hung", "api_server_killed"]
+    with saturated(url):
+        rows = assert_drill_holds(cluster, drill_faults=faults, drill_repeats=1, drill_pod_view="never", drill_http_ports=[], drill_tls_ports=[])
+    assert [row["moves"] for row in rows] == [0] * len(faults)
