@@ -55,6 +55,13 @@
       # Who could not be taken out of the cluster goes on serving it.
       when: plan.endpoint_changes and walk.visits.nodes | quorum.kubeadm.failed_visits(hostvars) | length == 0
 
+    - name: Remove the nodes from the forwarded ports
+      ansible.builtin.include_tasks: tasks/endpoint/forwarders.yml
+      vars:
+        forwarder_hosts: "{{ plan.forwarding.updated }}"
+      run_once: true
+      when: plan.forwarding.updated is defined and not plan.endpoint_changes and walk.visits.nodes | quorum.kubeadm.failed_visits(hostvars) | length == 0
+
     - name: Remove the nodes from the firewall rules
       ansible.builtin.include_tasks: tasks/nodes/firewall.yml
       when:

@@ -22,6 +22,14 @@
       ansible.builtin.include_tasks: tasks/join/forget.yml
       when: (plan.stale_nodes + plan.stale_members) | length > 0
 
+    # Before the join, so that a repeated run does it too. The checks keep connections from a node until it serves.
+    - name: Add the nodes to the forwarded ports of proxies outside --limit
+      ansible.builtin.include_tasks: tasks/endpoint/forwarders.yml
+      vars:
+        forwarder_hosts: "{{ plan.forwarding.updated }}"
+      run_once: true
+      when: plan.forwarding.updated is defined
+
     - name: Create the join credentials on the primary
       delegate_to: "{{ plan.primary }}"
       run_once: true

@@ -14,7 +14,7 @@ author: Quorum contributors (@quorum)
 description:
   - For hosts with the roles P(quorum.kubeadm.haproxy#role) and P(quorum.kubeadm.keepalived#role). If this host has the virtual IP, the module asks the other
     hosts to take it, through the file that keepalived tracks, and waits until one of them has, so that the address is always assigned.
-  - Before that, connections to forwarded ports get two seconds to end, while new ones are held back.
+  - Before that, connections to forwarded ports get 1.5 seconds to end, while new ones are held back.
   - It resets the connections that this host still has on the address, so that idle clients reconnect at once.
   - It then stops keepalived, so that the address does not return during maintenance. If no other host takes the address within a few seconds, it stays on
     this host and the module fails.

@@ -62,10 +62,9 @@ from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import failing
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.forwarded_nodes import Forwarder
-from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.haproxy_socket import FORWARDER, ask
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.forwarder_facts import CONFIGURATION, SOCKET
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.haproxy_socket import ask
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.proxied_server import patient
-
-CONFIGURATION = "/etc/haproxy/forwarder.cfg"
 
 
 def main() -> None:
@@ -81,10 +80,10 @@ def main() -> None:
         supports_check_mode=True,
     )
     given = module.params
-    if not os.path.exists(CONFIGURATION):
+    if not os.path.exists(f"/{CONFIGURATION}"):
         module.exit_json(changed=False, serving={}, closed=0)
     name, drains, closed = given["name"], given["state"] == "drained", 0
-    forwarder = Forwarder(patient(lambda command: ask(command, FORWARDER)))
+    forwarder = Forwarder(patient(lambda command: ask(command, f"/{SOCKET}")))
     with failing(module):
         serving, servers, kept = forwarder.serving(), forwarder.servers(name), forwarder.needing(name)
         if drains and not module.check_mode:

@@ -8,7 +8,6 @@ from __future__ import annotations
 import socket
 
 PATH = "/var/lib/haproxy/stats"
-FORWARDER = "/run/quorum-forwarder/admin.sock"
 TIMEOUT = 5.0
 
 

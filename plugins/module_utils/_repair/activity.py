@@ -25,6 +25,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state i
 # Has the name of the run of `repair` that is changing the cluster. /run needs no disk.
 LOCK = "run/quorum.kubeadm.repair"
 KUBELET = "kubelet.service"
+FORWARDER = "quorum-forwarder.service"
 RUNTIMES = {"containerd.sock": "containerd.service", "crio.sock": "crio.service"}
 PROPERTIES = "--property=Id,LoadState,ActiveState,Job,ActiveEnterTimestampMonotonic"
 
@@ -70,7 +71,7 @@ def read(root: Path, thorough: bool) -> dict[str, Any]:
     if not thorough:
         return lock
     socket, proxies = configured_cri_socket(root) or "", own_proxies(root)
-    units = [*(unit for name, unit in RUNTIMES.items() if socket.endswith(name)), KUBELET, *proxies]
+    units = [*(unit for name, unit in RUNTIMES.items() if socket.endswith(name)), KUBELET, *proxies, *([FORWARDER] if proxies else [])]
     return {
         **lock,
         **parse_units(run(["systemctl", "show", PROPERTIES, *units], timeout=20).stdout, time.monotonic()),

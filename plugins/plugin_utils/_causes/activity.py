@@ -19,6 +19,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import TAKEOVER, YES
 
 PROXY_LINES = ("HAProxy", "Every HAProxy sees", "The virtual IP", "The endpoint answers")
+FORWARDER, FORWARDED_LINES = "quorum-forwarder", ("Forwarded ports",)
 RUNNING, KILLED_REPAIR = "running", "killed_repair"
 REPAIR, REMOVAL = "repair", "remove_node"
 
@@ -91,7 +92,7 @@ def _stopped(facts: Facts) -> Iterator[Cause]:
         is_in_repair = former(facts.found[host]) or read["lock"] in dead or (damage.get("etcd") or {}).get("unfinished")
         for unit, state in read.get("stopped", {}).items():
             name = unit.removesuffix(".service")
-            of_proxy = name in ("haproxy", "keepalived")
+            of_proxy = name in ("haproxy", "keepalived", FORWARDER)
             # A visit stops keepalived.
             if (machine.proxy if of_proxy else runs_pods(facts.found[host])) and not (name == "keepalived" and host in _in_maintenance(facts)):
                 command = f"systemctl unmask {name} && " * (state == "masked") + f"systemctl start {name}"
@@ -102,7 +103,7 @@ def _stopped(facts: Facts) -> Iterator[Cause]:
                     [f"{unit} is {state}"],
                     f"run `{command}` there; if it stops again, `journalctl -u {name}` says why",
                     rank=Rank.MACHINE,
-                    explains=PROXY_LINES if of_proxy else _lines(machine),
+                    explains=FORWARDED_LINES if name == FORWARDER else PROXY_LINES if of_proxy else _lines(machine),
                     holds_back=[] if of_proxy or (is_in_repair and name == "kubelet" and state != "masked") else [host],
                 )
 
@@ -144,7 +145,8 @@ def _unfinished(facts: Facts) -> Iterator[Cause]:
     backends = {host: f"HAProxy on {listed(proxies)} sends no connections to {host}" for host, proxies in drained.items()}
     evidence = [f"{host} is {'cordoned and ' * cordoned}marked as in maintenance" for host, cordoned in left.items()]
     evidence += [text for host, text in backends.items() if host in left]
-    explains = PROXY_LINES if any(facts.hosts[host].control_plane or facts.hosts[host].proxy for host in left if host in facts.hosts) else ()
+    of_endpoint = any(facts.hosts[host].control_plane or facts.hosts[host].proxy for host in left if host in facts.hosts)
+    explains = (*(PROXY_LINES if of_endpoint else ()), *(FORWARDED_LINES if left else ()))
     if lease and lease["procedure"] != REPAIR:
         # A borrower has recorded nothing, and `site` returns its Lease.
         name = lease["procedure"]

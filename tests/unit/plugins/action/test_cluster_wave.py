@@ -39,3 +39,12 @@ def test_it_asks_by_the_names_of_nodes_and_within_stop_after(drains):
 def test_nothing_is_read_for_one_node_or_if_no_pod_is_interrupted(given, hosts):
     result, asked = choose(**given)
     assert (result["hosts"], asked) == (hosts, [])
+
+
+@pytest.mark.parametrize(
+    ("serving", "hosts"), [({"port_80": list("abcd")}, "ab"), ({"port_80": list("ab"), "port_443": list("bc")}, "acd"), ({}, "abcd"), (None, "a")]
+)
+def test_a_wave_leaves_half_of_the_nodes_that_serve_a_forwarded_port(serving, hosts):
+    visits = {host: {"name": host, "forwarders": ["cp1"]} for host in "abcd"}
+    variables = {"planned": {"plan": {"visits": visits}}, "walk": {"visits": {"at_once": 4}}, "hostvars": {"localhost": {}}}
+    assert run_action(cluster_wave, {"hosts": list(visits), "serving": serving}, variables)["hosts"] == list(hosts)

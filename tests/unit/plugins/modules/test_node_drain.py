@@ -391,3 +391,10 @@ def test_the_cordon_of_an_interrupted_drain_is_lifted_for_a_webhook_that_needs_t
     world.drain("killed").cordon(world.node)
     guarded(world, check=check, divide=lambda pods: (pods, {})).enter(True, False)
     assert len(world.evicted) == 2 and world.ours["cordoned-by"] == "this"
+
+
+def test_the_mark_can_outlast_the_cordon() -> None:
+    world = after_a_killed_run(allows=0)
+    world.web("status")["readyReplicas"] = 2
+    world.drain("next").leave(False, keep_mark=True)
+    assert world.ours == {"maintenance": "next"} and world.node["spec"] == {}

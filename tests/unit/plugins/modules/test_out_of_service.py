@@ -120,3 +120,10 @@ def test_a_server_is_drained_by_haproxys_socket(tmp_path: Path, run_module: RunM
     assert not run_module("proxy_server", name="cp2", **arguments)["changed"]
     assert "set server api_servers/cp2 state drain" in said
     assert run_module("proxy_server", name="cp2", state="drained", socket=str(tmp_path / "nothing"))["failed"]
+
+
+def test_forwarded_connections_end_before_the_address_moves(monkeypatch: pytest.MonkeyPatch) -> None:
+    ran = []
+    monkeypatch.setattr("os.path.exists", lambda path: path == moving.FORWARDER_LEAVES)
+    moving.hand_over(VIP, "file", {VIP}, lambda argv, **more: ran.append((argv[0], more)) or Result(0, "[]", ""))
+    assert ran[:2] == [(program, {"extra_environment": {"SERVICE_RESULT": "success"}}) for program in (moving.FORWARDER_LEAVES, moving.LEAVES)]

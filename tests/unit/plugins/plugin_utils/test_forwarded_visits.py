@@ -1,0 +1,39 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Which proxies a visit, a join and a removal tell of a node behind forwarded ports."""
+
+import pytest
+from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import MAINTENANCE
+
+from .test_cluster_plan import CLUSTER, CONTROL_PLANES, living, plan
+from .test_forwarded_ports import ADDRESSES, OWN, PORTS, WEB, forwarding_already
+
+
+def forwarders(procedure, inputs=WEB, cluster=CLUSTER, **more):
+    made = plan(inputs=inputs, found=living(), cluster=cluster, procedure=procedure, **more)
+    return {host: tuple(visit["forwarders"]) for host, visit in made["visits"].items() if "forwarders" in visit}
+
+
+def test_only_backends_are_drained_and_on_proxies_outside_the_limit_too():
+    assert forwarders("reboot", {PORTS: [{"port": 80, "nodes": "w2"}]}, run=("w2",)) == {"w2": CONTROL_PLANES}
+    assert forwarders("remove_node", words={"remove": "w2"}, said=["remove"])["w2"] == CONTROL_PLANES
+    assert forwarders("reboot", {}) == {}
+
+
+def test_a_procedure_without_drains_puts_back_what_a_killed_run_has_left():
+    nodes = [*CLUSTER["nodes"][:-1], {**CLUSTER["nodes"][-1], "annotations": {MAINTENANCE: "killed"}}]
+    assert forwarders("renew_certificates", cluster={**CLUSTER, "nodes": nodes}) == {"w3": CONTROL_PLANES}
+
+
+def test_a_join_updates_the_proxies_outside_the_limit():
+    found, cluster = {**forwarding_already(WEB), "w3": living("w3")["w3"]}, {**CLUSTER, "nodes": CLUSTER["nodes"][:-1]}
+    assert plan(inputs=WEB, found=found, cluster=cluster, run=("cp1", "w3"))["forwarding"]["updated"] == ["cp2", "cp3"]
+    assert "updated" not in plan(inputs=WEB, found=found, cluster=cluster, run=("w2",))["forwarding"]
+
+
+@pytest.mark.parametrize("edit", [{}, {ADDRESSES: [OWN]}, {PORTS: [{"port": 80}]}, {PORTS: [*WEB[PORTS], {"port": 443}]}])
+def test_a_removal_applies_no_other_edit_of_the_ports(edit):
+    made = plan(inputs={**WEB, **edit}, found=forwarding_already(WEB), cluster=CLUSTER, procedure="remove_node", words={"remove": "w2"}, said=["remove"])
+    assert made["forwarding"].get("updated") == (None if edit else list(CONTROL_PLANES))
+    assert any("forwarded ports differ" in line for line in made["warnings"]) == bool(edit)
