@@ -46,7 +46,7 @@ def test_a_port_has_the_budget_of_the_endpoint(tmp_path, disturbed, seconds):
     assert f"<td>{PORT}</td>" in (tmp_path / "drill.html").read_text()
 
 
-@pytest.mark.parametrize(("fault", "limit"), [("api_server_slow", None), ("active_router_drained", 3)])
+@pytest.mark.parametrize(("fault", "limit"), [("api_server_slow", None), ("active_router_drained", 2.5)])
 def test_overload_and_planned_moves_have_other_limits(tmp_path, fault, limit):
     (row,) = report(tmp_path, dict.fromkeys(range(20, 40), CLOSED), fault)["faults"]
     assert (row["held"], row["ports"][PORT]["limit"]) == (True, limit)
