@@ -434,7 +434,7 @@ node:
     forwarder:
       description: >-
         The C(addresses), C(max_connections) and C(ports) in the configuration of the HAProxy that forwards ports to applications. C(running) has the status
-        of its servers by port and name, or is None if it does not answer.
+        of its servers by port and name, or is None if it does not answer. C(own_addresses) are those that keepalived moves only for it.
       returned: if its configuration or its unit exists
       type: dict
       version_added: 0.22.0

@@ -15,13 +15,14 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint import ha
 
 CONFIGURATION = "etc/haproxy/forwarder.cfg"
 UNIT_FILE = "etc/systemd/system/quorum-forwarder.service"
-SOCKET = "run/quorum-forwarder/admin.sock"
+KEEPALIVED = "etc/keepalived/keepalived.conf"
 
 
 class Forwarder(TypedDict):
-    """All but `running` is read from its file."""
+    """All but `running` is read from files."""
 
     addresses: list[str]
+    own_addresses: list[str]
     max_connections: Optional[int]
     ports: list[dict[str, Any]]
     """As in the plan, but `backends` has addresses by name. Without any, `target_port` is None."""
@@ -57,12 +58,18 @@ def _running(statistics: str) -> dict[str, dict[str, str]]:
     return ports
 
 
-def parse(configuration: str, statistics: str) -> Forwarder:
+def own_addresses(keepalived: str) -> list[str]:
+    """Return the addresses in the role's keepalived.conf that are not the endpoint's."""
+    return re.findall(r"(?m)^ +(\S+) dev \S+ no_track$", keepalived)
+
+
+def parse(configuration: str, statistics: str, keepalived: str = "") -> Forwarder:
     """Read the file that the role haproxy writes, and the output of `show stat`."""
     text = re.sub(r"#.*", "", configuration)
     sections = re.findall(r"(?m)^listen port_(\d+)\n((?:(?: .*)?\n)+)", text)
     return Forwarder(
         addresses=list(dict.fromkeys(address for _name, section in sections for address in re.findall(r"bind \[?([0-9a-f.:]+)\]?:\d+(?!\S)", section))),
+        own_addresses=own_addresses(keepalived),
         max_connections=_number(r"maxconn (\d+)", text),
         ports=[_port(*section) for section in sections],
         running=_running(statistics) if statistics.startswith("# pxname") else None,
@@ -74,7 +81,7 @@ def read_forwarder(root: Path) -> Forwarder | None:
     if not any((root / path).exists() for path in (CONFIGURATION, UNIT_FILE)):
         return None
     try:
-        statistics = haproxy_socket.ask("show stat", str(root / SOCKET))
+        statistics = haproxy_socket.ask("show stat", str(root / haproxy_socket.FORWARDER.lstrip("/")))
     except OSError:
         statistics = ""
-    return parse(text_if_readable(root / CONFIGURATION), statistics)
+    return parse(text_if_readable(root / CONFIGURATION), statistics, text_if_readable(root / KEEPALIVED))

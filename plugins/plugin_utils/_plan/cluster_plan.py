@@ -26,6 +26,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines im
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.visits import left_behind, obstacles
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.drift import by_name, changes
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import kubeadm_patches, node_marks
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._forwarding.kept import as_the_proxies_have_it
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._forwarding.plan import forwarding
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import View
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import read_inputs, without_secrets
@@ -264,6 +265,7 @@ def make_plan(request: Request) -> Plan:
 
 def _plan(request: Request) -> Plan:
     situation, of_inputs = _situation(request)
+    situation, not_applied = as_the_proxies_have_it(situation)
     situation, not_forwarded = set_aside(situation)
     found, is_postponed = run_checks(situation, checks_of(request.procedure))
     problems = [*of_inputs, *found] or obstacles.problems(situation, _todo(situation), _drains(situation))
@@ -371,7 +373,7 @@ def _plan(request: Request) -> Plan:
         restore=None,
         change_endpoint=None,
         encryption=encryption.planned(situation),
-        warnings=[*not_forwarded, *warnings_of(situation), *obstacles.warnings(situation, _todo(situation), _drains(situation))],
+        warnings=[*not_applied, *not_forwarded, *warnings_of(situation), *obstacles.warnings(situation, _todo(situation), _drains(situation))],
         summary=[*request.procedure.summary(situation), *_beside_profile(situation)],
         closing=list(request.procedure.closing(situation)),
     )

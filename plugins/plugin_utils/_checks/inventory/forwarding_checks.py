@@ -65,7 +65,7 @@ def _former_virtual_ips(situation: Situation) -> Iterator[str]:
     if stored := split_endpoint(cluster["endpoint"] if cluster else None):
         yield stored[0]
     for found in situation.request.found.values():
-        yield from found["old_endpoint"].get("virtual", ()) if "old_endpoint" in found else ()
+        yield from found["old_endpoint"]["virtual"] if "old_endpoint" in found else ()
         yield from found["resolved"]["hosts_file"] if found["resolved"] and runs_pods(found) else ()
         yield from (one for daemon in found["endpoint_use"]["daemons"]["keepalived"] for one in daemon["addresses"][:1]) if "endpoint_use" in found else ()
 
@@ -79,6 +79,10 @@ def _address_fault(address: Address, situation: Situation) -> tuple[str, str] | 
         if address in network:
             return f"is inside {network} of {name}", "write an address outside the pods' and Services' networks"
     owners = [host.host for host in situation.hosts.values() if host.address == address]
+    # Our keepalived puts it beside the virtual IP.
+    beside = [{one for _name, one, _network in proxy.networks()} for proxy in situation.proxies]
+    others = (proxy for proxy, own in zip(situation.proxies, beside) if address in own and situation.endpoint_address not in own)
+    owners += [proxy.host for proxy in others if str(address) not in forwarded_addresses(proxy.found)]
     if users := listed([*owners, *_users(address, situation, lambda node: node.get("addresses_taken_by", {}).get(str(address)))]):
         return f"is in use by {users}", UNUSED
     if outside := listed(proxy.host for proxy in situation.proxies if not _is_on_segment(proxy, address, situation)):

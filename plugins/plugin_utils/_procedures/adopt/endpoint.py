@@ -10,6 +10,7 @@ import re
 import shlex
 from collections.abc import Iterable, Iterator, Sequence
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.forwarder_facts import own_addresses
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.proxy_daemons import haproxy_places, virtual_addresses
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import hosts_file
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import MANIFESTS, STATIC_PODS
@@ -21,7 +22,6 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.e
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import ENDPOINT_TYPES, split_endpoint
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.failover import router_id
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.adopt.facts import Description, Facts, RefusedAdoption
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.adopt.forwarded_ports import own_addresses
 
 # What the role haproxy adds to the timeout of its first check where a health reporter answers it, in milliseconds.
 REPORTER_WAIT = 100

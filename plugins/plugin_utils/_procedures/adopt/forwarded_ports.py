@@ -5,23 +5,17 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Mapping
 from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.proxy_daemons import haproxy_places
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import API_SERVER
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.settings_files import HAPROXY, KEEPALIVED
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.settings_files import HAPROXY
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.adopt.facts import Description, Facts
 
 SUBJECT = "forwarded ports"
-
-
-def own_addresses(keepalived: str) -> list[str]:
-    """The addresses in the role's keepalived.conf that are not the endpoint's."""
-    return re.findall(r"(?m)^ +(\S+) dev \S+ no_track$", keepalived)
 
 
 def _item(port: Mapping[str, Any], nodes: list[str], description: Description) -> dict[str, Any]:
@@ -50,8 +44,7 @@ def _ours(situation: Situation, facts: Facts, description: Description) -> None:
             description.note("unmanaged", SUBJECT, f"{port['port']} has no node, and site removes it unless you add it to cluster_forwarded_ports")
     if others := [host for host, other in forwarders.items() if other["ports"] != there["ports"]]:
         description.note("unmanaged", SUBJECT, f"differ from those of {first}, with which site replaces them", *others)
-    addresses = own_addresses(facts.own_text(first, KEEPALIVED))
-    description.set(forwarded_ports=items, forwarded_addresses=addresses, forwarded_max_connections=there["max_connections"])
+    description.set(forwarded_ports=items, forwarded_addresses=there["own_addresses"], forwarded_max_connections=there["max_connections"])
     if items:
         description.note("described", SUBJECT, listed(str(item["port"]) for item in items))
 

@@ -30,7 +30,9 @@ STATISTICS = (FIXTURES / "proxy/forwarder_stat.csv").read_text(encoding="utf-8")
 
 def forwarder(forwarding):
     variables = {f"haproxy_forwarded_{key}": value for key, value in forwarding.items()}
-    return forwarder_facts.parse(configured("haproxy", "forwarder.cfg.j2", **variables), STATISTICS)
+    router = {"vip": VIP, "interface": "eth0", "router_id": 1, "priority": 1, "peers": [], "further_addresses": list({*forwarding["addresses"]} - {VIP})}
+    keepalived = configured("keepalived", "keepalived.conf.j2", **{f"keepalived_{key}": value for key, value in router.items()})
+    return forwarder_facts.parse(configured("haproxy", "forwarder.cfg.j2", **variables), STATISTICS, keepalived)
 
 
 def forwarding_already(inputs):
@@ -111,6 +113,7 @@ def test_wrong_ports(typed, words):
         ([OWN, "198.18.64.8"], "same IP family"),
         (VIP, "is a virtual IP of the endpoint"),
         ("198.18.64.21", "in use by w1;"),
+        ("198.18.64.7", "in use by cp3;"),
         ("FD00:0::1", "in use by a gateway"),
         (OWN, "hardware address 02:42:c6:12:40:63"),
         ("198.18.64.255", "first or last address"),
@@ -121,6 +124,7 @@ def test_wrong_ports(typed, words):
 def test_wrong_addresses(typed, words):
     found = with_ipv6()
     found["cp2"]["addresses_taken_by"] = {OWN: "02:42:c6:12:40:63"}
+    found["cp3"]["interfaces"][1]["addresses"].append({"address": "198.18.64.7", "prefix": 32})
     assert words in refusal(inputs={**WEB, ADDRESSES: typed}, found=found)
 
 
@@ -194,11 +198,22 @@ def test_recovery_is_not_refused():
 
 
 def test_backends_are_members_and_hosts_that_join():
-    without_w3, found = {**CLUSTER, "nodes": CLUSTER["nodes"][:-1]}, {**living("w3"), "w1": None}
+    without_w3, found = {**CLUSTER, "nodes": CLUSTER["nodes"][:-1]}, {**forwarding_already(WEB), "w1": None, "w3": living("w3")["w3"]}
     assert backends(plan(inputs=WEB, found=found, cluster=without_w3, run=("w3",))) == ["w1", "w2", "w3"]
     assert backends(plan(inputs=WEB, found=found, cluster=without_w3, run=("w2",))) == ["w1", "w2"]
-    assert backends(plan(inputs=WEB, found=living(), cluster=CLUSTER, procedure="remove_node", words={"remove": "w2"}, said=["remove"])) == ["w1", "w3"]
     assert backends(make_plan(replace(request(inputs={PORTS: {"port": 80, "nodes": "edge"}}), all_groups={"edge": ["w3", "w1", "db"]}))) == ["w1", "w3"]
+
+
+@pytest.mark.parametrize("run", [{"procedure": "remove_node", "words": {"remove": "w2"}, "said": ["remove"]}, {"procedure": "repair"}, {"run": ("cp1", "w2")}])
+def test_a_run_that_cannot_apply_a_change_keeps_what_the_proxies_have(run):
+    applied = {**WEB, ADDRESSES: OWN}
+    found = forwarding_already(applied)
+    usual = plan(inputs=applied, found=found, cluster=CLUSTER, **run)
+    assert ("w2" in backends(usual)) != ("words" in run) and PORTS not in str(usual["warnings"])
+    for edited in ({}, {PORTS: [80, 6443], ADDRESSES: "198.18.64.21"}, {PORTS: {**WEB[PORTS][0], "nodes": "wrokers"}}):
+        made = plan(inputs=edited, found=found, cluster=CLUSTER, **run)
+        assert (made["forwarding"], made["inputs"]["forwarded_addresses"]) == (usual["forwarding"], [OWN]) and "does not apply" in made["warnings"][0]
+    assert "forwarding" not in plan(inputs=applied, found=living(), cluster=CLUSTER, **run)
 
 
 @pytest.mark.parametrize("networks", [DUAL, IPV6_FIRST])
