@@ -309,7 +309,7 @@ plan:
     forwarding:
       description: >-
         The C(addresses), C(max_connections) and C(ports) that the proxies forward. Each port has C(port), C(target_port), C(health_check), C(proxy_protocol)
-        and C(backends), each with C(host), C(name) and C(address).
+        and C(backends), each with C(host), C(name) and C(address). C(updated), if any, are the proxies on which only the backends change.
       type: dict
       returned: with C(cluster_forwarded_ports)
       version_added: 0.22.0

@@ -36,7 +36,7 @@ def as_the_proxies_have_it(situation: Situation) -> tuple[Situation, list[str]]:
     if not situation.virtual_ips or not any(proxy.found for proxy in situation.proxies):
         return situation, []
     is_partial = procedure.gives_steps and not situation.course.initialise and any(proxy.found and not proxy.in_run for proxy in situation.proxies)
-    if not (is_partial or situation.leaving or (procedure.needs_hosts and "diagnosing" in procedure.aspects)):
+    if not (is_partial or situation.request.removed or (procedure.needs_hosts and "diagnosing" in procedure.aspects)):
         return situation, []
     hosts = sorted([*situation.proxies, *situation.leaving], key=lambda host: host.host != situation.active_router)
     found = [there for host in hosts if host.found and (there := host.found.get("forwarder"))]

@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import TypedDict
+from typing import NotRequired, TypedDict
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.forwarder_facts import Forwarder
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import abridged, listed
@@ -45,6 +45,8 @@ class Forwarding(TypedDict):
     addresses: list[str]
     max_connections: int
     ports: list[ForwardedPort]
+    updated: NotRequired[list[str]]
+    """The proxies whose backends a removal, or a join that excludes them, changes."""
 
 
 def addresses(situation: Situation) -> list[str]:

@@ -76,6 +76,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines.so
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines.stray_manifests import check_hidden_manifests, warn_of_manifests
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines.virtual_ips import check_second_address, check_unused_address
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.visits import procedure_checks
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._forwarding.membership import warn_of_backends
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.etcd.topology import is_wasteful
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import Aspect, Check, Procedure
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.request import Postponed
@@ -300,6 +301,7 @@ def warnings_of(situation: Situation) -> list[str]:
     warnings += _eviction_warnings(situation) if "new settings" in situation.request.procedure.aspects else []
     warnings += warn_of_budget(situation) if "new settings" in situation.request.procedure.aspects else []
     warnings += warn_of_firewalls(situation) if situation.request.procedure.gives_steps else []
+    warnings += warn_of_backends(situation)
     warnings += warn_of_forwarding(situation) if situation.request.procedure.gives_steps else []
     warnings += warn_of_metrics(situation) if situation.request.procedure.gives_steps else []
     warnings += package_checks.warn_of_upload_packages(situation) if situation.request.procedure.gives_steps else []

@@ -27,6 +27,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.visits impo
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drift.drift import by_name, changes
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import kubeadm_patches, node_marks
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._forwarding.kept import as_the_proxies_have_it
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._forwarding.membership import updated_proxies
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._forwarding.plan import forwarding
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import View
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import read_inputs, without_secrets
@@ -378,4 +379,6 @@ def _plan(request: Request) -> Plan:
         closing=list(request.procedure.closing(situation)),
     )
     forwarded = forwarding(situation)
+    if forwarded and (updated := updated_proxies(forwarded, situation)):
+        forwarded["updated"] = updated
     return cast(Plan, {**shared, **({"forwarding": forwarded} if forwarded else {}), **request.procedure.planned(situation)})

@@ -276,6 +276,7 @@ def test_adopt_finds_the_inputs_again(own):
     facts = adoption.captured()
     adoption.serve(facts, ["cp1"], ["cp1"], {"further_addresses": own})
     facts.found["cp1"]["forwarder"] = forwarder(plan(inputs={PORTS: items, ADDRESSES: own, "cluster_forwarded_max_connections": 50})["forwarding"])
+    facts.found["cp1"]["forwarder"]["ports"][0]["backends"]["worker-two"] = adoption.ADDRESSES["worker-two"]
     description = adoption.drafted(facts)
     assert [description.get(f"forwarded_{name}") for name in ("ports", "addresses", "max_connections")] == [items, own, 50]
     assert not description.get("endpoint_second_address") and "forwarded" not in adoption.notes(description, "unmanaged")
