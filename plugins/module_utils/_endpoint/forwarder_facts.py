@@ -15,6 +15,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint import ha
 
 CONFIGURATION = "etc/haproxy/forwarder.cfg"
 UNIT_FILE = "etc/systemd/system/quorum-forwarder.service"
+SOCKET = "run/quorum-forwarder/admin.sock"
 KEEPALIVED = "etc/keepalived/keepalived.conf"
 
 
@@ -81,7 +82,7 @@ def read_forwarder(root: Path) -> Forwarder | None:
     if not any((root / path).exists() for path in (CONFIGURATION, UNIT_FILE)):
         return None
     try:
-        statistics = haproxy_socket.ask("show stat", str(root / haproxy_socket.FORWARDER.lstrip("/")))
+        statistics = haproxy_socket.ask("show stat", str(root / SOCKET))
     except OSError:
         statistics = ""
     return parse(text_if_readable(root / CONFIGURATION), statistics, text_if_readable(root / KEEPALIVED))

@@ -212,7 +212,8 @@ def test_a_run_that_cannot_apply_a_change_keeps_what_the_proxies_have(run):
     assert ("w2" in backends(usual)) != ("words" in run) and PORTS not in str(usual["warnings"])
     for edited in ({}, {PORTS: [80, 6443], ADDRESSES: "198.18.64.21"}, {PORTS: {**WEB[PORTS][0], "nodes": "wrokers"}}):
         made = plan(inputs=edited, found=found, cluster=CLUSTER, **run)
-        assert (made["forwarding"], made["inputs"]["forwarded_addresses"]) == (usual["forwarding"], [OWN]) and "does not apply" in made["warnings"][0]
+        assert (made["forwarding"], made["inputs"]["forwarded_addresses"]) == (usual["forwarding"], [OWN])
+        assert ("does not apply" in str(made["warnings"])) != (run == {"procedure": "repair"}), "a repair prints no warnings"
     assert "forwarding" not in plan(inputs=applied, found=living(), cluster=CLUSTER, **run)
 
 
