@@ -8,7 +8,8 @@
     rolespec_validate: false
   vars:
     __host: "{{ forwarder_host | default(inventory_hostname) }}"
-    __facts: "{{ hostvars[forwarder_host].found.node if forwarder_host is defined else found.node }}"
+    __outside_limit: "{{ elsewhere.results | default([]) | selectattr('item', 'eq', __host) }}"
+    __facts: "{{ (__outside_limit[0] if __outside_limit else hostvars[__host].found).node if forwarder_host is defined else found.node }}"
     # An old virtual IP serves until change_endpoint removes it.
     __kept: "{{ old_virtual_ips | default(__facts.old_endpoint.virtual | default([])) }}"
     haproxy_forwarded_ports: "{{ plan.forwarding.ports if plan.forwarding is defined and __host in plan.proxies else [] }}"

@@ -9,7 +9,7 @@
 # Before keepalived brings the addresses.
 - name: Set up the forwarded ports
   ansible.builtin.include_tasks: forwarder.yml
-  when: inventory_hostname in plan.proxies and (plan.forwarding is defined or found.node.forwarder is defined)
+  when: inventory_hostname in plan.proxies and plan.forwarding is defined and plan.restore is none
 
 - name: Install and configure keepalived
   ansible.builtin.include_role:
@@ -31,3 +31,11 @@
     keepalived_bundle_path: "{{ __proxy.bundle_path }}"
     keepalived_node: "{{ found.node }}"
   when: inventory_hostname in plan.proxies
+
+# The rules that hide the API stay until keepalived has dropped the addresses. And the return of a cluster does not depend on its applications' ports.
+- name: Remove or restore the forwarded ports
+  ansible.builtin.include_tasks:
+    file: forwarder.yml
+    apply:
+      ignore_errors: "{{ plan.restore is not none }}"
+  when: inventory_hostname in plan.proxies and (plan.restore is not none if plan.forwarding is defined else found.node.forwarder is defined)
