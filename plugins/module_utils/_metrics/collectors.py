@@ -17,7 +17,7 @@ from urllib.parse import urlsplit
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result, Runner, run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import FAILURES
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import BORROWER, FAILED, LEASE, PROCEDURE
-from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint import haproxy_socket, proxy_status
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint import forwarder_facts, haproxy_socket, proxy_status
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd, external, scheduled_snapshots
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import administrators_context, why_not_ready
 from ansible_collections.quorum.kubeadm.plugins.module_utils._metrics.exposition import Sample
@@ -54,7 +54,7 @@ def keepalived(root: Path, runner: Runner = _run) -> Iterator[Sample]:
         return
     yield Sample("proxy_up", runner(["systemctl", "is-active", "keepalived.service"]).rc == 0, {"daemon": "keepalived"})
     own = runner(["ip", "-json", "address"]).stdout
-    for address in re.findall(r"virtual_ipaddress\w* \{\s*([0-9a-fA-F.:]+)", (root / "etc/keepalived/keepalived.conf").read_text(encoding="utf-8")):
+    for address in re.findall(r"(?m)^ *([0-9a-fA-F.:]+)\S* dev ", (root / "etc/keepalived/keepalived.conf").read_text(encoding="utf-8")):
         yield Sample("vip_held", proxy_status.holds(own, address), {"address": address})
 
 
@@ -67,6 +67,14 @@ def haproxy(root: Path, ask: Callable[[str], str] = haproxy_socket.ask) -> Itera
         servers = []
     yield Sample("proxy_up", bool(servers), {"daemon": "haproxy"})
     yield from (Sample("proxy_server_up", server["up"], {"server": server["name"]}) for server in servers)
+
+
+def forwarder(root: Path) -> Iterator[Sample]:
+    if found := forwarder_facts.read_forwarder(root):
+        for port in (str(one["port"]) for one in found["ports"]):
+            states = (found["running"] or {}).get(port, {}).values()
+            # A drained node passes its check, and serves if no other does.
+            yield Sample("forwarded_servers_up", sum(state in ("UP", "DRAIN") for state in states), {"port": port})
 
 
 def _is_control_plane(root: Path) -> bool:
@@ -178,7 +186,7 @@ def procedure(root: Path) -> Iterator[Sample]:
         yield from lease_samples(json.loads(answer.text)) if answer.status == 200 else ()
 
 
-COLLECTORS: tuple[Collector, ...] = (keepalived, haproxy, api_server, endpoint, etcd_members, certificates, renewal, snapshots, procedure)
+COLLECTORS: tuple[Collector, ...] = (keepalived, haproxy, forwarder, api_server, endpoint, etcd_members, certificates, renewal, snapshots, procedure)
 
 
 class Collection:

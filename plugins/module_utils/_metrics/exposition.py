@@ -13,6 +13,7 @@ METRICS = {
     "vip_held": "Whether this host has the virtual IP.",
     "proxy_up": "Whether HAProxy answers, and whether keepalived runs.",
     "proxy_server_up": "Whether this host's HAProxy can use the API server.",
+    "forwarded_servers_up": "How many nodes pass this host's check of the forwarded port; 0 if its forwarder does not answer.",
     "api_server_ready": "Whether this host's API server is ready.",
     "endpoint_up": "Whether this control plane can connect to the cluster's endpoint.",
     "etcd_has_leader": "Whether this control plane reaches an etcd member that has a leader.",

@@ -16,7 +16,7 @@ from typing import Any, Callable, Iterable, Iterator, Mapping, NamedTuple, Seque
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
-from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint import haproxy_socket
+from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint import forwarder_facts, haproxy_socket
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.control_plane import local_kubectl
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.installation import crictl
@@ -37,7 +37,7 @@ FILES = {
     "toml": ("etc/containerd/config.toml", "etc/containerd/conf.d/*.toml"),
     "variables": ("var/lib/kubelet/kubeadm-flags.env", "etc/default/kubelet", "etc/sysconfig/kubelet"),
     "unit": tuple(f"{top}/systemd/system/{unit}.service{below}" for top in ("etc", "usr/lib") for unit in UNITS for below in ("", ".d/*.conf")),
-    "settings": ("etc/haproxy/haproxy.cfg", "etc/keepalived/keepalived.conf", "etc/hosts", "etc/resolv.conf"),
+    "settings": ("etc/haproxy/haproxy.cfg", "etc/haproxy/forwarder.cfg", "etc/keepalived/keepalived.conf", "etc/hosts", "etc/resolv.conf"),
 }
 COMMANDS = {
     "units": ["systemctl", "show", "--property=Id,LoadState,ActiveState,SubState,Result,NRestarts,ExecMainStatus,StateChangeTimestamp", *UNITS],
@@ -200,10 +200,10 @@ def _etcd(root: Path) -> Iterator[Part]:
         yield Part("etcd/members.json", "data", etcd.with_status(ask, urls, etcd.list_members(ask, urls)))
 
 
-def _haproxy(root: Path) -> Iterator[Part]:
-    path = root / haproxy_socket.PATH.lstrip("/")
+def _haproxy(root: Path, name: str, socket: str) -> Iterator[Part]:
+    path = root / socket.lstrip("/")
     if path.exists():
-        yield Part("haproxy.csv", "text", haproxy_socket.ask("show stat", str(path)))
+        yield Part(name, "text", haproxy_socket.ask("show stat", str(path)))
 
 
 def _containers(root: Path) -> Iterator[Part]:
@@ -224,7 +224,8 @@ def collect(root: Path, objects: bool, log_size: int, hours: int) -> list[Part]:
             "files": partial(files, root, FILES),
             "containers.txt": partial(_containers, root),
             "etcd": partial(_etcd, root),
-            "haproxy.csv": partial(_haproxy, root),
+            "haproxy.csv": partial(_haproxy, root, "haproxy.csv", haproxy_socket.PATH),
+            "forwarder.csv": partial(_haproxy, root, "forwarder.csv", forwarder_facts.SOCKET),
         }
     )
     return [*(part for part in parts if part.kind != "log"), *within([part for part in parts if part.kind == "log"], log_size)]

@@ -96,6 +96,24 @@ groups:
           description: The API server on {{ $labels.server }} is not used by {{ $value }} of the proxies.
           runbook_url: https://github.com/quorum/kubeadm/blob/main/docs/operations/alerts.md#quorumproxybackenddown
 
+      - alert: QuorumForwardedPortDown
+        expr: quorum_forwarded_servers_up == 0 and on (cluster, instance) quorum_vip_held == 1
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: A forwarded port has no healthy node on the proxy with the virtual IP.
+          description: On {{ $labels.node }}, the forwarder is down or no node passes the check of port {{ $labels.port }}.
+          runbook_url: https://github.com/quorum/kubeadm/blob/main/docs/operations/alerts.md#quorumforwardedportdown
+
+      - alert: QuorumForwardedPortDown
+        expr: quorum_forwarded_servers_up == 0 unless on (cluster, instance) quorum_vip_held == 1
+        for: 30s
+        labels: {severity: warning}
+        annotations:
+          summary: A forwarded port has no healthy node on a standby proxy.
+          description: On {{ $labels.node }}, the forwarder is down or no node passes the check of port {{ $labels.port }}.
+          runbook_url: https://github.com/quorum/kubeadm/blob/main/docs/operations/alerts.md#quorumforwardedportdown
+
       - alert: QuorumAPIServerNotReady
         expr: quorum_api_server_ready == 0
         for: 30s
