@@ -263,5 +263,5 @@ def test_the_condition_sees_every_task_that_connects_to_a_host(path: Path, block
 
 
 def test_the_maintenance_role_discards_every_result_of_an_earlier_attempt() -> None:
-    first, *others = read(ROOT / "roles/node_maintenance/tasks/enter.yml")
+    first, *others = (task for path in sorted(ROOT.glob("roles/node_maintenance/tasks/enter*.yml")) for task in read(path))
     assert set(arguments(first, "set_fact")) == {task["register"] for task in tasks(others) if "register" in task}

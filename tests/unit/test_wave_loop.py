@@ -14,7 +14,7 @@ from .test_lost_connections import FIRST, inventory
 
 # wave_info gets the lines of a file as its answers, and loses its connection at an empty one.
 SSH = r"""#!/bin/sh
-grep -aq "module_fqn='[a-z_.]*wave_info'" || { echo '{}'; exit 0; }
+grep -aq "module_fqn='[a-z_.]*wave_info'" || { echo '{"serving": {"port_80": ["n1", "n2"]}}'; exit 0; }
 answer=$(head -1 answers); sed -i 1d answers
 [ -n "$answer" ] && echo "$answer" || { echo "Connection reset by peer" >&2; exit 255; }
 """
@@ -26,9 +26,12 @@ WORK = [
 ROLE = {"tasks": [{"assert": {"that": True}, "changed_when": True, "notify": "Handle"}], "handlers": [{"name": "Handle", "debug": {"msg": "handled"}}]}
 
 
-def run(directory, groups, answers, *options, apart=(), failing=""):
+def run(directory, groups, answers, *options, apart=(), failing="", forwarded=False):
     """Return the output, and the hosts that each phase has changed."""
     hosts = inventory([int(host[1:]) for group in groups for host in group])
+    if forwarded:
+        plan = hosts["all"]["vars"]["planned"]["plan"]
+        plan.update(forwarding={}, visits={host: {**visit, "forwarders": [visit["serving"]]} for host, visit in plan["visits"].items()})
     walk = hosts["all"]["vars"]["walk"]
     walk["visits"]["at_once"], walk["waves"] = 2, {"groups": groups, "out": [], "apart": list(apart)}
     hosts["workers"]["children"] = {"visited_workers_2": hosts["workers"]["children"]["visited_workers"]}
@@ -67,3 +70,8 @@ def test_without_a_survey_one_node_goes_and_after_a_failure_none(tmp_path):
     assert waves == [["n1"]]
     assert "One worker is visited alone" in output
     assert "4 go on" in output
+
+
+def test_the_two_nodes_that_serve_a_forwarded_port_are_not_in_one_wave(tmp_path):
+    _output, waves = run(tmp_path, [["n1", "n2"]], [], forwarded=True)
+    assert waves == [["n1"], ["n2"]]

@@ -11,7 +11,7 @@ from .test_forwarded_ports import ADDRESSES, OWN, PORTS, WEB, forwarding_already
 
 
 def forwarders(procedure, inputs=WEB, cluster=CLUSTER, **more):
-    made = plan(inputs=inputs, found=living(), cluster=cluster, procedure=procedure, **more)
+    made = plan(inputs=inputs, found=forwarding_already(WEB), cluster=cluster, procedure=procedure, **more)
     return {host: tuple(visit["forwarders"]) for host, visit in made["visits"].items() if "forwarders" in visit}
 
 
@@ -33,7 +33,8 @@ def test_a_join_updates_the_proxies_outside_the_limit():
 
 
 @pytest.mark.parametrize("edit", [{}, {ADDRESSES: [OWN]}, {PORTS: [{"port": 80}]}, {PORTS: [*WEB[PORTS], {"port": 443}]}])
-def test_a_removal_applies_no_other_edit_of_the_ports(edit):
-    made = plan(inputs={**WEB, **edit}, found=forwarding_already(WEB), cluster=CLUSTER, procedure="remove_node", words={"remove": "w2"}, said=["remove"])
-    assert made["forwarding"].get("updated") == (None if edit else list(CONTROL_PLANES))
+def test_a_removal_leaves_a_proxy_alone_that_has_other_settings(edit):
+    found = {**forwarding_already(WEB), "cp3": forwarding_already({**WEB, **edit})["cp3"]}
+    made = plan(inputs=WEB, found=found, cluster=CLUSTER, procedure="remove_node", words={"remove": "w2"}, said=["remove"])
+    assert made["forwarding"].get("updated") == (["cp1", "cp2"] if edit else list(CONTROL_PLANES))
     assert any("forwarded ports differ" in line for line in made["warnings"]) == bool(edit)

@@ -146,6 +146,7 @@ def test_a_symptom_without_a_cause_is_waited_for_and_shown():
         ({"cp1": {"lock": "other", "runs": ["other"]}}, "wait"),
         ({"cp3": {"stopped": {"kubelet.service": "inactive"}}}, "fail"),
         ({"cp3": {"stopped": {"kubelet.service": "inactive"}, "lock": "killed"}}, "apply"),
+        ({"cp3": {"stopped": {"quorum-forwarder.service": "failed"}}}, "apply"),
         ({"cp3": {"stopped": {"haproxy.service": "failed"}}}, "apply"),
         ({"cp3": {"stopped": {"kubelet.service": "inactive"}, "lock": "this run"}, "verdict": "own"}, "fail"),
         ({"cp3": {"stopped": {"kubelet.service": "masked"}, "lock": "killed"}}, "fail"),
