@@ -73,5 +73,6 @@ def test_without_a_survey_one_node_goes_and_after_a_failure_none(tmp_path):
 
 
 def test_the_two_nodes_that_serve_a_forwarded_port_are_not_in_one_wave(tmp_path):
-    _output, waves = run(tmp_path, [["n1", "n2"]], [], forwarded=True)
+    output, waves = run(tmp_path, [["n1", "n2"]], [], forwarded=True)
     assert waves == [["n1"], ["n2"]]
+    assert "visited alone" not in output
