@@ -1,7 +1,7 @@
 # Copyright: Quorum contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Applications on the VIP, behind Traefik. The tests share one cluster, and each can be repeated on it with `--running`, the upgrade only once."""
+"""Applications on the VIP, behind Traefik. The tests share one cluster. With `--running`, all but the upgrade take any that has these five nodes."""
 
 from __future__ import annotations
 
@@ -24,8 +24,8 @@ CHART = os.environ.get("LAB_TRAEFIK_CHART")
 def cluster(lab, bare_cluster):
     if lab.must_build(__name__):
         lab.build(bare_cluster, forwarded.NEEDS)
-    elif W2.name not in client.names("nodes"):
-        lab.inventory.reset(lab.inventory.inputs, NODES)
+    lab.inventory.reset(lab.inventory.inputs, NODES)
+    if W2.name not in client.names("nodes"):
         bare_cluster.run("site")
     forwarded.provide(bare_cluster)
     yield bare_cluster
@@ -98,7 +98,7 @@ def test_the_manuals_values_for_upstreams_chart(cluster):
         "image": {"registry": registry, "repository": repository, "tag": image_tag(forwarded.image()), "pullPolicy": "Never"},
         "global": {"checkNewVersion": False, "sendAnonymousUsage": False},
     }
-    version = cluster.inventory.inputs["cluster_kubernetes_version"]
+    version = cluster.inventory.inputs.get("cluster_kubernetes_version", VERSION)
     addons.make_bundle("helm", version=version)
     client.kubectl("delete", "--filename=-", "--ignore-not-found", "--request-timeout=0", stdin=forwarded.manifest("traefik"))
     cluster.run("site", cluster_charts=[{**release, "chart": CHART}], cluster_bundle_path=addons.bundle("helm", version=version))
