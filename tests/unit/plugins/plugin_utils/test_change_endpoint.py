@@ -184,6 +184,14 @@ def test_static_pods_with_the_same_port_make_way_and_with_another_stay_until_the
     assert (stopped(made, "displaced")["cp3"], stopped(made, "retired")["cp3"], of_hosts(made, "further_binds")) == (["keepalived"], ["haproxy"], {})
 
 
+def test_the_address_of_forwarded_ports_is_not_released_with_the_old_virtual_ip():
+    living, own = ours(), "198.18.64.80"
+    for host in CONTROL_PLANES:
+        living.use(host)["daemons"]["keepalived"][0]["addresses"].append(own)
+    made = living.plan({"cluster_endpoint_address": OTHER_VIP, "cluster_forwarded_ports": [{"port": 80}], "cluster_forwarded_addresses": [own]})
+    assert made["change_endpoint"]["hosts"]["cp3"]["record"]["virtual"] == [VIP]
+
+
 def test_an_old_virtual_ip_stays_on_its_holder_and_in_the_certificates_until_the_end():
     made = ours().plan({"cluster_endpoint_address": OTHER_VIP})
     work = made["change_endpoint"]["hosts"]["cp3"]

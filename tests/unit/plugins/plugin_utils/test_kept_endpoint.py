@@ -41,8 +41,9 @@ def planned(procedure, hosts=CONTROL_PLANES, **words):
 
 
 def test_a_host_tells_where_its_proxy_serves_the_api(tmp_path):
-    lay_out(tmp_path, {"etc/haproxy/haproxy.cfg": CONFIGURATION, ENDPOINT_RECORD: json.dumps({"servers": ["[fd00::1]:8443", "api.lab.test:16443"]})})
-    assert read_old_endpoint(lambda _argv: Result(0, "", ""), tmp_path) == {**OLD, "keepalived": False}
+    record = {"servers": ["[fd00::1]:8443", "api.lab.test:16443"], "virtual": ["fd00::1"]}
+    lay_out(tmp_path, {"etc/haproxy/haproxy.cfg": CONFIGURATION, ENDPOINT_RECORD: json.dumps(record)})
+    assert read_old_endpoint(lambda _argv: Result(0, "", ""), tmp_path) == {**OLD, "keepalived": False, "virtual": ["fd00::1"]}
 
 
 @pytest.mark.parametrize(("procedure", "words"), [("rotate_ca", {"rotate": "all"}), ("repair", {})])
