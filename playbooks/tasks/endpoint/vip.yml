@@ -38,4 +38,4 @@
     file: forwarder.yml
     apply:
       ignore_errors: "{{ plan.restore is not none }}"
-  when: inventory_hostname in plan.proxies and (plan.restore is not none if plan.forwarding is defined else found.node.forwarder is defined)
+  when: inventory_hostname in plan.proxies and ((plan.restore is not none) if plan.forwarding is defined else found.node.forwarder is defined)
