@@ -17,7 +17,7 @@ HOST = f"{MARK}host{MARK}"
 
 # Of the plan: what is the same for all hosts, mappings by host, and lists of hosts.
 COMMON = (
-    "backends ca_certificate containerd endpoint firewall.peers http_proxy initialise inputs kubeadm metrics.networks primary proxy_ports "
+    "backends ca_certificate containerd endpoint firewall.peers forwarding http_proxy initialise inputs kubeadm metrics.networks primary proxy_ports "
     "proxy_timings restore vrrp"
 ).split()
 BY_HOST = "etcd_hosts firewall.openings firewall.ssh_ports package_managers".split()
@@ -27,7 +27,9 @@ NODE = (
     "bundle_path control_plane endpoint_address existing_programs existing_runtime files inputs.containerd_config inputs.swap keeps_containerd "
     "left_to_upgrade modules_to_load packages patches runs_etcd sandbox_image step sysctls version"
 ).split()
-FACTS = "condition.missing_programs containerd etcd.address kubeadm kubelet.version patches programs renewal.installed snapshots.scheduled state system".split()
+FACTS = (
+    "condition.missing_programs containerd etcd.address forwarder kubeadm kubelet.version patches programs renewal.installed snapshots.scheduled state system"
+).split()
 # Tasks only pass these on.
 IDENTITY = ("hosts_entries", "init_configuration")
 
