@@ -15,6 +15,13 @@
       register: unit
       failed_when: unit is changed or unit is failed
 
+    - name: Check that a container's scope stops after it
+      ansible.builtin.command: systemd-run --scope --unit={{ item }}-0a1b systemctl show --property=Before {{ item }}-0a1b.scope
+      loop: [cri-containerd, crio]
+      register: scope
+      changed_when: false
+      failed_when: "'quorum-shutdown.service' not in scope.stdout"
+
     - name: Remove the service
       ansible.builtin.include_role:
         name: quorum.kubeadm.orderly_shutdown
