@@ -8,4 +8,4 @@ from __future__ import annotations
 import pytest
 
 pytest.register_assert_rewrite(f"{__name__}.checks", f"{__name__}.faults", f"{__name__}.lab", f"{__name__}.stored", f"{__name__}.trial")
-pytest.register_assert_rewrite(f"{__name__}.rotation", f"{__name__}.forwarded")
+pytest.register_assert_rewrite(f"{__name__}.rotation", f"{__name__}.forwarded", f"{__name__}.ingress")
