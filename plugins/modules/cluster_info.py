@@ -47,7 +47,7 @@ options:
   port_claims:
     description: Return the pods and Services that have some TCP ports on some nodes.
     type: dict
-    version_added: 0.22.0
+    version_added: 0.21.0
     suboptions:
       ports:
         description: The ports.
@@ -242,7 +242,7 @@ cluster:
       returned: with O(port_claims)
       type: list
       elements: dict
-      version_added: 0.22.0
+      version_added: 0.21.0
     dns_and_api:
       description:
         - C(dns) is the state of DNS on every node, empty without it. C(api) has what each object of the Service C(kubernetes) lists.

@@ -312,7 +312,7 @@ plan:
         and C(backends), each with C(host), C(name) and C(address). C(updated), if any, are the proxies on which only the backends change.
       type: dict
       returned: with C(cluster_forwarded_ports)
-      version_added: 0.22.0
+      version_added: 0.21.0
     proxy_timings:
       description: >-
         C(check_interval), C(check_timeout), C(dead_interval), C(dead_timeout) and C(connect_timeout), in milliseconds, and C(dead_fall): how soon

@@ -33,7 +33,7 @@ options:
       - The Nodes that serve each forwarded port. A wave takes at most half of them, or one.
       - Without it, a wave takes one of the nodes to which ports are forwarded.
     type: dict
-    version_added: 0.22.0
+    version_added: 0.21.0
 """
 
 EXAMPLES = r"""

@@ -98,7 +98,7 @@ options:
   forwarded:
     description: The lists C(addresses) and C(ports). Ports that are also in the list C(http) or C(tls) are asked as often as the endpoint.
     type: dict
-    version_added: 0.22.0
+    version_added: 0.21.0
   timeout:
     description: Seconds after which an unanswered request has failed.
     type: float

@@ -9,7 +9,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: forwarded_node
 short_description: Drain or enable a node behind the forwarded ports of the local proxy
-version_added: 0.22.0
+version_added: 0.21.0
 author: Quorum contributors (@quorum)
 description:
   - Uses the runtime socket of C(quorum-forwarder.service), and does not change its configuration. Does nothing on a host without that configuration.

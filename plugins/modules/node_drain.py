@@ -95,7 +95,7 @@ options:
     description: With O(state=left), whether the node stays marked as under maintenance, because another step has to follow.
     type: bool
     default: false
-    version_added: 0.22.0
+    version_added: 0.21.0
   booted:
     description:
       - With O(state=left), when the node booted, in seconds since the epoch by its own clock.

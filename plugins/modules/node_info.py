@@ -79,7 +79,7 @@ options:
     type: list
     elements: str
     default: []
-    version_added: 0.22.0
+    version_added: 0.21.0
   snapshot:
     description: A file on this host, of which to tell whether a cluster can be restored from it.
     type: path
@@ -196,7 +196,7 @@ node:
       description: The same for each of O(unused_addresses).
       returned: with that option
       type: dict
-      version_added: 0.22.0
+      version_added: 0.21.0
     default_address:
       description: The address from which the default route is used, or None.
       type: str
@@ -437,7 +437,7 @@ node:
         of its servers by port and name, or is None if it does not answer. C(own_addresses) are those that keepalived moves only for it.
       returned: if its configuration or its unit exists
       type: dict
-      version_added: 0.22.0
+      version_added: 0.21.0
     exposes_metrics:
       description: Whether the service of the role P(quorum.kubeadm.metrics#role) is installed.
       type: bool

@@ -257,22 +257,22 @@ argument_specs:
         type: list
         elements: str
         default: []
-        version_added: 0.22.0
+        version_added: 0.21.0
       drill_forwarded_ports:
         description: The ports that the proxies forward to applications.
         type: list
         elements: int
         default: []
-        version_added: 0.22.0
+        version_added: 0.21.0
       drill_http_ports:
         description: The forwarded ports that are measured with the HTTP request C(OPTIONS *).
         type: list
         elements: int
         default: [80]
-        version_added: 0.22.0
+        version_added: 0.21.0
       drill_tls_ports:
         description: The forwarded ports that are measured with the start of a TLS handshake.
         type: list
         elements: int
         default: [443]
-        version_added: 0.22.0
+        version_added: 0.21.0

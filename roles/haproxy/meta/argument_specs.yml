@@ -147,7 +147,7 @@ argument_specs:
         default: {}
   forwarder:
     short_description: Forward the ports of applications with a second HAProxy
-    version_added: 0.22.0
+    version_added: 0.21.0
     description:
       - Runs C(quorum-forwarder.service), which has its own limits, on a host on which the entry point C(main) has run. Installs nftables.
     author: Quorum contributors

@@ -19,7 +19,7 @@ argument_specs:
         type: list
         elements: str
         default: []
-        version_added: 0.22.0
+        version_added: 0.21.0
       keepalived_interface:
         description: The interface for the virtual IP.
         type: str

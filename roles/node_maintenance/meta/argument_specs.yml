@@ -95,12 +95,12 @@ argument_specs:
         type: list
         elements: str
         default: []
-        version_added: 0.22.0
+        version_added: 0.21.0
       node_maintenance_forwarded_patience:
         description: Seconds to wait for forwarded connections to the node to end before HAProxy closes them.
         type: int
         default: 30
-        version_added: 0.22.0
+        version_added: 0.21.0
       node_maintenance_address:
         description: The virtual IP, if the node runs keepalived of the role P(quorum.kubeadm.keepalived#role) and can hold it. Empty for none.
         type: str
