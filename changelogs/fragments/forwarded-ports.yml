@@ -4,7 +4,5 @@ minor_changes:
     applications on the nodes. A second HAProxy process serves them, with limits of its own.
   - adopt - names the ports that your own HAProxy forwards besides the API's.
   - drill - measures forwarded ports in every fault (``drill_http_ports``, ``drill_tls_ports``).
-  - drill - ``drill_pod_view=never`` also leaves the pods out when a worker is lost, unless ``drill_pod_limits`` is set. The worker then returns after
-    ``drill_hold``.
 bugfixes:
   - drill - a figure just above its limit is no longer rounded down to it in messages.
