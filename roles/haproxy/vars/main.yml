@@ -135,7 +135,8 @@ __haproxy_forwarder_files:
   - path: /etc/systemd/system/quorum-forwarder-rules.service
     content: "{{ lookup('quorum.kubeadm.role_template', 'forwarder-rules.service.j2') }}"
   - path: "{{ __haproxy_programs }}/forwarder-leaves"
-    content: "{{ lookup('quorum.kubeadm.role_template', 'forwarder-leaves.j2') }}"
+    # With that first line, linters would take the template for a script.
+    content: "#!/bin/sh\n{{ lookup('quorum.kubeadm.role_template', 'forwarder-leaves.j2') }}"
     mode: "0755"
   # Its name sorts before that of the drop-in which hands the address over.
   - path: /etc/systemd/system/haproxy.service.d/quorum-forwarder.conf
