@@ -77,9 +77,18 @@ def connects(namespace, address):
     return phase == "Succeeded"
 
 
+def probe_felix_over_http():
+    """Calico's own probes start a large program. On five nodes that takes a third of one of the two cores, in bursts that delay the API by a second."""
+    probes = {f"{name}Probe": {"exec": None, "httpGet": {"host": "localhost", "port": 9099, "path": f"/{name}"}} for name in ("liveness", "readiness")}
+    spec = {"updateStrategy": {"rollingUpdate": {"maxUnavailable": "100%"}}, "template": {"spec": {"containers": [{"name": "calico-node", **probes}]}}}
+    client.kubectl("patch", "daemonset/calico-node", node_loss.SYSTEM, "--patch", json.dumps({"spec": spec}))
+    client.kubectl("rollout", "status", "daemonset/calico-node", node_loss.SYSTEM, "--timeout=300s", "--request-timeout=0", seconds=330)
+
+
 @pytest.mark.skipif(not (STATE / f"bundles/{VERSION}/manifests/calico.yaml").exists(), reason="the lab's bundle has no Calico; see docs/development/lab.md")
 @pytest.mark.needs({**node_loss.ON, "cluster_pod_network": "calico", "cluster_pod_network_manifests": []}, node_loss.NODES)
 def test_under_calico_with_a_network_policy(cluster):
+    probe_felix_over_http()
     own = [{"podSelector": {}}]
     api = {"to": [{"ipBlock": {"cidr": f"{node_loss.VIP}/32"}}], "ports": [{"port": 16443}]}
     dns = {"to": [{"namespaceSelector": {}, "podSelector": {"matchLabels": {"k8s-app": "kube-dns"}}}]}
