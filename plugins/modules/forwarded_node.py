@@ -13,7 +13,7 @@ version_added: 0.21.0
 author: Quorum contributors (@quorum)
 description:
   - Uses the runtime socket of C(quorum-forwarder.service), and does not change its configuration. Does nothing on a host without that configuration.
-  - A port keeps its last healthy node, with a warning.
+  - A port keeps its last healthy node, with a warning. A stopped forwarder has nothing to drain, and causes a warning too.
 extends_documentation_fragment:
   - quorum.kubeadm.attributes.changes
   - quorum.kubeadm.internal
@@ -83,6 +83,10 @@ def main() -> None:
     if not os.path.exists(f"/{CONFIGURATION}"):
         module.exit_json(changed=False, serving={}, closed=0)
     name, drains, closed = given["name"], given["state"] == "drained", 0
+    # systemd removes the socket of a stopped forwarder. A mere reading fails, so that waves stay small.
+    if name and not os.path.exists(f"/{SOCKET}"):
+        module.warn(f"quorum-forwarder.service does not run on {os.uname().nodename}, so that proxy forwards no port. Run quorum.kubeadm.repair.")
+        module.exit_json(changed=False, serving={}, closed=0)
     forwarder = Forwarder(patient(lambda command: ask(command, f"/{SOCKET}")))
     with failing(module):
         serving, servers, kept = forwarder.serving(), forwarder.servers(name), forwarder.needing(name)

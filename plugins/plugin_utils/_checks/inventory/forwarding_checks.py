@@ -177,11 +177,24 @@ def set_aside(situation: Situation) -> tuple[Situation, list[str]]:
     return replace(situation, inputs=replace(situation.inputs, forwarded_ports=[])) if problems else situation, warnings
 
 
+def _tracking(situation: Situation) -> Iterator[str]:
+    """On a node, kube-proxy sets the table's size unless maxPerCore is 0. A forwarded connection takes two entries, and half should stay free."""
+    given = {name: value for name, value in (situation.inputs.kube_proxy_config.get("conntrack") or {}).items() if isinstance(value, int)}
+    per_core, least, needed = given.get("maxPerCore", 32768), given.get("min", 131072), 4 * situation.inputs.forwarded_max_connections
+    cores = [proxy.found["condition"]["processors"] or 1 for proxy in situation.proxies if proxy.node and proxy.found]
+    if per_core and cores and max(least, per_core * min(cores)) < needed:
+        yield (
+            "cluster_forwarded_max_connections: so many could fill the proxies' connection tracking table, and lock out the API's clients. "
+            f"Lower it, or write conntrack: {{min: {needed}}} in cluster_kube_proxy_config."
+        )
+
+
 def warn_of_forwarding(situation: Situation) -> Iterator[str]:
     inputs = situation.inputs
     if not inputs.forwarded_ports:
         yield from [f"{ADDRESSES}: has no effect without {PORTS}."] if inputs.forwarded_addresses else []
         return
+    yield from _tracking(situation)
     yield from (f"{problem}." for problem in dict.fromkeys(_nodes(situation)))
     for port in _numbers(situation):
         yield from (f"{problem}." for problem in _diverted(port, situation))

@@ -3,10 +3,13 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Draining a node in the forwarder."""
 
+from unittest.mock import Mock
+
 import pytest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.forwarded_nodes import RECOVERING, Forwarder
+from ansible_collections.quorum.kubeadm.plugins.modules import forwarded_node
 
 from ...machines import FIXTURES
 
@@ -46,3 +49,13 @@ def test_a_node_that_served_has_to_serve_again():
     with pytest.raises(Refused, match="w3 passed the forwarder's check of port_80 before"):
         proxy.forwarder.put_back("w3", {"port_80": ["w1", "w2", "w3"]}, proxy.deadline)
     assert round(proxy.now) == 30
+
+
+@pytest.mark.parametrize("state", ["drained", "ready"])
+def test_a_stopped_forwarder_does_not_stop_a_visit(state, tmp_path, monkeypatch):
+    module = Mock(params={"name": "w1", "state": state}, **{"exit_json.side_effect": SystemExit, "fail_json.side_effect": AssertionError})
+    for name, value in {"AnsibleModule": lambda **_: module, "CONFIGURATION": tmp_path, "SOCKET": tmp_path / "admin.sock"}.items():
+        monkeypatch.setattr(forwarded_node, name, value)
+    with pytest.raises(SystemExit):
+        forwarded_node.main()
+    assert "does not run" in module.warn.call_args.args[0]

@@ -290,3 +290,11 @@ def test_adopt_names_the_ports_of_the_owner(verdict, words):
         adoption.serve(facts, ["cp1"], ["cp1"], {})
     adoption.put(facts, "cp1", HAPROXY, facts.text("cp1", HAPROXY) + "\nlisten web\n    bind :80,:443\n    server w1 198.18.64.21\n")
     assert words in adoption.notes(adoption.drafted(facts), verdict)
+
+
+@pytest.mark.parametrize(
+    ("connections", "conntrack", "warns"), [(10000, {}, False), (70000, {}, True), (70000, {"min": 280000}, False), (70000, {"maxPerCore": 0}, False)]
+)
+def test_connections_that_could_fill_kube_proxys_table(connections, conntrack, warns):
+    made = plan(inputs={**WEB, "cluster_forwarded_max_connections": connections, "cluster_kube_proxy_config": {"conntrack": conntrack}})
+    assert ("conntrack: {min: " in str(made["warnings"])) == warns
