@@ -43,6 +43,7 @@ ELSEWHERE = {
     "jq": ("run on the controller", "operations/report.md"),
     "lsattr": ("part of every system whose files can be immutable", "machine_checks.py", "member_checks.py"),
     "needs-restarting": ("run only where it is installed", ".md"),
+    "nft": ("installed on proxies that forward ports", "configuration/forwarded-ports.md"),
     "openssl": ("run on the controller", "value_checks.py", "_formats/authority.py", "own-ca.md"),
     "rsync": ("run on the controller", "install/bundle.md"),
     "skopeo": ("run on the controller, where bundle needs it", "install/bundle.md", "bundle/registries.py"),
