@@ -74,7 +74,7 @@ def _delays(situation: Situation, budget: int, flags: Flags, lease: int) -> Iter
         yield API_SERVER_AWAY, "the API server restarts, which a controller manager without leader-elect outlives"
     else:
         outlived = seconds(flags, ELECTION[1], 10) + seconds(flags, ELECTION[2], 2)
-        yield _retried(outlived), f"the API fails for the {outlived:g} s that a controller manager outlives ({ELECTION[1]})"
+        yield _retried(outlived), f"the API fails for {outlived:g} s, during which a controller manager stays leader ({ELECTION[1]} and one retry)"
     if len(situation.control_planes) > 1:
         noticed, (rerouted, why) = sum(ping_timeouts(budget)), _rerouting(situation)
         yield (noticed, "its API server hangs") if rerouted < noticed else (rerouted + timeout, why)

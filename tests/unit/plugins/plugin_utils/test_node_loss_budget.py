@@ -97,7 +97,7 @@ def test_the_owners_flags_win_and_count():
         ({}, {"workers": ("cp2", "w1")}, "applications run on cp2.*write 47,"),
         (own({GRACE: "40s"}), {}, f"costs 42 s.*write 42, .*or remove {GRACE} from"),
         (own({GRACE: "5s"}), {}, "leave it out, or remove"),
-        (own({"leader-elect-lease-duration": "20s"}), {}, "the 12 s that a controller manager outlives.*write 18,"),
+        (own({"leader-elect-lease-duration": "20s"}), {}, "for 12 s, during which a controller manager stays leader.*write 18,"),
         ({}, {"hosts": {"w2": {"cluster_kubelet_config": {LEASE: 40}}}}, f"write 25, .*or remove {LEASE}"),
         ({"cluster_orderly_shutdown": True, "cluster_kubelet_config": {"shutdownGracePeriod": "30s"}}, {}, "before they have left their Services"),
     ],
