@@ -145,6 +145,30 @@ argument_specs:
         description: The result C(node) of M(quorum.kubeadm.node_info), if the play has it already. If empty, the role runs the module.
         type: dict
         default: {}
+      haproxy_forwarded_ports: &forwarded_ports
+        description: >-
+          The TCP ports of the entry point C(forwarder). Each has C(port) and C(backends), a list with C(name) and C(address), and optionally
+          C(target_port), C(proxy_protocol), and C(health_check) with C(path) and C(port). Empty removes the forwarder.
+        type: list
+        elements: dict
+        default: []
+        version_added: 0.21.0
+      haproxy_forwarded_addresses: &forwarded_addresses
+        description: The IP addresses on which the forwarder listens. The host need not have them.
+        type: list
+        elements: str
+        default: []
+        version_added: 0.21.0
+      haproxy_forwarded_exclusive: &forwarded_exclusive
+        description: Whether the host refuses connections to its other TCP ports at these addresses.
+        type: bool
+        default: false
+        version_added: 0.21.0
+      haproxy_forwarded_max_connections: &forwarded_max_connections
+        description: The maximum number of concurrent connections to all forwarded ports together. The memory limit follows from it.
+        type: int
+        default: 10000
+        version_added: 0.21.0
   forwarder:
     short_description: Forward the ports of applications with a second HAProxy
     version_added: 0.21.0
@@ -152,23 +176,7 @@ argument_specs:
       - Runs C(quorum-forwarder.service), which has its own limits, on a host on which the entry point C(main) has run. Installs nftables.
     author: Quorum contributors
     options:
-      haproxy_forwarded_ports:
-        description: >-
-          The TCP ports. Each has C(port) and C(backends), a list with C(name) and C(address), and optionally C(target_port), C(proxy_protocol), and
-          C(health_check) with C(path) and C(port). Empty removes the forwarder.
-        type: list
-        elements: dict
-        default: []
-      haproxy_forwarded_addresses:
-        description: The IP addresses on which the forwarder listens. The host need not have them.
-        type: list
-        elements: str
-        default: []
-      haproxy_forwarded_exclusive:
-        description: Whether the host refuses connections to its other TCP ports at these addresses.
-        type: bool
-        default: false
-      haproxy_forwarded_max_connections:
-        description: The maximum number of concurrent connections to all forwarded ports together. The memory limit follows from it.
-        type: int
-        default: 10000
+      haproxy_forwarded_ports: *forwarded_ports
+      haproxy_forwarded_addresses: *forwarded_addresses
+      haproxy_forwarded_exclusive: *forwarded_exclusive
+      haproxy_forwarded_max_connections: *forwarded_max_connections
