@@ -1302,6 +1302,98 @@ releases:
       name: api_server_answers
       namespace: ''
     release_date: '2026-12-31'
+  0.21.0:
+    changes:
+      bugfixes:
+      - drill - a figure just above its limit is no longer rounded down to it in messages.
+      - reboot - the report lists an endpoint that stays ready on a machine that is
+        off, as a DaemonSet's does, in ``services.outages``. Such an item has the
+        key ``machine_off``. A script that requires no outages now fails for it, unless
+        ``cluster_orderly_shutdown`` is set.
+      minor_changes:
+      - The example inventories and the demo set the inputs for a lost machine in
+        the new file ``group_vars/all/availability.yml``. If you manage a cluster
+        with ``inventories/onprem`` or ``inventories/cloud`` of a clone instead of
+        a copy, delete that file to keep the cluster as it is, or run ``reconfigure``.
+      - The new input ``cluster_forwarded_ports`` forwards TCP ports such as 80 and
+        443 from the virtual IP, or from ``cluster_forwarded_addresses``, to applications
+        on the nodes. A second HAProxy process serves them, with limits of its own.
+      - The new input ``cluster_node_loss_budget`` sets the seconds after which a
+        lost node's pods have left their Services. ``verify`` says what a lost node
+        costs.
+      - The new input ``cluster_reserve_resources`` reserves memory and CPU for the
+        system, the kubelet, etcd and the API server, by the size of each machine.
+      - The next ``site`` rewrites the program of the renewal timer where it is installed,
+        so that it respects the budget.
+      - With ``cluster_dns_on_every_node``, every node runs CoreDNS and answers its
+        own pods' queries.
+      - With ``cluster_pods_use_endpoint``, the Service ``kubernetes`` points at the
+        control plane endpoint, so pods fail over with it.
+      - With a budget, the kubelet, kube-proxy and calico-node close a connection
+        to a dead API server or virtual IP within seconds.
+      - '``cluster_orderly_shutdown`` takes a node out of load balancers and its pods
+        out of their Services at every shutdown, whoever starts it. A drained node
+        leaves load balancers during its visit.'
+      - adopt - names the ports that your own HAProxy forwards besides the API's.
+      - drill - measures forwarded ports in every fault (``drill_http_ports``, ``drill_tls_ports``).
+      - drill - the new faults ``worker_powered_off``, ``worker_frozen``, ``worker_cut_off``,
+        ``worker_shut_down`` and ``leader_powered_off`` measure the API, DNS, Services
+        and an open watch from a pod, and report false alarms. They run only if ``drill_faults``
+        names them. ``drill_pod_view`` adds that view to the other faults.
+      - repair - frees the StatefulSets' pods and the volumes of a dead worker that
+        is named in ``-e repair_is_off``, or in ``-e repair_power_off``, which first
+        runs ``repair_power_off_command``. A later run removes the out-of-service
+        taint when the machine is back.
+      release_summary: Five new inputs let applications survive a lost machine in
+        seconds, and a shutdown without a failed request. Ports of applications can
+        be forwarded from the virtual IP; ``docs/reference/tested.md`` says what is
+        still untested there. All new inputs are off by default.
+    fragments:
+    - dns-and-api.yml
+    - drill-lost-machine.yml
+    - forwarded-ports.yml
+    - node-loss-budget.yml
+    - node-loss-examples.yml
+    - orderly-shutdown.yml
+    - repair-dead-workers.yml
+    - summary.yml
+    modules:
+    - description: Set how pods reach DNS and the API
+      name: dns_and_api
+      namespace: ''
+    - description: Keep a control plane out of the leader elections for a moment
+      name: drill_leaders
+      namespace: ''
+    - description: Measure the API, DNS and Services from a pod in the background
+      name: drill_pod_probe
+      namespace: ''
+    - description: Run the pods of a drill, and look for false alarms
+      name: drill_pods
+      namespace: ''
+    - description: Drain or enable a node behind the forwarded ports of the local
+        proxy
+      name: forwarded_node
+      namespace: ''
+    - description: Power machines off with the owner's command
+      name: repair_power_off
+      namespace: ''
+    - description: Set or remove the out\-of\-service taint of nodes
+      name: repair_taint
+      namespace: ''
+    objects:
+      role:
+      - description: Lead traffic away from a host when it shuts down
+        name: orderly_shutdown
+        namespace: null
+    plugins:
+      filter:
+      - description: What a procedure changes in how pods reach DNS and the API
+        name: dns_and_api_work
+        namespace: null
+      - description: Render the kubelet's drop\-in for a node loss budget
+        name: heartbeat_files
+        namespace: null
+    release_date: '2027-01-01'
   0.3.0:
     changes:
       bugfixes:
