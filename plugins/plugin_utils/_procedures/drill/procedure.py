@@ -12,7 +12,8 @@ DRILL_WORDS = (
     "drill_confirm drill_timings drill_faults drill_repeats drill_write_budget drill_lead drill_hold drill_quiet drill_tail drill_recovery drill_probes "
     "drill_probe_count drill_rate drill_output drill_power_off_command drill_power_on_command drill_freeze_command drill_thaw_command "
     "drill_cut_off_command drill_reconnect_command drill_pull_cable_command drill_plug_cable_command drill_reboot_command drill_boot_command "
-    "drill_block_vrrp_command drill_pass_vrrp_command drill_prometheus drill_worker drill_pod_view drill_pod_limits drill_longest_hold"
+    "drill_block_vrrp_command drill_pass_vrrp_command drill_prometheus drill_worker drill_pod_view drill_pod_limits drill_longest_hold "
+    "drill_http_ports drill_tls_ports"
 )
 
 DRILL = Procedure(
