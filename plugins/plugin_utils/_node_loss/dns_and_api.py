@@ -74,14 +74,14 @@ def endpoint(inputs: Values) -> tuple[str, int] | None:
     return None
 
 
-def _is_turned_off(situation: Situation, addon: str) -> bool:
+def is_turned_off(situation: Situation, addon: str) -> bool:
     skipped = [phase for host in situation.control_planes for phase in host.inputs.kubeadm_node_config.get("skipPhases", ())]
     return bool((situation.inputs.kubeadm_config.get(catalogue.SECTIONS[addon]) or {}).get("disabled")) or catalogue.is_skipped(addon, skipped)
 
 
 def _check_dns(situation: Situation) -> Iterator[Problem]:
     inputs = situation.inputs
-    if _is_turned_off(situation, catalogue.DNS):
+    if is_turned_off(situation, catalogue.DNS):
         yield Problem(DNS_INPUT, "copies kubeadm's CoreDNS, which dns.disabled or skipPhases turns off", "remove one of the two settings")
     gates = (feature_gates.of_control_planes(inputs.kubeadm_config), inputs.kube_proxy_config.get("featureGates") or {})
     if situation.kubernetes_minor < GATE_ON_SINCE:
@@ -122,7 +122,7 @@ def warn_of_dns_and_api(situation: Situation) -> Iterator[str]:
     switches = "new settings" in situation.request.procedure.aspects
     if not (switches or situation.request.procedure.gives_steps):
         return
-    lacks_proxy = situation.lacks_kube_proxy or _is_turned_off(situation, catalogue.PROXY)
+    lacks_proxy = situation.lacks_kube_proxy or is_turned_off(situation, catalogue.PROXY)
     if inputs.dns_on_every_node and lacks_proxy and not dns_state(cluster or {}):
         yield f"{DNS_INPUT}: queries stay on their node only if what replaces kube-proxy implements trafficDistribution: {known.SAME_NODE}."
     if inputs.pods_use_endpoint and switches and cluster and not _own_target(cluster) and (target := endpoint(without_secrets(inputs))):

@@ -11,12 +11,14 @@ from collections.abc import Callable
 from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.pod_networks import POD_NETWORKS
+from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.objects import catalogue
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import as_address
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.chart_checks import is_remote, normalized
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import ClusterInputs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.network.families import families
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node_loss.dns_and_api import is_turned_off
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.kubeadm_documents import node_addresses
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources.chart_source import bundled, copies
 
@@ -37,8 +39,7 @@ def chart_bundle(situation: Situation) -> str:
 
 
 def without_kube_proxy(situation: Situation) -> bool:
-    phases = {phase for host in situation.control_planes for phase in host.inputs.kubeadm_node_config.get("skipPhases", [])}
-    return bool(situation.inputs.kubeadm_config.get("proxy", {}).get("disabled") or phases & {"addon", "addon/all", "addon/kube-proxy"})
+    return is_turned_off(situation, catalogue.PROXY)
 
 
 def _cilium(situation: Situation) -> Values:
