@@ -30,6 +30,11 @@ options:
     description: The node's address.
     type: str
     required: true
+  close:
+    description: Whether to also reset the connections of other hosts to the API server. For use after the load balancer has left it.
+    type: bool
+    default: false
+    version_added: 0.23.0
 """
 
 EXAMPLES = r"""
@@ -51,19 +56,24 @@ from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import failing
-from ansible_collections.quorum.kubeadm.plugins.module_utils._maintenance.balancer import OUT_OF_SERVICE, mark
+from ansible_collections.quorum.kubeadm.plugins.module_utils._maintenance.balancer import OUT_OF_SERVICE, close_connections, mark
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import read_api_server
 
 ROOT = Path("/")
 
 
 def main() -> None:
     """Entry point."""
-    module = AnsibleModule(argument_spec={"address": {"type": "str", "required": True}}, supports_check_mode=True)
+    options = {"address": {"type": "str", "required": True}, "close": {"type": "bool", "default": False}}
+    module = AnsibleModule(argument_spec=options, supports_check_mode=True)
     changed = not (ROOT / OUT_OF_SERVICE).exists()
     if not module.check_mode:
         with failing(module):
             mark(ROOT, module.params["address"], "maintenance")
+            if module.params["close"] and (server := read_api_server(ROOT)):
+                changed |= close_connections(server, run) > 0
     module.exit_json(changed=changed, since=time.time())
 
 

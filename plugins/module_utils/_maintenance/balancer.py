@@ -17,6 +17,7 @@ from pathlib import Path
 from typing import Callable, Iterable, NamedTuple, Optional, Sequence
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import step_records
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import FAILURES, request, unverified
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts, wait_until
@@ -178,6 +179,16 @@ def mark(root: Path, address: str, owner: str) -> None:
     if not wait_until(lambda: report_of(address) not in (None, 200), Deadline(REPORT), 0.1):
         step_records.clear(path)
         raise Refused(f"no health reporter answers at port {API_HEALTH} of {address}: run quorum.kubeadm.site, which installs and starts it")
+
+
+def close_connections(server: ApiServer, run: Runner) -> int:
+    """Reset the connections of other hosts to this host's API server, and return their number.
+
+    A load balancer leaves them open, and their requests would wait or fail while the local etcd member restarts.
+    """
+    others = " and ".join(f"not dst [{address}]" if ":" in address else f"not dst {address}" for address in (server.address, "127.0.0.1", "::1"))
+    killed = run(["ss", "--kill", "--tcp", "--numeric", "--no-header", "state", "established", f"sport = :{server.port} and {others}"])
+    return len(killed.stdout.splitlines())
 
 
 def leave(root: Path, balancer: Balancer, server: ApiServer, owner: str, is_needed: Callable[[], bool] = bool) -> str:

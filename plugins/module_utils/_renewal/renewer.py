@@ -217,6 +217,8 @@ class Renewer:
             if self._balancer:
                 # Whatever the load balancer does: certificates that expire cost more than a few requests.
                 _say(balancer.leave(root, self._balancer, self._server, ""))
+                if (root / OUT_OF_SERVICE).exists():
+                    balancer.close_connections(self._server, run)
             else:
                 step_records.mark(root / OUT_OF_SERVICE)
                 time.sleep(DRAINING)

@@ -24,12 +24,12 @@ def _endpoint(situation: Situation) -> Endpoint:
     return endpoint
 
 
-def _reports(host: Host) -> bool:
+def runs_reporter(host: Host) -> bool:
     """Whether a health reporter runs on the host."""
     return bool(host.found and any((one["port"], one["process"]) == (API_HEALTH, REPORTER) for one in host.found["listening"]))
 
 
-def _watched(host: Host, serving: Host, situation: Situation) -> dict[str, Any]:
+def balancer_watch(host: Host, serving: Host, situation: Situation) -> dict[str, Any]:
     """How a control plane is seen to leave the load balancer. A worker sees more of that than another control plane, which is a backend itself."""
     ready = {node["name"] for node in situation.request.cluster["nodes"] if node["ready"]} if situation.request.cluster else set()
     watcher = next((other for other in situation.nodes if other.found and not other.control_plane and other.name in ready), serving)
@@ -51,7 +51,7 @@ def _balancer(situation: Situation) -> Balancer:
     if restored and any(host.found["condition"]["leftovers"]["static_pods"] for host in situation.control_planes if host.found):
         ready = False
     # A run that has passed the test and ended before `init` has left health reporters on the listeners' port.
-    if course.initialise and situation.inputs.balancer_asks_reporters and any(map(_reports, situation.control_planes)):
+    if course.initialise and situation.inputs.balancer_asks_reporters and any(map(runs_reporter, situation.control_planes)):
         ready = False
     # The API server of an interrupted join may answer or not. It would count as a stranger, and end the run that resets it.
     rejoining = any(course.steps[host.host] == "rejoin" for host in situation.control_planes)

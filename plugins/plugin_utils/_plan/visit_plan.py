@@ -11,7 +11,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.leaving impo
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.network.endpoint_hosts import IS_ENDPOINT, endpoint_hosts
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import SKIP_DRAIN
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.endpoint_plan import _reports, _watched
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.endpoint_plan import balancer_watch, runs_reporter
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.gates.completed import completed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.plan_types import PlannedLease, PlannedVisit
 
@@ -38,8 +38,8 @@ def _visit(host: Host, situation: Situation) -> PlannedVisit:
     )
     if proxies := forwarders(host, situation):
         visit["forwarders"] = proxies
-    if turned_away and ready and situation.inputs.balancer_asks_reporters and _reports(host):
-        visit["balancer"] = _watched(host, situation.hosts[ready[0]], situation)
+    if turned_away and ready and situation.inputs.balancer_asks_reporters and runs_reporter(host):
+        visit["balancer"] = balancer_watch(host, situation.hosts[ready[0]], situation)
     return visit
 
 
@@ -60,7 +60,7 @@ def _drains(situation: Situation) -> bool:
 
 def _notes(situation: Situation) -> dict[str, str]:
     """What sets a node apart when nodes are visited one after the other."""
-    unreported = [host.host for host in situation.control_planes if situation.inputs.balancer_asks_reporters and host.found and not _reports(host)]
+    unreported = [host.host for host in situation.control_planes if situation.inputs.balancer_asks_reporters and host.found and not runs_reporter(host)]
     said = [
         (situation.etcd_leader, "etcd leader"),
         (situation.active_router, "holds the virtual IP"),

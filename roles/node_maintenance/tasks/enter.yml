@@ -12,6 +12,7 @@
     __node_maintenance_enter_closed: {}
     __node_maintenance_enter_reported: {}
     __node_maintenance_enter_balanced: {}
+    __node_maintenance_enter_reset: {}
     __node_maintenance_enter_still: {}
 
 # The condition matters in a play that ignores unreachable hosts: see the lookup lost_connections.
@@ -120,6 +121,14 @@
         wait: "{{ node_maintenance_api_balancer.wait | default(omit) }}"
       delegate_to: "{{ node_maintenance_api_balancer.watcher | default(node_maintenance_serving) }}"
       register: __node_maintenance_enter_balanced
+      when: node_maintenance_api_balancer | length > 0
+
+    - name: Enter | Close the connections that the load balancer has left open
+      quorum.kubeadm.balancer_mark:
+        address: "{{ node_maintenance_api_balancer.address }}"
+        close: true
+      become: true
+      register: __node_maintenance_enter_reset
       when: node_maintenance_api_balancer | length > 0
 
     # Pods may have taken minutes to leave. Should another control plane have gone meanwhile, etcd would lose its quorum with this one.

@@ -6,9 +6,11 @@
 from __future__ import annotations
 
 import itertools
+import socket
 import time
 
 import pytest
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._maintenance import balancer
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ApiServer
@@ -100,3 +102,20 @@ def test_the_last_control_plane_returns_to_service(tmp_path, monkeypatch, forwar
     forwards({999: "b"})
     balancer.leave(tmp_path, BALANCER, B, "shutdown", lambda: becomes_last)
     assert ((tmp_path / balancer.OUT_OF_SERVICE).exists(), clock[0]) == ((False, 4.5) if becomes_last else (True, 100))
+
+
+@pytest.mark.needs("root", "ss", "ipv6")
+def test_only_connections_of_other_hosts_are_closed():
+    """An API server listens on both families, so IPv4 clients have mapped addresses."""
+    own, local, other = "127.0.0.3", "127.0.0.1", "127.0.0.4"
+    with socket.create_server(("::", 0), family=socket.AF_INET6, dualstack_ipv6=True) as listener:
+        server = ApiServer(own, listener.getsockname()[1])
+        clients = {source: socket.create_connection(server, 5, (source, 0)) for source in (own, local, other)}
+        accepted = [listener.accept()[0] for _client in clients]
+        assert balancer.close_connections(server, run) == 1
+        with pytest.raises(ConnectionResetError):
+            clients[other].recv(1)
+        assert [clients[source].send(b"x") for source in (own, local)] == [1, 1]
+        socket.create_connection(server, 5).close()
+        for one in (*clients.values(), *accepted):
+            one.close()
