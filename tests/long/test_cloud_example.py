@@ -205,6 +205,9 @@ def test_its_output_builds_a_cluster_through_a_bastion(cluster):
     machines.create(cp1, w1, w2, bastion)
     add_balancer(cluster, **balancer)
     assert cp1.run("getent", "ahostsv4", BALANCER_NAME).split()[0] == BALANCER.address
+    # The lab's pods have no DNS server, and kube-proxy needs this name.
+    for worker in (w1, w2):
+        worker.write("/etc/hosts", f"{worker.read('/etc/hosts')}{BALANCER.address} {BALANCER_NAME}\n")
     for machine in (cp1, w1, w2, BALANCER):
         machine.install("iptables")
         machine.write("/etc/systemd/system/closed.service", CLOSED)
