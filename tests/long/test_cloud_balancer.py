@@ -4,8 +4,8 @@
 """Maintenance behind the lab's models of three providers' load balancers.
 
 All stand before one cluster at once, on ports of one machine. Each has a second port with the check of `cluster_balancer_check: readyz`, which knows nothing
-of the health reporter: so the same run shows what that check loses. Runs watch only the endpoint, so that is the slowest one. Traffic lingers for less time
-than at the providers, and yet for longer than an API server can delay its shutdown.
+of the health reporter: so the same run shows what that check loses. Runs watch only the endpoint, so that is the slowest one. In the reboot, traffic lingers
+for as long as on AWS. In the other tests it ends sooner, and yet later than an API server can delay its shutdown.
 """
 
 from __future__ import annotations
@@ -45,19 +45,20 @@ MARK = "/run/quorum-renewal/out-of-service"
 
 
 @pytest.fixture
-def cloud(lab, bare_cluster):
-    """The tests share one cluster, in the order of this file."""
+def cloud(request, lab, bare_cluster):
+    """The tests share one cluster, in the order of this file. A parameter is the seconds for which traffic lingers, where it does."""
     if lab.must_build(__name__):
         lab.clear()
         machines.create(*NODES)
-        endpoint, *further = PORTS.values()
         # The test of the load balancer would take the other ports' checks for the endpoint's.
-        add_balancer(bare_cluster, **endpoint)
+        add_balancer(bare_cluster, **PORTS["gcp"])
         bare_cluster.inventory.reset({**PREVIOUS, **INPUTS}, NODES)
         built = bare_cluster.run("site").says(r"The load balancer's health check: notices a failure after about [1-4]\d s")
         report(*built.lines("^[✓!] The load balancer's"))
-        add_balancer(bare_cluster, **endpoint, further=further)
     assert_idle(NODES)
+    linger = getattr(request, "param", 0)
+    endpoint, *further = ({**one, "linger": one["linger"] and (linger or one["linger"])} for one in PORTS.values())
+    add_balancer(bare_cluster, **endpoint, further=further)
     wait_for("every backend on every port", unused_backends, accept=lambda unused: not unused, seconds=90)
     return bare_cluster
 
@@ -142,6 +143,7 @@ def losing_requests_only_with_readyz(context):
     assert any(lost.values()), "nothing is lost with readyz either, so the run shows nothing"
 
 
+@pytest.mark.parametrize("cloud", [119], indirect=True)
 def test_reboot_of_a_control_plane(cloud, context):
     with losing_no_request_on_open_connections(context), losing_requests_only_with_readyz(context):
         run = cloud.run("reboot", "--limit=cp2", reboot_all=True)
