@@ -29,6 +29,7 @@ html_theme_options = {"navigation_depth": 2, "prev_next_buttons_location": None}
 html_additional_pages = {"index": "index.html", "search": "search.html"}
 html_static_path = ["static"]
 html_css_files = ["manual.css"]
+html_js_files = [("tables.js", {"defer": "defer"})]
 html_copy_source = html_use_index = html_show_sphinx = False
 
 
