@@ -1,7 +1,16 @@
 # Copyright: Quorum contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A fault during a procedure, after which only the commands that the messages name are run. The options --rounds and --seed choose the rounds."""
+"""A fault during a procedure, after which only the commands that the messages name are run. The options --rounds and --seed choose the rounds.
+
+A fault lasts 20 to 50 seconds. A round requires:
+
+- a linearizable history. Four clients read a ConfigMap through the endpoint, and write it on condition of its resourceVersion; during a restore they only
+  read. porcupine must accept history.jsonl, and reject it with its last write lost.
+- no quorum lost by a step of the procedure. Every member is polled (etcd.log). No stop and no change of the voters may leave a minority, without the members
+  that have been out for ten seconds. `restore` is exempt.
+- a healthy cluster: `verify` passes, there is no cordon and no Lease, and the applications work.
+"""
 
 from __future__ import annotations
 

@@ -1,7 +1,11 @@
 # Copyright: Quorum contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Applications on the VIP, behind Traefik. The tests share one cluster. With `--running`, all but the upgrade take any that has these five nodes."""
+"""Applications on the VIP, behind Traefik. The tests share one cluster. With `--running`, all but the upgrade take any that has these five nodes.
+
+Traefik's image is made from conda-forge's package. If LAB_TRAEFIK_CHART is the absolute path of a copy of Traefik's chart, one test installs it with the
+manual's values, and the later tests use that release.
+"""
 
 from __future__ import annotations
 

@@ -13,64 +13,64 @@ import pytest
 
 PLUGINS = Path(__file__).parents[2] / "plugins"
 PREFIX = "ansible_collections.quorum.kubeadm.plugins."
-# A package imports from those before it, and from no other.
+# Every package, with its subject. A package imports from those before it, and from no other.
 LAYERS = [
-    "module_utils._base",
-    "module_utils._requests",
-    "module_utils._host",
-    "module_utils._endpoint",
-    "module_utils._pki",
-    "module_utils._state",
-    "module_utils._kubeadm",
-    "module_utils._software",
-    "module_utils._packages",
-    "module_utils._kube",
-    "module_utils._edits",
-    "module_utils._helm",
-    "module_utils._etcd",
-    "module_utils._cluster",
-    "module_utils._admission",
-    "module_utils._workloads",
-    "module_utils._drain",
-    "module_utils._dependents",
-    "module_utils._recovery",
-    "module_utils._node",
-    "module_utils._proof",
-    "module_utils._maintenance",
-    "module_utils._node_loss",
-    "module_utils._shutdown",
-    "module_utils._uploads",
-    "module_utils._endpoint_change",
-    "module_utils._comparison",
-    "module_utils._repair",
-    "module_utils._rotation",
-    "module_utils._renewal",
-    "module_utils._metrics",
-    "module_utils._support",
-    "module_utils._drill",
-    "module_utils._compat",
-    "plugin_utils._base",
-    "plugin_utils._schemas",
-    "plugin_utils._formats",
-    "plugin_utils._inputs",
-    "plugin_utils._sources",
-    "plugin_utils._model",
-    "plugin_utils._node_loss",
-    "plugin_utils._forwarding",
-    "plugin_utils._cloud",
-    "plugin_utils._render",
-    "plugin_utils._drift",
-    "plugin_utils._causes",
-    "plugin_utils._checks",
-    "plugin_utils._drill",
-    "plugin_utils._packages",
-    "plugin_utils._procedures",
-    "plugin_utils._states",
-    "plugin_utils._plan",
-    "plugin_utils._report",
-    "plugin_utils._terminal",
-    "plugin_utils._ansible",
-    "plugin_utils._compat",
+    "module_utils._base",  # commands, processes, files, systemd units, waiting, HTTP, YAML, errors
+    "module_utils._requests",  # requests to the API server and etcd, and what is retried
+    "module_utils._host",  # the machine: addresses, ports, firewall, `/etc/hosts`, kernel settings; the table of pod networks
+    "module_utils._endpoint",  # HAProxy, VRRP, load balancer tests
+    "module_utils._pki",  # X.509 certificates and TLS
+    "module_utils._state",  # the state of a node according to its files; backups
+    "module_utils._kubeadm",  # running kubeadm; its configuration, tokens and output
+    "module_utils._software",  # packages, repositories, bundles, configuration files
+    "module_utils._packages",  # installing the distribution's packages of a bundle
+    "module_utils._kube",  # the Kubernetes API and kubectl
+    "module_utils._edits",  # the owner's edits of objects that kubeadm, a manifest or a chart would overwrite
+    "module_utils._helm",  # Helm and its releases
+    "module_utils._etcd",  # members and snapshots
+    "module_utils._cluster",  # the state of the cluster, drains, the Lease
+    "module_utils._admission",  # webhooks, and dry runs of what a procedure will ask of the API server
+    "module_utils._workloads",  # workloads: what they tolerate, where their pods can run, the pace of a drain
+    "module_utils._drain",  # draining a node, and waiting for its workloads afterwards
+    "module_utils._dependents",  # what depends on an old CA, and restarting such pods
+    "module_utils._recovery",  # what a recovery sets aside: admission rules, finalizers of Nodes
+    "module_utils._node",  # changing a node: kubelet, static pods, certificates, reset, restore
+    "module_utils._proof",  # comparing an API server's answers before and after a change; the canary; harm in the measuring clients' records
+    "module_utils._maintenance",  # the checks before and after a node is out of service, which playbooks and the renewal timer share
+    "module_utils._node_loss",  # CoreDNS on every node, the Service `kubernetes`, and what running pods request and tolerate
+    "module_utils._shutdown",  # the service that leads traffic away from a host at a shutdown
+    "module_utils._uploads",  # the service that uploads archives
+    "module_utils._endpoint_change",  # replacing an endpoint: its daemons, its clients on a node, the objects that name it
+    "module_utils._comparison",  # what modules would change on a host; drift in kubeadm's files
+    "module_utils._repair",  # evidence of damage on a host, and the remedies
+    "module_utils._rotation",  # a rotation of CAs on one host: its record, the files of each stage, the ConfigMaps
+    "module_utils._renewal",  # the timer that renews certificates
+    "module_utils._metrics",  # the metrics exporter
+    "module_utils._support",  # what a support archive reads on a host
+    "module_utils._drill",  # fault injection and the measuring clients
+    "module_utils._compat",  # options and Python names of earlier releases; `controller_0_1` is a frozen copy of code that is now in `plugin_utils`
+    "plugin_utils._base",  # problems, value conversion, wording of lists
+    "plugin_utils._schemas",  # flags, feature gates and fields of each Kubernetes minor version
+    "plugin_utils._formats",  # kubeconfigs, patches, containerd's configuration, Calico's manifest, the snapshot archive
+    "plugin_utils._inputs",  # the table of inputs, endpoint types, the security profile
+    "plugin_utils._sources",  # bundles, repositories, charts and manifests, as the controller reads them
+    "plugin_utils._model",  # hosts and their states, the order of visits, the failover model, the class `Procedure`
+    "plugin_utils._node_loss",  # the timings and checks of the budget for a lost node; reservations; how pods reach DNS and the API
+    "plugin_utils._forwarding",  # the forwarded ports: their backends, and what joins, removals and visits do with them
+    "plugin_utils._cloud",  # the cloud controller manager and provider IDs: the kubelet's flags, and their checks
+    "plugin_utils._render",  # kubeadm's documents, the API server's files, firewall rules
+    "plugin_utils._drift",  # differences between the cluster and the inventory
+    "plugin_utils._causes",  # from evidence of damage to causes and their remedies
+    "plugin_utils._checks",  # checks that procedures share: of the inventory, machines, cluster and visits
+    "plugin_utils._drill",  # analysis and report of a drill
+    "plugin_utils._packages",  # fetching the distribution's packages for a bundle
+    "plugin_utils._procedures",  # one package for each procedure, with its checks, its part of the plan and its summary
+    "plugin_utils._states",  # the table of lasting states: which playbook may run in each
+    "plugin_utils._plan",  # runs the checks and assembles the plan
+    "plugin_utils._report",  # Services and URLs in the report of a rolling procedure
+    "plugin_utils._terminal",  # what the callbacks print and write: progress, errors, the result as JSON
+    "plugin_utils._ansible",  # helpers for action and callback plugins
+    "plugin_utils._compat",  # results and Python names of earlier releases
 ]
 # Only `python -m` runs it, which follows no redirect.
 OUTSIDE_PACKAGES = {"plugin_utils.cluster_inputs.py"}

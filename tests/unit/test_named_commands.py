@@ -22,6 +22,7 @@ ON_THE_CONTROLLER = "ansible ansible-doc ansible-galaxy ansible-playbook ansible
 ELSEWHERE = {
     "age": ("run on the controller", "remote-backups.md", "restoration.py"),
     "age-keygen": ("run on the controller", "remote-backups.md", "upload_checks.py", "download.py"),
+    "ansible-runner": ("the page is about it", "operations/awx.md"),
     "ausearch": ("part of every system with SELinux", "verify/endpoint.py"),
     "curl": ("run on a client", "operations/proxies.md"),
     "etcdctl": ("of an external etcd", "etcd_defragment/plan.py", "_compat/modules/before_hooks.py", "_etcd/external.py"),

@@ -6,9 +6,11 @@
 from __future__ import annotations
 
 import fnmatch
+import io
 import os
 import re
 import subprocess
+import tarfile
 from dataclasses import fields
 from pathlib import Path
 from urllib.parse import urlsplit
@@ -19,13 +21,15 @@ import yaml
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import ClusterInputs, HostInputs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import PREFIX
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.registry import PROCEDURES
+from ansible_collections.quorum.kubeadm.tests import reference_pages
 
 ROOT = Path(__file__).parents[2]
 FILES = [page for pattern in ("*.md", "docs/**/*.md", "roles/*/README.md", "lab/*/README.md") for page in sorted(ROOT.glob(pattern))]
 PAGES = {str(page.relative_to(ROOT)): page.read_text(encoding="utf-8") for page in FILES}
 MANUAL = [page for page in PAGES if page.startswith("docs/")]
 READMES = ("README.md", "README.zh-CN.md")
-GENERATED = "docs/reference/inputs.md"
+INPUTS = "docs/reference/inputs.md"
+GENERATED = {INPUTS, *reference_pages.pages()}
 REPOSITORY = yaml.safe_load((ROOT / "galaxy.yml").read_text(encoding="utf-8"))["repository"]
 # [text](target), ![text](target), and [name]: target on a line of its own.
 TARGETS = re.compile(r"\]\(([^)\s]+)\)|^\[[^\]]+\]:\s+(\S+)$", re.MULTILINE)
@@ -43,13 +47,31 @@ def references(page):
     return re.findall(r"\]\[([^\]]+)\]", re.sub(r"`[^`]*`", "", FENCED.sub("", PAGES[page])))
 
 
-def anchors(page):
-    """The names that GitHub and Galaxy give to the headings of a page."""
-    headings = [re.sub(r"\[([^\]]*)\]\([^)]*\)", r"\1", heading) for heading in re.findall(r"^#+ +(.+)$", FENCED.sub("", PAGES[page]), re.MULTILINE)]
-    return {re.sub(r"[^\w\- ]", "", heading.strip().lower()).replace(" ", "-") for heading in headings}
+def anchors(text):
+    """The names that GitHub and Galaxy give to the headings of a page, and those that it keeps for old links."""
+    headings = [re.sub(r"\[([^\]]*)\]\([^)]*\)", r"\1", heading) for heading in re.findall(r"^#+ +(.+)$", FENCED.sub("", text), re.MULTILINE)]
+    kept = set(re.findall(r'<a id="(.+?)">', FENCED.sub("", text)))
+    return kept | {re.sub(r"[^\w\- ]", "", heading.strip().lower()).replace(" ", "-") for heading in headings}
 
 
-@pytest.mark.parametrize("page", [page for page in PAGES if page != GENERATED])
+def test_the_manual_is_short():
+    """Words as `wc -w` counts them."""
+    assert sum(len(PAGES[page].split()) for page in MANUAL if page not in GENERATED) <= 60000
+
+
+@pytest.mark.needs("git", "history")
+def test_links_to_the_last_release_keep_working():
+    def git(*arguments):
+        return subprocess.run(["git", *arguments], cwd=ROOT, capture_output=True, check=True).stdout
+
+    release = git("log", "-1", "--format=%H", "-G^version:", "--", "galaxy.yml").decode().strip()
+    with tarfile.open(fileobj=io.BytesIO(git("archive", release, "docs"))) as archive:
+        released = {member.name: archive.extractfile(member).read().decode() for member in archive if member.name.endswith(".md")}
+    assert "docs/README.md" in released
+    assert [f"{page}#{anchor}" for page, text in released.items() for anchor in anchors(text) - anchors(PAGES.get(page, ""))] == []
+
+
+@pytest.mark.parametrize("page", [page for page in PAGES if page != INPUTS])
 def test_a_page_is_short(page):
     assert len(PAGES[page].encode()) <= (8000 if page in READMES else 15000)
 
@@ -64,7 +86,7 @@ def test_links_resolve(page):
         named = os.path.normpath(os.path.join(os.path.dirname(page), path)) if path else page
         assert (ROOT / named).exists(), link
         if anchor and named.endswith(".md"):
-            assert anchor in anchors(named), link
+            assert anchor in anchors(PAGES[named]), link
     assert [name for name in references(page) if f"\n[{name}]: " not in PAGES[page]] == []
 
 
