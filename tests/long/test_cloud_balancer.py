@@ -145,10 +145,12 @@ def losing_requests_only_with_readyz(context):
 
 @pytest.mark.parametrize("cloud", [119], indirect=True)
 def test_reboot_of_a_control_plane(cloud, context):
+    """Not by --limit: behind a load balancer, only workers measure."""
+    CP2.write("/run/reboot-required", "")
     with losing_no_request_on_open_connections(context), losing_requests_only_with_readyz(context):
-        run = cloud.run("reboot", "--limit=cp2", reboot_all=True)
+        run = cloud.run("reboot")
     assert_no_request_lost(run)
-    assert not CP2.exists(MARK)
+    assert not CP2.exists("/run/reboot-required") and not CP2.exists(MARK)
     assert (6443, CP2.address) not in unused_backends()
 
 
