@@ -47,11 +47,15 @@ def references(page):
     return re.findall(r"\]\[([^\]]+)\]", re.sub(r"`[^`]*`", "", FENCED.sub("", PAGES[page])))
 
 
-def anchors(text):
-    """The names that GitHub and Galaxy give to the headings of a page, and those that it keeps for old links."""
+def heading_anchors(text):
+    """The names that GitHub and Galaxy give to the headings of a page."""
     headings = [re.sub(r"\[([^\]]*)\]\([^)]*\)", r"\1", heading) for heading in re.findall(r"^#+ +(.+)$", FENCED.sub("", text), re.MULTILINE)]
-    kept = set(re.findall(r'<a id="(.+?)">', FENCED.sub("", text)))
-    return kept | {re.sub(r"[^\w\- ]", "", heading.strip().lower()).replace(" ", "-") for heading in headings}
+    return {re.sub(r"[^\w\- ]", "", heading.strip().lower()).replace(" ", "-") for heading in headings}
+
+
+def anchors(text):
+    """Also those that a page keeps for old links. Sphinx refuses a link to one of them."""
+    return heading_anchors(text) | set(re.findall(r'<a id="(.+?)">', FENCED.sub("", text)))
 
 
 def test_the_manual_is_short():
@@ -86,7 +90,7 @@ def test_links_resolve(page):
         named = os.path.normpath(os.path.join(os.path.dirname(page), path)) if path else page
         assert (ROOT / named).exists(), link
         if anchor and named.endswith(".md"):
-            assert anchor in anchors(PAGES[named]), link
+            assert anchor in heading_anchors(PAGES[named]), link
     assert [name for name in references(page) if f"\n[{name}]: " not in PAGES[page]] == []
 
 
