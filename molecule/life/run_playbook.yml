@@ -36,6 +36,6 @@
   ansible.builtin.assert:
     that: "{{ expect }}"
     # Only the failed task is shown at the end of a test run.
-    fail_msg: "{{ [playbook] + ran.stdout_lines | select('search', '^[✓✗!] |failed twice|^Failed|^Only|still open|read back|WARNING') + ran.stderr_lines }}"
+    fail_msg: "{{ [playbook] + ran.stdout_lines | select('search', '^[✓✗!] |^Kubernetes API|^Failed|still open|read back|WARNING') + ran.stderr_lines }}"
   vars:
     output: "{{ ran.stdout }}"

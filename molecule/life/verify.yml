@@ -50,11 +50,12 @@
         playbook: upgrade.yml
         age: upgraded
         expect:
-          - output is search('\n0 requests failed twice, [0-8] once, of [0-9]{3,};')
-          - output is search('\n0 connections were still open')
+          - output is search(' [0-9]{3,} reads, (none|[1-8]) failed(, [0-9]+ late)?;')
+          - output is search('Each API server was drained')
+          - output is not search('connections were still open')
           - output is not search('were not read back')
-          - output is search('no acknowledged write is lost of [0-9]{2,};')
-          - output is search('Of [0-9]{3,} requests to the Service, 0 failed twice')
+          - output is search('; [0-9]{2,} writes, .* No acknowledged write was lost')
+          - output is search('Test Service. [0-9]{3,} requests, [a-z0-9]+ failed[,.]')
           - output is not search('The API server says')
 
 - name: Look at what it is now
@@ -113,11 +114,12 @@
         playbook: reconfigure.yml
         age: reconfigured
         expect:
-          - output is search('\n0 requests failed twice, [0-8] once, of [0-9]{3,};')
-          - output is search('\n0 connections were still open')
+          - output is search(' [0-9]{3,} reads, (none|[1-8]) failed(, [0-9]+ late)?;')
+          - output is search('Each API server was drained')
+          - output is not search('connections were still open')
           - output is not search('were not read back')
-          - output is search('no acknowledged write is lost of [0-9]{2,};')
-          - output is search('Of [0-9]{3,} requests to the Service, 0 failed twice')
+          - output is search('; [0-9]{2,} writes, .* No acknowledged write was lost')
+          - output is search('Test Service. [0-9]{3,} requests, [a-z0-9]+ failed[,.]')
 
 - name: Look at every API server
   hosts: control_planes

@@ -15,8 +15,19 @@ from ansible.utils.display import Display
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction, print_lines
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.stored_results import stored_once
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_analysis import Record
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure_report import Visit, costs, failure_reasons, lines, shifted
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure_report import (
+    Visit,
+    costs,
+    failure_reasons,
+    lines,
+    mark_of,
+    remarks,
+    shifted,
+    table,
+)
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._report.applications import applications, of_the_api
+
+TERMINAL = "quorum.kubeadm.terminal"
 
 
 def visits_of(hosts: Iterable[str], variables: Mapping[str, Mapping[str, Any]]) -> list[Visit]:
@@ -71,13 +82,11 @@ class ActionModule(ControllerAction):
             row["interrupted"] = served.interrupted(row["hosts"])
         shown, effects = lines(found), served.lines() if records else []
         bad = bool(found["lost_writes"] or any(one["failed"] for one in found["visits"]))
-        if found["clients"]:
-            Display().display("Effect on the Kubernetes API:")
-        for line in (*shown[:-1], *failure_reasons(records, visits)):
-            Display().display(line, color=constants.COLOR_ERROR if line.startswith("✗") else None)
-        Display().display(shown[-1], color=constants.COLOR_ERROR if bad else constants.COLOR_OK)
-        if effects:
-            Display().display("Effect on applications:")
+        # The collection's own output has had a line for each visit.
+        is_short = constants.DEFAULT_STDOUT_CALLBACK == TERMINAL and not Display().verbosity and all(mark_of(row) == "✓" for row in found["visits"])
+        for line in (*([] if is_short else table(found)), *failure_reasons(records, visits), *remarks(found)):
+            print_lines([line], constants.COLOR_ERROR if line.startswith("✗") else None)
+        print_lines(shown[-1:], constants.COLOR_ERROR if bad else constants.COLOR_OK)
         print_lines(effects, constants.COLOR_WARN if found["total"]["interrupted"] else None)
         warnings = [*found["doubts"], *(f"{client} was to measure, and did not" for client in found["silent"])]
         return {"changed": False, "msg": shown[-1], "lines": shown, "application_lines": effects, "cost": {**found, **served._asdict()}, "warnings": warnings}

@@ -61,7 +61,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 lines:
-  description: What was printed about the visits and the API, the totals last.
+  description: The table of the visits, and what was printed about the API, the totals last.
   returned: success
   type: list
   elements: str
@@ -72,12 +72,12 @@ application_lines:
   elements: str
   version_added: 0.16.0
 msg:
-  description: The totals in one sentence.
+  description: The totals in one line.
   returned: success
   type: str
   sample: >-
-    0 requests failed twice, 2 once, of 4821; no acknowledged write is lost of 1928; writes paused for 0.74 s at most, a watch stalled for 0.12 s at most;
-    seen from w1 and w3.
+    Kubernetes API, from w1 and w3: 4821 reads, 2 failed; 1928 writes, none failed. No acknowledged write was lost.
+    Writes paused for at most 0.74 s, and watches for 0.12 s.
 cost:
   description: The figures. Durations are seconds, those of the client that saw the worst; counts are those of all clients.
   returned: success
@@ -98,15 +98,22 @@ cost:
       description: The same for the whole procedure.
       type: dict
     services:
-      description: >-
-        Whether Services were C(observed), or else the C(problem); whether that was C(complete), or else the C(unobserved) periods; their C(outages); and
-        the names of those without a ready endpoint C(from_start), and of those that were C(removed). C(docs/operations/report.md) has all keys.
+      description:
+        - Whether Services were C(observed) at all, or else the C(problem); whether that was C(complete), or else the C(unobserved) periods; their C(outages);
+          and the names of those without a ready endpoint C(from_start), and of those that were C(removed).
+        - A period has C(began) and C(ended) in ISO 8601, C(seconds), and C(visit), the hosts that were visited meanwhile. Times follow the controller's clock
+          to about two seconds; durations do not depend on that.
+        - An outage is a period with its C(service), C(not_ready_seconds), whether it was C(ongoing) at the end, and whether it is C(exact), that is, wholly
+          observed. Its C(seconds) are 0 if a terminating pod served throughout.
+        - C(down_during) and C(down_at_end) are like C(visit) and C(ongoing), but only for the time in which no terminating pod served either. For an endpoint
+          on a machine that was off, C(machine_off) is the node.
       type: dict
       version_added: 0.16.0
     urls:
-      description: >-
-        Each C(url) without its login and query, with its C(clients), C(requests), C(lost), C(lost_twice), C(excused), C(slowest), C(longest_outage),
-        C(outages), C(ongoing), C(failed_from_start) and C(unobserved).
+      description:
+        - Each C(url) without its login and query, and the C(clients) whose requests count.
+        - Its C(requests), and those that failed (C(lost)), failed twice (C(lost_twice)) or were late (C(excused)); the C(slowest) and the C(longest_outage).
+        - C(outages) and C(unobserved) are periods. C(ongoing) is whether the last request failed twice, and C(failed_from_start) has the first error by host.
       type: list
       elements: dict
       version_added: 0.16.0

@@ -10,9 +10,10 @@ visits are the controller's.
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from typing import Literal, NamedTuple, TypedDict
 
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_analysis import STARVED, Record, lost_writes, requests_of, watch_stalled
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.late_requests import Judged, judged
 
@@ -243,7 +244,7 @@ def doubts(client: str, records: Sequence[Record]) -> Iterator[str]:
 def failure_reasons(records: Mapping[str, Sequence[Record]], visits: Iterable[Visit] = ()) -> list[str]:
     """A line with the most common errors of reads, and one with those of writes, if any have failed."""
     failures, found = [one for one in _failures(records.values(), visits) if one.errors], []
-    for kind, name in (("r", "requests"), ("w", "writes")):
+    for kind, name in (("r", "reads"), ("w", "writes")):
         if errors := Counter(" ".join(one.errors[0].split()) for one in failures if one.kind == kind):
             found.append(f"Failed {name}: {'; '.join(f'{count} × {error}' for error, count in errors.most_common(3))}")
     return found
@@ -255,62 +256,75 @@ def mark_of(row: Cost) -> str:
     return "✗" if row["failed"] else "!" if suffered else "✓"
 
 
-def lines(found: Costs) -> list[str]:
-    """The costs as they are printed: a table, a row for each visit, and the totals in one sentence."""
-    late = ("only late",) if found["total"]["excused"] else ()
-    heads = ("", "node", "took", "requests", "failed", "failed twice", *late, "slowest", "writes paused", "watch stalled", "service failed", "failed twice")
+# The columns that are left out where they would have only zeros.
+TROUBLE: dict[str, Callable[[Cost], int]] = {
+    "failed": lambda row: row["lost"],
+    "failed twice": lambda row: row["lost_twice"],
+    "late": lambda row: row["excused"],
+    "failed writes": lambda row: row["writes_failed"],
+    "failed to Service": lambda row: row["service_lost"],
+}
+MARKS = {"!": "! a request failed, or a Service or URL had an outage; this alone does not fail the run", "✗": "✗ the run stopped there"}
+
+
+def tally(sent: int, noun: str, failed: int, twice: int = 0, late: int = 0) -> str:
+    """`400 reads, none failed`, or `400 reads, 3 failed (1 also when retried), 2 late`."""
+    again = f" ({twice} also when retried)" if twice else ""
+    return f"{sent} {noun}{'' if sent == 1 else 's'}, {failed or 'none'} failed{again}{f', {late} late' if late else ''}"
+
+
+def table(found: Costs) -> list[str]:
+    """A row for each visit, and what its marks mean."""
+    shown = {head: count for head, count in TROUBLE.items() if count(found["total"])}
+    heads = ("", "node", "took", "reads", *shown, "slowest", "writes paused", "watch stalled")
 
     def cells(one: Cost) -> tuple[str, ...]:
-        took = f"{one['took']:.0f} s"
-        mark = mark_of(one)
-        if not found["clients"]:
-            return (mark, ", ".join(one["hosts"]), took)
+        start = (mark_of(one), ", ".join(one["hosts"]), f"{one['took']:.0f} s")
         durations = (f"{one['slowest']:.2f} s", f"{one['writes_paused']:.2f} s", f"{one['watch_stalled']:.2f} s")
-        counts = (str(one["requests"]), str(one["lost"]), str(one["lost_twice"]), *([str(one["excused"])] if late else []))
-        service = (str(one["service_lost"]), str(one["service_lost_twice"])) if found["total"]["service_requests"] else ()
-        return (mark, ", ".join(one["hosts"]), took, *counts, *durations, *service)
+        return (*start, str(one["requests"]), *(str(count(one) or "-") for count in shown.values()), *durations) if found["clients"] else start
 
     rows = [cells(one) for one in found["visits"]]
     columns = max(map(len, rows), default=0)
     body = [heads[:columns], *rows] if rows else []
     widths = [max(len(row[column]) for row in body) for column in range(columns)]
-    table = ["  ".join(cell.ljust(width) if place < 2 else cell.rjust(width) for place, (cell, width) in enumerate(zip(row, widths))).rstrip() for row in body]
-    return [*table, *_remarks(found), summary(found)]
+    texts = ["  ".join(cell.ljust(width) if place < 2 else cell.rjust(width) for place, (cell, width) in enumerate(zip(row, widths))).rstrip() for row in body]
+    return [*texts, *(f"({meaning})" for mark, meaning in MARKS.items() if any(row[0] == mark for row in rows))]
 
 
-def _remarks(found: Costs) -> Iterator[str]:
+def lines(found: Costs) -> list[str]:
+    """The costs as they are printed: the table, remarks, and the totals."""
+    return [*table(found), *remarks(found), summary(found)]
+
+
+def remarks(found: Costs) -> Iterator[str]:
     """What the totals leave out."""
     total = found["total"]
-    if total["controls"] or total["excused"] or total["writes_excused"] or total["service_excused"]:
-        service = f", {total['service_excused']} requests to the Service" if total["service_requests"] else ""
-        yield (
-            f"Only late, while the cluster or the client was slow too: {total['excused']} requests, {total['writes_excused']} writes{service}. "
-            f"Counted as failed: {total['lost']} requests, {total['writes_failed']} writes."
-        )
+    if total["excused"] or total["writes_excused"] or total["service_excused"]:
+        yield "Late requests timed out while the whole cluster or the client was slow, and do not count as failed."
     if total["lost"] and not total["controls"]:
         yield "No API server answered a direct request, so it is not known whether the cluster itself was slow."
-    if total["kept_closed"] or total["undrained"]:
+    if total["undrained"]:
         during = [host for one in found["visits"] if one["undrained"] for host in one["hosts"]]
         where = f" ({', '.join(during)})" if during else ""
-        yield f"{total['undrained']} connections were still open when their API server began to stop{where}; {total['kept_closed']} were closed before."
+        yield f"{total['undrained']} of {total['undrained'] + total['kept_closed']} connections were still open when their API server began to stop{where}."
     if found["unchecked"]:
         yield f"The writes from {' and '.join(found['unchecked'])} were not read back: a lost one would not be known."
 
 
 def summary(found: Costs) -> str:
-    """The totals in one sentence."""
-    total = found["total"]
+    """The totals in one line."""
+    total, lost = found["total"], found["lost_writes"]
     if not found["clients"]:
-        return "What it cost those who used the cluster was not measured."
-    writes = "no acknowledged write is lost" if not found["lost_writes"] else f"{found['lost_writes']} acknowledged writes are LOST"
-    writes = f"{writes} of {found['writes']}" if found["writes"] else "no write was acknowledged"
-    service = (
-        f" Of {total['service_requests']} requests to the Service, {total['service_lost_twice']} failed twice, "
-        f"{total['service_lost'] - total['service_lost_twice']} once."
+        return "Downtime was not measured."
+    reads = tally(total["requests"], "read", total["lost"], total["lost_twice"], total["excused"])
+    writes = tally(found["writes"] + total["writes_failed"] + total["writes_excused"], "write", total["writes_failed"], late=total["writes_excused"])
+    kept = f"{lost} acknowledged {'write was' if lost == 1 else 'writes were'} LOST." if lost else "No acknowledged write was lost."
+    service = tally(total["service_requests"], "request", total["service_lost"], total["service_lost_twice"], total["service_excused"])
+    sentences = (
+        f"Kubernetes API, from {listed(found['clients'])}: {reads}; {writes}.",
+        kept if found["writes"] else "No write was acknowledged.",
+        f"Writes paused for at most {total['writes_paused']:.2f} s, and watches for {total['watch_stalled']:.2f} s.",
+        "Each API server was drained before it stopped." if total["kept_closed"] and not total["undrained"] else "",
+        f"Test Service: {service}." if total["service_requests"] else "",
     )
-    return (
-        f"{total['lost_twice']} requests failed twice, {total['lost'] - total['lost_twice']} once, of {total['requests']}; "
-        f"{writes}; writes paused for {total['writes_paused']:.2f} s at most, "
-        f"a watch stalled for {total['watch_stalled']:.2f} s at most; seen from {' and '.join(found['clients'])}."
-        + (service if total["service_requests"] else "")
-    )
+    return " ".join(filter(None, sentences))

@@ -39,7 +39,7 @@ class Outage(Period):
 
 
 class Services(TypedDict):
-    """docs/operations/report.md describes the keys."""
+    """The module procedure_report describes the keys."""
 
     observed: bool
     complete: bool

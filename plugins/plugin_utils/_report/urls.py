@@ -12,7 +12,7 @@ from typing import TypedDict
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.drill_analysis import Request, requests_of
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.late_requests import Span, joined, judged
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure_report import Segment, Visit
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.procedure_report import Segment, Visit, tally
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._report.periods import Period, gaps, in_short, period, when
 
 # Seconds for which a request stands: the timeout, below which nothing is known of an application either.
@@ -20,7 +20,7 @@ COVERS = 2.0
 
 
 class Measured(TypedDict):
-    """docs/operations/report.md describes the keys."""
+    """The module procedure_report describes the keys."""
 
     url: str
     clients: list[str]
@@ -97,11 +97,9 @@ def url_lines(found: Measured) -> Iterator[str]:
     if not found["requests"]:
         return
     longest = max(found["outages"], key=lambda one: one["seconds"], default=None)
-    outage = f"longest outage {longest['seconds']:.1f} s {when(longest)}" if longest else "no outage"
-    late = f", {found['excused']} only late" if found["excused"] else ""
-    yield (
-        f"{name}: {found['lost']} failed, {found['lost_twice']} failed twice{late}, of {found['requests']} requests from {listed(found['clients'])}; "
-        f"slowest {found['slowest']:.2f} s; {outage}.{' It still failed at the end.' if found['ongoing'] else ''}"
-    )
+    outage = f"; longest outage {longest['seconds']:.1f} s {when(longest)}" if longest else ""
+    requests = tally(found["requests"], "request", found["lost"], found["lost_twice"], found["excused"])
+    ongoing = " It still failed at the end." if found["ongoing"] else ""
+    yield f"{name}, from {listed(found['clients'])}: {requests}; slowest {found['slowest']:.2f} s{outage}.{ongoing}"
     if found["unobserved"]:
         yield f"{name} was not measured {in_short(found['unobserved'])}."

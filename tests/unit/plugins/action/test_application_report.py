@@ -119,8 +119,8 @@ def test_the_list_is_short_on_a_large_cluster():
 def test_a_url_with_two_outages():
     fails = {12, *range(18, 28)}
     marks, lines, _cost = told(w1=client(end=20, fails=fails) + client(start=38, fails=fails), w3=client(fails=fails))
-    figures = "14 failed, 14 failed twice, of 162 requests from w1 and w3; slowest 0.10 s"
-    assert (marks, lines[1:]) == ("!✓", [f"URL http://shop/: {figures}; longest outage 10.0 s from 00:00:18 UTC, during the visit of w1."])
+    figures = "162 requests, 14 failed (14 also when retried); slowest 0.10 s"
+    assert (marks, lines[1:]) == ("!✓", [f"URL http://shop/, from w1 and w3: {figures}; longest outage 10.0 s from 00:00:18 UTC, during the visit of w1."])
 
 
 def test_a_url_that_fails_from_the_start_marks_no_visit():
@@ -129,7 +129,7 @@ def test_a_url_that_fails_from_the_start_marks_no_visit():
     assert lines[1:] == [
         "URL http://shop/ failed from the start on w1 (refused). No request from there succeeded.",
         "URL http://shop/ failed from the start on w3 (refused). Its requests count from the first that succeeded.",
-        "URL http://shop/: 0 failed, 0 failed twice, of 70 requests from w3; slowest 0.10 s; no outage.",
+        "URL http://shop/, from w3: 70 requests, none failed; slowest 0.10 s.",
         "URL http://shop/ was not measured for 10.0 s from 00:00:10 UTC, during the visit of w1.",
     ]
 

@@ -6,8 +6,11 @@
 from __future__ import annotations
 
 import json
+import re
 from pathlib import Path
 from typing import Any
+
+import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.action import procedure_report
 
@@ -18,6 +21,11 @@ from .conftest import run_action
 KEPT = json.loads((Path(__file__).parents[2] / "fixtures" / "drill" / "rounds" / "active_router_frozen-01.json").read_text(encoding="utf-8"))
 TEXT = "\n".join(json.dumps(record) for record in KEPT["records"]["w1"])
 BROKEN = next(float(when) for what, when in KEPT["events"] if what == "begin")
+
+
+@pytest.fixture(autouse=True)
+def default_callback(monkeypatch):
+    monkeypatch.setattr(procedure_report.constants, "DEFAULT_STDOUT_CALLBACK", "default")
 
 
 def report(facts: dict[str, dict[str, Any]], **arguments: Any) -> dict[str, Any]:
@@ -32,12 +40,19 @@ def test_a_visit_and_what_it_cost(printed: list[str]) -> None:
     assert (visit["hosts"], visit["took"], visit["lost"]) == (["cp1"], 5.0, figures["failed"])
     assert (result["cost"]["clients"], result["cost"]["lost_writes"]) == (["w1"], 0)
     assert "w3 was to measure, and did not" in result["warnings"]
-    assert printed.pop(0) == "Effect on the Kubernetes API:"
-    assert [printed.pop(-2), printed.pop()] == ["Effect on applications:", *result["application_lines"]]
-    assert printed.pop(-2) == "Failed writes: 1 × write: no answer within 2 s"
-    assert printed.pop(-2) == "Failed requests: 7 × connect: no answer within 2 s; 6 × connect: reset"
+    assert [printed.pop()] == result["application_lines"]
+    assert printed[2].startswith("(! a request failed")
+    assert printed.pop(3) == "Failed reads: 7 × connect: no answer within 2 s; 6 × connect: reset"
+    assert printed.pop(3) == "Failed writes: 1 × write: no answer within 2 s"
     assert printed == result["lines"] and printed[-1] == result["msg"]
-    assert printed[-1].startswith("0 requests failed twice, ") and printed[-1].endswith("; seen from w1.")
+    assert re.match(r"Kubernetes API, from w1: \d+ reads, 13 failed; \d+ writes, 1 failed\. No acknowledged write was lost\.", printed[-1])
+
+
+@pytest.mark.parametrize(("failed", "starts"), [("", "D"), ("no space", " ✗(D")])
+def test_the_terminal_has_the_table_only_after_trouble(printed, monkeypatch, failed, starts):
+    monkeypatch.setattr(procedure_report.constants, "DEFAULT_STDOUT_CALLBACK", "quorum.kubeadm.terminal")
+    report({"cp1": {"visit_began": 100.0, "visit_ended": 110.0, "visit_failed": failed}})
+    assert "".join(line[0] for line in printed) == starts
 
 
 def test_records_of_a_host_whose_clock_is_ahead_are_set_back(printed: list[str]) -> None:
@@ -60,8 +75,8 @@ def test_visits_that_did_not_end(printed: list[str]) -> None:
         (["cp2"], 11.0, "its API server is not ready"),
         (["cp3"], 0.0, "it did not end"),
     ]
-    assert printed[-1] == "What it cost those who used the cluster was not measured."
-    assert [line[0] for line in printed] == [" ", "✓", "✗", "✗", "W"]
+    assert printed[-1] == "Downtime was not measured."
+    assert [line[0] for line in printed] == [" ", "✓", "✗", "✗", "(", "D"]
 
 
 def test_check_mode_has_nothing_to_tell(printed: list[str]) -> None:

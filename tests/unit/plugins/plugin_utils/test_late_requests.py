@@ -99,13 +99,13 @@ def test_the_report_has_both_numbers():
         *(["p", 10, 12, error, None] for error in ("service: no answer within 2 s", "connect: no answer within 2 s", "service: 504 x")),
         *(["s", 15, stopping] for stopping in (True, False, False)),
     ]
-    head, row, late, kept, totals = lines(report(*records))
-    assert "failed twice  only late" in head
-    assert row.split()[4:8] == ["3", "1", "0", "2"]
-    assert late.endswith("slow too: 2 requests, 2 writes, 1 requests to the Service. Counted as failed: 1 requests, 1 writes.")
-    assert kept == "1 connections were still open when their API server began to stop (cp1); 2 were closed before."
-    assert totals.startswith("0 requests failed twice, 1 once, of 4;")
-    assert totals.endswith("0 failed twice, 2 once.")
+    head, row, _legend, late, kept, totals = lines(report(*records))
+    assert "reads  failed  late  failed writes  failed to Service" in head
+    assert row.split()[4:9] == ["3", "1", "2", "1", "2"]
+    assert late.startswith("Late requests timed out")
+    assert kept == "1 of 3 connections were still open when their API server began to stop (cp1)."
+    assert "4 reads, 1 failed, 2 late; 3 writes, 1 failed, 2 late." in totals and "drained" not in totals
+    assert totals.endswith("2 failed, 1 late.")
     assert failure_reasons({"w1": BEFORE + records}, VISITS)[0].endswith(f": 1 \N{MULTIPLICATION SIGN} {RESET}")
     assert failure_reasons({"w1": BEFORE + records}, VISITS)[1] == "Failed writes: 1 \N{MULTIPLICATION SIGN} write: reset"
 

@@ -50,12 +50,12 @@ def test_nothing_lost() -> None:
     assert found["visits"][0]["writes_paused"] == pytest.approx(0.5)
     assert (found["clients"], found["silent"], found["doubts"]) == (["w1", "w2"], [], [])
     assert lines(found) == [
-        "   node    took  requests  failed  failed twice  slowest  writes paused  watch stalled",
-        "✓  cp2     10 s       100       0             0   0.02 s         0.50 s         0.01 s",
-        "✓  cp1      8 s        80       0             0   0.02 s         0.50 s         0.01 s",
-        "✓  w1, w2   9 s        90       0             0   0.02 s         0.50 s         0.01 s",
-        "0 requests failed twice, 0 once, of 400; no acknowledged write is lost of 160; writes paused for 0.50 s at most, "
-        "a watch stalled for 0.01 s at most; seen from w1 and w2.",
+        "   node    took  reads  slowest  writes paused  watch stalled",
+        "✓  cp2     10 s    100   0.02 s         0.50 s         0.01 s",
+        "✓  cp1      8 s     80   0.02 s         0.50 s         0.01 s",
+        "✓  w1, w2   9 s     90   0.02 s         0.50 s         0.01 s",
+        "Kubernetes API, from w1 and w2: 400 reads, none failed; 160 writes, none failed. No acknowledged write was lost. "
+        "Writes paused for at most 0.50 s, and watches for 0.01 s.",
     ]
 
 
@@ -136,20 +136,20 @@ def test_a_service_has_columns_of_its_own() -> None:
         (["before, between, after"], 0, 66, 1, 0),
     ]
     shown = lines(found)
-    assert shown[0].endswith("watch stalled  service failed  failed twice") and shown[1].endswith("0.01 s               2             1")
-    assert shown[-1].endswith(" seen from w3. Of 203 requests to the Service, 1 failed twice, 2 once.")
+    assert "reads  failed to Service  slowest" in shown[0] and [row.split()[5] for row in shown[1:3]] == ["2", "-"]
+    assert shown[-1].endswith(" Test Service: 203 requests, 3 failed (1 also when retried).")
 
 
 def test_without_a_client_durations_alone_are_told() -> None:
     found = costs([Visit(("cp2",), 100.0, 110.0), Visit(("cp1",), 112.0, 120.0, "its API server is not ready")], {}, [])
-    assert lines(found) == ["   node  took", "✓  cp2   10 s", "✗  cp1    8 s", "What it cost those who used the cluster was not measured."]
-    assert lines(costs([], {}, [])) == ["What it cost those who used the cluster was not measured."]
+    assert lines(found) == ["   node  took", "✓  cp2   10 s", "✗  cp1    8 s", "(✗ the run stopped there)", "Downtime was not measured."]
+    assert lines(costs([], {}, [])) == ["Downtime was not measured."]
 
 
 def test_lost_writes_are_loud() -> None:
     records = ended(steady(95, 135), 135.5)
     records[-2] = ["k", [number for number in records[-2][1] if number != 7]]
-    assert "1 acknowledged writes are LOST of 80" in lines(costs(WALK, {"w3": records}, ["w3"]))[-1]
+    assert "80 writes, none failed. 1 acknowledged write was LOST." in lines(costs(WALK, {"w3": records}, ["w3"]))[-1]
 
 
 def test_clocks() -> None:
@@ -161,10 +161,10 @@ def test_clocks() -> None:
 
 def test_the_errors_of_failed_requests_are_counted():
     records = [["r", 1, 2, None], ["r", 2, 3, "readyz: 500 etcd\nfailed", None], ["r", 3, 4, CLOSED, None]]
-    assert failure_reasons({"w1": records, "w2": records[2:]}) == [f"Failed requests: 2 × {CLOSED}; 1 × readyz: 500 etcd failed"]
+    assert failure_reasons({"w1": records, "w2": records[2:]}) == [f"Failed reads: 2 × {CLOSED}; 1 × readyz: 500 etcd failed"]
     assert failure_reasons({"w1": records[:1]}) == []
 
 
 def test_no_write_is_not_reported_as_none_lost():
     reads = [one for one in steady(95, 135) if one[0] not in "wv"]
-    assert "of 200; no write was acknowledged; " in lines(costs(WALK, {"w1": ended(reads, 135.5)}, ["w1"]))[-1]
+    assert "No write was acknowledged." in lines(costs(WALK, {"w1": ended(reads, 135.5)}, ["w1"]))[-1]
