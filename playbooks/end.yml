@@ -88,7 +88,7 @@
                 quiet: true
               vars:
                 problems: "{{ [failed, lost, (lease is unreachable) | ternary([serving ~ ' is unreachable, so the Lease was not released'], [])] | flatten }}"
-                lost: "{{ __report.cost.lost_writes | default(0) | ternary(['Acknowledged writes are lost: check etcd with quorum.kubeadm.verify.'], []) }}"
+                lost: "{{ __report.cost.lost_writes | default(0) | ternary(['Acknowledged writes are lost: run quorum.kubeadm.verify to check etcd.'], []) }}"
                 cordoned: "{{ plan.visits | quorum.kubeadm.still_cordoned(hostvars, living.cluster.nodes | default([])) }}"
                 left: "{{ cordoned | join(', ') }}: still cordoned, as an earlier run left {{ (cordoned | length > 1) | ternary('them', 'it') }}."
                 other_way: "{{ uncordon_advice | default('') | replace('{hosts}', cordoned | join(',')) }}"

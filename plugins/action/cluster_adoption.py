@@ -13,12 +13,11 @@ from functools import partial
 from typing import Any
 
 from ansible import context
-from ansible.utils.display import Display
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import unreachable
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import inventory_encoding, vault
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.ansible_values import plain, resolved
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction, refuse, registered
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction, print_lines, refuse, registered
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.guards import interfaces
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.secret_modules import always_hidden
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
@@ -164,5 +163,5 @@ class ActionModule(ControllerAction):
             lines = [*summary.printable([line for path, text in files.items() for line in (f"# --- {path}", *text.splitlines())]), "# --- end", *lines]
         else:
             inventory_files.write(directory, files, secrets, partial(vault.encrypt, self._loader))
-        Display().display("\n".join(lines))
+        print_lines(["\n".join(lines)])
         return {"changed": True, "files": [*([inventory_files.VAULT] if secrets else []), *files]}

@@ -5,31 +5,14 @@
 
 from __future__ import annotations
 
-import os
-from pathlib import Path
 from typing import Any
 
-from ansible import constants, context
+from ansible import constants
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import drift_action
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction, print_lines, registered
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_summary import summary, verify_command
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction, print_lines, registered, with_commands
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_summary import VERIFY, summary
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.site import corrections
-
-COLLECTION = str(Path(__file__).resolve().parents[2])
-
-
-def verify_as_this_run_was_started() -> str:
-    """The command that verifies the cluster, with the playbook and the inventories named as the user has named them."""
-    arguments = context.CLIARGS
-    default = constants.DEFAULT_HOST_LIST
-    inventories = [str(path) for path in arguments.get("inventory") or () if path not in default]
-    vault = [
-        *(["--ask-vault-pass"] if arguments.get("ask_vault_pass") else []),
-        *(f"--vault-password-file={path}" for path in arguments.get("vault_password_files") or ()),
-        *(f"--vault-id={source}" for source in arguments.get("vault_ids") or ()),
-    ]
-    return verify_command(str((arguments.get("args") or ("",))[0]), inventories, COLLECTION, os.getcwd(), vault)
 
 
 class ActionModule(ControllerAction):
@@ -45,7 +28,7 @@ class ActionModule(ControllerAction):
         # What has left the cluster is compared with nothing.
         differing = drift_action.compared(arguments, task_vars).lines if not plan["closing"] else []
         corrected = [] if arguments["corrections"] is None else corrections.completed(arguments["corrections"], plan, has_changed)
-        done = summary(plan, check_mode, verify_as_this_run_was_started(), is_as_described=not differing, corrected=corrections.rows(corrected))
+        done = summary(plan, check_mode, with_commands(VERIFY), is_as_described=not differing, corrected=corrections.rows(corrected))
         print_lines(done, constants.COLOR_OK)
         print_lines(differing, constants.COLOR_WARN)
         return {"changed": False, "summary": [*done, *differing], "corrections": corrected}

@@ -37,9 +37,10 @@ from ansible import constants, context
 from ansible.plugins.callback import CallbackBase
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import callback_events as events
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import with_commands
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._terminal import outcomes
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._terminal.journal import POINTS_UP
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._terminal.result import Result, Status, write
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._terminal.result import Result, Status, with_texts, write
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._terminal.text import clean
 
 WARNING = "[WARNING]: "
@@ -69,7 +70,7 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # the base class is u
     def _save(self, status: Status) -> bool:
         path = self.get_option("result_file")
         try:
-            write(path, self._result.document(status, time.monotonic() - self._began))
+            write(path, with_texts(self._result.document(status, time.monotonic() - self._began), with_commands))
         except OSError as error:
             self._display.error(f"The result cannot be written to {path}: {error.strerror}. Set QUORUM_RESULT_FILE to a file in a writable directory.")
             return False

@@ -46,7 +46,9 @@ from ansible.plugins.callback.default import CallbackModule as Default
 from ansible.utils import color as colors
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import callback_events as events
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import with_commands
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.screen import Screen
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._terminal.invocation import COLLECTION, playbook_of
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._terminal.journal import POINTS_UP
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._terminal.outcomes import Status, without_excerpts
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._terminal.progress import Progress, Text
@@ -107,7 +109,7 @@ class CallbackModule(Default):  # type: ignore[misc]  # the base class is untype
     def _take_over(self) -> None:
         self._write = events.intercept(self._printed)
         self._screen = Screen(self._write, self.get_option("display_failed_stderr"))
-        self._progress = Progress(self._screen.show, self._screen.width, bool(context.CLIARGS.get("check")))
+        self._progress = Progress(self._screen.show, self._screen.width, bool(context.CLIARGS.get("check")), with_commands, playbook_of(context.CLIARGS))
         self._is_intercepting = True
         events.at_exit(self._exit)
         threading.Thread(target=self._keep_time, daemon=True).start()
@@ -116,7 +118,7 @@ class CallbackModule(Default):  # type: ignore[misc]  # the base class is untype
         """Anything that Ansible or a task prints."""
         with self.lock:
             is_error = color == constants.COLOR_ERROR
-            text = without_excerpts(msg, f"{events.COLLECTION}/") if stderr and self.is_compact else msg
+            text = without_excerpts(msg, f"{COLLECTION}/") if stderr and self.is_compact else msg
             if not self.is_compact or not self._is_open or self._is_prompting or arguments or options.get("log_only"):
                 self._screen.status("")
                 self._write(clean_but_colored(text) if colors.ANSIBLE_COLOR else clean(text), color, stderr, *arguments, **options)

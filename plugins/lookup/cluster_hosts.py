@@ -49,24 +49,23 @@ from ansible.release import __version__
 from ansible.utils.display import Display
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import inventory_encoding, inventory_groups
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import complete_all_commands
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.guards import interfaces
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.encodings import SAVE_AS_UTF8, decoded
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import Groups
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import PREFIX
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._terminal.invocation import playbook_name
 
-NAMESPACE = "quorum.kubeadm."
 # As in meta/runtime.yml.
 OLDEST_CORE = (2, 19)
-COLLECTION = Path(__file__).resolve().parents[2]
 # Options that only show what a playbook has.
 SHOWING = ("syntax", "listhosts", "listtasks", "listtags")
 
 
 def is_ours(playbook: str) -> bool:
     """Whether a playbook of the command line is one of this collection, by its name or by its path; others in a clone are the user's own."""
-    path = Path(os.path.abspath(playbook)).resolve()
-    return playbook.startswith(NAMESPACE) or path == COLLECTION / "site.yml" or path.parent == COLLECTION / "playbooks"
+    return bool(playbook_name(playbook))
 
 
 def version_problems(version: str) -> Iterator[Problem]:
@@ -93,6 +92,8 @@ class LookupModule(LookupBase):  # type: ignore[misc]  # the base class is untyp
 
     def run(self, terms: Sequence[str], variables: Mapping[str, Any] | None = None, **kwargs: Any) -> list[str]:
         """Return the pattern, or fail."""
+        # No other code of the collection runs in Ansible's main process with every callback.
+        complete_all_commands()
         options = context.CLIARGS
         if not any(options.get(name) for name in SHOWING):
             given = (variables or {}).get("groups", {})

@@ -166,7 +166,7 @@ def restart_network(moves: Moves, root: Path) -> None:
 
     def problem() -> str:
         missing = ", ".join(sorted(set(before.values()) - set(network_processes(root).values())))
-        return missing and f"the kubelet has not restarted {missing}: see `kubectl describe pod`"
+        return missing and f"the kubelet has not restarted {missing}: see `journalctl -u kubelet` there"
 
     _wait(problem)
 

@@ -5,16 +5,36 @@
 
 from __future__ import annotations
 
+import functools
+import os
+import sys
 from abc import abstractmethod
 from collections.abc import Iterable, Mapping
+from pathlib import Path
 from typing import Any, ClassVar
 
-from ansible import constants
+from ansible import constants, context
 from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.callback_events import intercept
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.stored_results import stored
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._terminal import commands, invocation
+
+# The settings that Ansible takes as the defaults of its options.
+CONFIGURED = {
+    "remote_user": "DEFAULT_REMOTE_USER",
+    "private_key_file": "DEFAULT_PRIVATE_KEY_FILE",
+    "connection": "DEFAULT_TRANSPORT",
+    "forks": "DEFAULT_FORKS",
+    "become": "DEFAULT_BECOME",
+    "become_method": "DEFAULT_BECOME_METHOD",
+    "become_ask_pass": "DEFAULT_BECOME_ASK_PASS",
+    "ask_pass": "DEFAULT_ASK_PASS",
+    "ask_vault_pass": "DEFAULT_ASK_VAULT_PASS",
+    "diff": "DIFF_ALWAYS",
+}
 
 
 class ControllerAction(ActionBase):  # type: ignore[misc]  # the base class is untyped
@@ -45,15 +65,33 @@ def registered(task_vars: Mapping[str, Any], hosts: Iterable[str], variable: str
     return {host: value for host, value in results.items() if isinstance(value, Mapping) and value.get(proof) is not None}
 
 
+def with_commands(text: str) -> str:
+    """A text whose commands have the inventory and the options of this run."""
+    if not commands.has_command(text) or not context.CLIARGS.get("args"):
+        return text
+    configured = {option: getattr(constants, setting, None) for option, setting in CONFIGURED.items()}
+    # The variable may have been set for this command alone.
+    configured["inventory"] = None if "ANSIBLE_INVENTORY" in os.environ else constants.DEFAULT_HOST_LIST
+    run = invocation.invocation(context.CLIARGS, configured, Path(__file__).parents[6], [*constants.COLLECTIONS_PATHS, *sys.path])
+    return commands.completed(text, run)
+
+
+@functools.cache
+def complete_all_commands() -> None:
+    """From now on, complete the commands in whatever Ansible prints, such as warnings and the errors of modules. Works with every callback."""
+    # The type tells the callbacks what a task has printed.
+    write = intercept(lambda msg, *arguments, **options: write(type(msg)(with_commands(msg)), *arguments, **options))
+
+
 def print_lines(lines: Iterable[str], color: str | None = None) -> None:
     for line in lines:
-        Display().display(line, color=color)
+        Display().display(with_commands(line), color=color)
 
 
 def refuse(text: str, reason: str | int) -> dict[str, Any]:
     """Print a refusal, and return the failure that points to it. reason: a few words, or the number of problems."""
     # Printed, since Ansible shows the message of a failure twice, the second time as one line of JSON.
-    Display().display(text, color=constants.COLOR_ERROR)
+    print_lines([text], constants.COLOR_ERROR)
     if isinstance(reason, int):
         reason = f"{reason} problem{'s' if reason > 1 else ''}"
     return {"failed": True, "msg": f"{reason}; see the messages above"}

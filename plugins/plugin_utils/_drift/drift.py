@@ -110,7 +110,7 @@ class Drift(NamedTuple):
         for procedure in PROCEDURES:
             found = [one for one in self.differences if one.procedure == procedure]
             if found:
-                told.append(f"ansible-playbook quorum.kubeadm.{procedure} applies these changes:")
+                told.append(f"`ansible-playbook quorum.kubeadm.{procedure}` applies these changes:")
                 told += aligned((having, text) for text, having in _together(found).items())
         return told + [f"{host} could not be compared: {why}" for host, why in self.not_compared.items()]
 

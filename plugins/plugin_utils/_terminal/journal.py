@@ -66,7 +66,8 @@ def _anonymous(text: str, outcome: Outcome) -> str:
     for name in (outcome.address, outcome.machine, outcome.host):
         if name and name in text:
             text = re.sub(rf"(?<![\w.-]){re.escape(name)}(?![\w-]|\.\w)", "\0", text)
-    return text
+    # The source port of a connection, as in `read tcp 10.0.0.1:43210->10.0.0.2:6443`.
+    return re.sub(r":[0-9]+->", "->", text)
 
 
 def _without_host(text: str, host: str) -> str:

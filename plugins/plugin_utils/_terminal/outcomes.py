@@ -11,7 +11,7 @@ from typing import Any, Literal, NamedTuple
 
 import yaml
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._terminal.text import clean
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._terminal.text import clean, without_repeated_logs
 
 HIDDEN = "The details are hidden, because the task has no_log."
 # Of a command's output, the end says why it failed.
@@ -61,7 +61,7 @@ def as_text(value: Any) -> str:
         value = "\n".join(value)
     if isinstance(value, (Mapping, list)):
         value = yaml.safe_dump(_plain(value), allow_unicode=True, sort_keys=False, width=1000)
-    return clean(str(value)).rstrip().lstrip("\n")
+    return without_repeated_logs(clean(str(value))).rstrip().lstrip("\n")
 
 
 def _plain(value: Any) -> Any:

@@ -11,9 +11,11 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from typing import Literal, NamedTuple
 
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.registry import PROCEDURES
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._terminal.commands import KUBECTL
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._terminal.journal import SEE_ABOVE, Journal, Note, Phase
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._terminal.outcomes import Outcome, Task
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._terminal.text import clock, counted, duration, host_list
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._terminal.text import clock, condensed, counted, duration, host_list
 
 # Seconds for which output is held back, so that it follows the line of its phase and other hosts can join it; and the most that it waits for slow hosts.
 HOLD, HOLD_AT_MOST = 3.0, 30.0
@@ -21,8 +23,9 @@ HOLD, HOLD_AT_MOST = 3.0, 30.0
 WAITS, SILENCE = (20.0, 60.0, 180.0), 300.0
 # A phase with more changes only counts them, except in check mode.
 LISTED_CHANGES = 3
-AGAIN = "Correct this, and run the same command again."
 SAYS_AGAIN = re.compile(r"same command again|again with the same options")
+HAS_ADVICE = re.compile(r" -e \w|(?:[Rr]un |ansible-playbook )quorum\.kubeadm\.")
+WHERE_KUBECTL = "Run kubectl as root on a control plane."
 MARGIN = " " * 9
 
 Style = Literal["plain", "changed", "ok", "warning", "error", "faint"]
@@ -52,16 +55,22 @@ class Running:
 class Progress:
     """Is told the events of a run, and calls `show` with what to print. Times are seconds since the start of the run."""
 
-    def __init__(self, show: Callable[[list[Text]], None], width: int = 100, check_mode: bool = False) -> None:
+    def __init__(
+        self, show: Callable[[list[Text]], None], width: int = 100, check_mode: bool = False, complete: Callable[[str], str] = str, playbook: str = ""
+    ) -> None:
+        """`complete` gives the commands in a text the options of the run. `playbook`: its name, if it is one of the collection."""
         self.journal = Journal()
         self.running: dict[str, Running] = {}
         self._show, self._width, self._check_mode = show, width, check_mode
+        self._complete = complete
+        self._again = f"`ansible-playbook quorum.kubeadm.{playbook}` again with the same options" if playbook in PROCEDURES else "the same command again"
         self._phase: Phase | None = None
         self._held: list[Text | Note] = []
         self._held_since = self._last_held = self._last_shown = 0.0
         self._shown: dict[Note, int] = {}
+        self._errors_shown: set[str] = set()
         self._waits: dict[str, int] = {}
-        self._after_text = self._after_block = self._has_shown = False
+        self._after_text = self._after_block = self._has_shown = self._names_kubectl = False
 
     def begin(self, name: str, now: float, is_batch: bool = False) -> None:
         """A play, or a batch of one, begins."""
@@ -146,8 +155,11 @@ class Progress:
                 if hosts := [host for note in journal.errors if note.kind == kind for host in note.hosts]:
                     parts.append(f"{words}: {host_list(hosts, 60)}")
             # A host that is lost, or a task that fails outside a visit, ends the run before any task can say this. A refusal has its own advice.
-            if (journal.changed or journal.unreachable) and not any(note.is_printed or SAYS_AGAIN.search(note.text) for note in journal.errors):
-                self._print([Text(""), Text(AGAIN)], now, is_text=True)
+            has_begun = journal.changed or journal.unreachable
+            if not any(note.is_printed or SAYS_AGAIN.search(note.text) or (HAS_ADVICE.search(note.text) and not has_begun) for note in journal.errors):
+                self._print([Text(""), Text(f"Correct this, and run {self._again}.")], now, is_text=True)
+        if self._names_kubectl:
+            self._print([Text(""), Text(WHERE_KUBECTL)], now, is_text=True)
         ending = Text(f"{'Failed after' if failed else 'Finished in'} {clock(now)}: {'; '.join(parts)}.", "error" if failed else "plain")
         self._print([*[Text("")] * (not self._after_text), ending], now)
 
@@ -169,6 +181,9 @@ class Progress:
 
     def _print(self, texts: list[Text], now: float, is_text: bool = False) -> None:
         """Print lines of progress, or text; an empty line separates one from the other."""
+        if is_text:
+            texts = [one if one.verbatim else one._replace(text=self._complete(condensed(one.text, self.journal.hosts))) for one in texts]
+            self._names_kubectl |= any(KUBECTL in one.text for one in texts)
         if texts:
             self._show([*[Text("")] * (self._after_text and not is_text), *texts])
             self._after_text, self._has_shown, self._last_shown = is_text, True, now
@@ -196,8 +211,12 @@ class Progress:
         if note.is_printed or not note.text or (before is not None and (not hosts or note.kind == "warning")):
             return
         who = f"{host_list(hosts, 60)}: " if hosts else ""
-        text = note.text if before is None else SEE_ABOVE
-        if note.varies and len(hosts) > 1 and before is None:
+        # A rescue, or the next task, often meets the same error.
+        is_new = before is None and not (note.kind == "error" and note.text in self._errors_shown)
+        if note.kind == "error":
+            self._errors_shown.add(note.text)
+        text = note.text if is_new else SEE_ABOVE
+        if note.varies and len(hosts) > 1 and is_new:
             text += f"\n(The message of {hosts[0]}; the others differ only in name or address.)"
         if note.kind == "warning":
             yield Text(f"[WARNING]: {who}{text}", "warning", stderr=True)

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import json
 import os
+from collections.abc import Callable, Mapping
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from typing import Any, Literal
@@ -95,6 +96,15 @@ class Result:
             "costs": self._costs,
             "stopped": self._stopped,
         }
+
+
+def with_texts(value: Any, change: Callable[[str], str]) -> Any:
+    """A document in which every text is changed."""
+    if isinstance(value, Mapping):
+        return {key: with_texts(inner, change) for key, inner in value.items()}
+    if isinstance(value, (list, tuple)):
+        return [with_texts(inner, change) for inner in value]
+    return change(value) if isinstance(value, str) else value
 
 
 def write(path: str, document: dict[str, Any]) -> None:

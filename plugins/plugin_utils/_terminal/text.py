@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import re
 import textwrap
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from itertools import groupby
 
 # ECMA-48: control sequences, and control strings such as the one that sets a window's title.
@@ -16,11 +16,16 @@ COLOR = re.compile(r"(\x1b\[[0-9;]*m)")
 # C0 without tab and newline, C1, the characters that reverse the direction of text, and bytes that were not UTF-8.
 CONTROL = re.compile(r"[\x00-\x08\x0b-\x1f\x7f-\x9f\u202a-\u202e\u2066-\u2069\ud800-\udfff]")
 # A command stays on one line, so that it can be copied: one in backticks, or one that ends the line.
-WORD = re.compile(r"(\s*)((?<=  )ansible-playbook .*|(?:`[^`]*`|\S)+)")
+WORD = re.compile(r"(\s*)((?:^|(?<=  )|(?<=: ))(?:ANSIBLE_\w+=.* )?ansible-playbook .*|(?:`[^`]*`|\S)+)")
 # What the further lines of a paragraph are indented by: a bullet, a mark, or a first column.
 HANGING = re.compile(r"\s*\S.*?  +(?=\S)|\s*(?:[-✓✗!?] |\[[A-Z ]+\]: )?")
 GAP = re.compile(r"(?<=\S)  +(?=\S)")
 TABLE_GAPS = 4
+# What Kubernetes' programs write before a log line: `E0101 18:00:00.123456    4711 memcache.go:265] `.
+LOG_HEADER = re.compile(r"\b[IWEF]\d{4} \d\d:\d\d:\d\d\.\d+ +\d+ [\w.-]+:\d+\] ")
+# The file in the name of a task that a message quotes: `w1: Enter | Drain the node: …`.
+FILE_PREFIX = re.compile(r"(?:(?<=: )|(?<=\())[A-Z]\w+ \| (?=[A-Z][a-z])")
+ABOUT_A_HOST = re.compile(r"(\s*(?:- )?)(\S+): (.+)")
 
 
 def escaped(text: str) -> str:
@@ -36,6 +41,16 @@ def clean(text: str) -> str:
 def clean_but_colored(text: str) -> str:
     """The same for text that Ansible has colored."""
     return "".join(part if place % 2 else escaped(part) for place, part in enumerate(COLOR.split(text.replace("\r\n", "\n"))))
+
+
+def without_repeated_logs(text: str) -> str:
+    """kubectl logs its error for each attempt, with a time and a process ID that also make it differ between hosts."""
+    lines: list[str] = []
+    for line in text.split("\n"):
+        plain = LOG_HEADER.sub("", line)
+        if plain == line or not (lines and lines[-1].endswith(plain.strip())):
+            lines.append(plain)
+    return "\n".join(lines)
 
 
 def counted(number: int, noun: str) -> str:
@@ -87,6 +102,22 @@ def host_list(names: Iterable[str], room: int) -> str:
     return best
 
 
+def condensed(text: str, hosts: Collection[str]) -> str:
+    """A message without the files of the tasks that it quotes, and with one line for consecutive hosts of which it says the same."""
+
+    def said(line: str) -> tuple[str, str] | object:
+        found = ABOUT_A_HOST.fullmatch(line)
+        return (found[1], found[3].replace(f" on {found[2]}: ", ": ", 1)) if found and found[2] in hosts else object()
+
+    lines: list[str] = []
+    for key, group in groupby(FILE_PREFIX.sub("", without_repeated_logs(text)).split("\n"), said):
+        same = list(group)
+        if isinstance(key, tuple) and len(same) > 1:
+            same = [f"{key[0]}{host_list((line.removeprefix(key[0]).partition(': ')[0] for line in same), 60)}: {key[1]}"]
+        lines += same
+    return "\n".join(lines)
+
+
 def wrapped(line: str, width: int) -> list[str]:
     """A line, broken between words and continued below the start of its text. A word or command that is wider than the terminal stays whole."""
     if len(line) <= width:
@@ -109,7 +140,7 @@ def wrapped(line: str, width: int) -> list[str]:
 
 def is_table_row(line: str) -> bool:
     """Whether a line has so many columns that wrapping it would make it unreadable."""
-    return len(GAP.findall(line)) >= TABLE_GAPS
+    return len(GAP.findall(line)) >= TABLE_GAPS and "ansible-playbook " not in line
 
 
 def narrowed(table: Sequence[str], width: int) -> list[list[str]]:

@@ -81,6 +81,7 @@ class Progress:
     def stopped(self, rules: Rules, playbook: str) -> dict[str, Any]:
         """What the user is told of a clean stop."""
         # The Lease is gone, and with it the list of the hosts that are done.
-        options = f"the same options and `--limit {','.join(self.left)}`" if rules.completing_step else "the same options"
+        limit = f" --limit {','.join(self.left)}" if rules.completing_step else ""
         words = listed(word for word, value in (("stop_after", rules.stop_after), ("stop_before", rules.deadline)) if value)
-        return {"reason": self.halted, "left": self.left, "continue": f"run `ansible-playbook {playbook}` with {options}; change or leave out {words}"}
+        advice = f"run `ansible-playbook {playbook}{limit}` with the same options, but without {words}"
+        return {"reason": self.halted, "left": self.left, "continue": advice}

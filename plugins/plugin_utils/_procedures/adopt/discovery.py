@@ -133,8 +133,8 @@ def nodes(facts: Facts) -> Description:
     hosts = {node["name"]: host_of(node, facts) for node in facts.cluster["nodes"]}
     strangers = [name for name, host in hosts.items() if host is None]
     if strangers:
-        write = "name its machine after -i too; if that is gone, run `kubectl delete node` for it"
-        raise RefusedAdoption(*(Problem(name, "the machine at this node's address is not that node", write) for name in strangers))
+        write = "name its machine after -i too; if that is gone, run `kubectl delete node {}`"
+        raise RefusedAdoption(*(Problem(name, "the machine at this node's address is not that node", write.format(name)) for name in strangers))
     known = {host: node for host in facts.connections for node in facts.cluster["nodes"] if hosts[node["name"]] == host}
     members = [member["name"] for member in facts.cluster["etcd_members"]]
     description = Description({"control_planes": [], "workers": [], "proxies": []})

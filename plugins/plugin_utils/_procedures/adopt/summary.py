@@ -41,7 +41,7 @@ def lines(description: Description, vault: Vault, drift: Drift, refusals: Sequen
     told = [f"{done} for the cluster {description.get('name')}. No host was changed.", *_table(description, vault), *drift.lines]
     if refusals:
         told += ["Before you run site, which would refuse this inventory:", *(f"  {problem}" for problem in refusals)]
-    verify = f"ansible-playbook quorum.kubeadm.verify -i {shlex.quote(directory)}{' --ask-vault-pass' if vault else ''}"
+    verify = f"ansible-playbook quorum.kubeadm.verify -i {shlex.quote(directory)}"
     told.append(f"Next: {verify}" if written else "Next: run the same command without --check.")
     return printable(told)
 

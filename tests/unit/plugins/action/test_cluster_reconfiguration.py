@@ -27,14 +27,14 @@ def determine(drift: Drift, monkeypatch: pytest.MonkeyPatch) -> dict[str, Any]:
 def test_differences_are_printed_and_become_work(monkeypatch: pytest.MonkeyPatch, printed: list[str]) -> None:
     result = determine(Drift([Difference("kubelet maxPods", "w1", "110", "50", "reconfigure")], {}), monkeypatch)
     assert (result["changed"], result["todo"], result["hosts"]["w1"]["components"]) == (False, ["w1"], ["kubelet"])
-    assert printed == ["ansible-playbook quorum.kubeadm.reconfigure applies these changes:", "  w1  change kubelet maxPods from 110 to 50"]
+    assert printed == ["`ansible-playbook quorum.kubeadm.reconfigure` applies these changes:", "  w1  change kubelet maxPods from 110 to 50"]
 
 
 def test_a_host_whose_files_are_to_be_written_is_visited(monkeypatch: pytest.MonkeyPatch, printed: list[str]) -> None:
     result = determine(Drift([Difference("/etc/policy.yaml", "cp1", "missing or out of date", "the inventory's", "reconfigure")], {}), monkeypatch)
     assert (result["todo"], result["hosts"]["cp1"]["components"]) == (["cp1"], [])
     assert printed == [
-        "ansible-playbook quorum.kubeadm.reconfigure applies these changes:",
+        "`ansible-playbook quorum.kubeadm.reconfigure` applies these changes:",
         "  cp1  update /etc/policy.yaml",
     ]
     assert determine(Drift([], {}), monkeypatch)["todo"] == []

@@ -33,7 +33,7 @@ PLAN: dict[str, Any] = {
     [
         (["-i", "cp1,"], "  to verify it  ansible-playbook quorum.kubeadm.verify -i cp1,"),
         (["-i", "hosts"], "  to verify it  ansible-playbook quorum.kubeadm.verify -i hosts"),
-        (["-i", "hosts", "--vault-pass-file=hosts"], "  to verify it  ansible-playbook quorum.kubeadm.verify -i hosts --vault-password-file={directory}/hosts"),
+        (["-i", "hosts", "--vault-pass-file=hosts"], "  to verify it  ansible-playbook quorum.kubeadm.verify -i hosts --vault-password-file hosts"),
         (
             ["-i", "hosts", "--check"],
             "Checked: nothing was changed. A run would do what the plan says, and make the changes shown above.",
@@ -47,4 +47,4 @@ def test_the_last_line(tmp_path: Path, options: list[str], line: str) -> None:
     (tmp_path / "hosts").write_text("cp1\n", encoding="utf-8")
     done = run_in(tmp_path, "ansible-playbook", "play.yml", *options)
     assert done.returncode == 0, done.stdout + done.stderr
-    assert line.format(directory=tmp_path) in done.stdout.splitlines()
+    assert line in done.stdout.splitlines()

@@ -163,9 +163,9 @@ def test_an_error_waits_for_the_other_hosts_but_not_for_ever(terminal):
 def test_a_later_play_does_not_repeat_an_error(terminal):
     terminal.ended(failure("cp2", JOIN, "etcd has no quorum"), 1)
     terminal.begin("Finish", 2)
-    terminal.ended(failure("cp1", CHECK._replace(once=True), "cp2: Join: etcd has no quorum\nRun it again."), 3)
+    terminal.ended(failure("cp1", CHECK._replace(once=True), "cp2: Join: etcd has no quorum\nRun the same command again."), 3)
     terminal.finish(3, failed=True)
-    assert terminal.words[-4:] == ["✗ Check", "cp2: Join: see above", "Run it again.", "Failed after 0:03: 2 hosts, none changed; failed: cp2."]
+    assert terminal.words[-4:] == ["✗ Check", "cp2: Join: see above", "Run the same command again.", "Failed after 0:03: 2 hosts, none changed; failed: cp2."]
 
 
 def test_two_commands_with_the_same_message_are_two_errors(terminal):
@@ -286,10 +286,47 @@ def test_a_warning_about_the_cluster_names_no_host(terminal, module, once):
 
 @pytest.mark.parametrize(
     ("changed", "status", "message", "times"),
-    [(True, "failed", "no space", 1), (False, "unreachable", "no route", 1), (True, "failed", "run the same command again", 1), (False, "failed", "no", 0)],
+    [
+        (True, "failed", "no space", 1),
+        (False, "unreachable", "no route", 1),
+        (True, "failed", "run the same command again", 1),
+        (False, "failed", "no", 1),
+        (False, "failed", "To confirm, pass -e drill_confirm=yes.", 0),
+    ],
 )
 def test_a_run_that_stops_halfway_says_once_how_to_continue(terminal, changed, status, message, times):
     terminal.ended(Outcome("w1", WRITE, changed=changed), 1)
     terminal.ended(failure("w1", JOIN, message, status), 2)
     terminal.finish(3, failed=True)
     assert " ".join(terminal.words).count("run the same command again") == times
+
+
+def test_one_error_of_kubectl_on_six_hosts_is_shown_once():
+    terminal, hosts = Terminal(playbook="reboot"), ["cp1", "cp2", "cp3", "w1", "w2", "w3"]
+    logged = '"Unhandled Error" err="couldn\'t get current server API group list: connection refused"'
+    logs = ["".join(f"E0101 18:00:0{attempt}.12345{pid}    47{pid} memcache.go:265] {logged}\n" for attempt in range(5)) for pid in range(6)]
+    errors = {host: f"`kubectl get nodes` failed: {log}No." for host, log in zip(hosts, logs, strict=True)}
+    terminal.begin("Visit", 0)
+    for task in (JOIN, WRITE):
+        for host, error in errors.items():
+            terminal.ended(failure(host, task, error), 1)
+    terminal.begin("Finish", 2)
+    terminal.ended(failure("cp1", CHECK._replace(once=True), "\n".join(f"{host}: Enter | Join on {host}: {error}" for host, error in errors.items())), 3)
+    terminal.finish(3, failed=True)
+    names = ", ".join(hosts)
+    assert [line for line in terminal.words if not line.startswith(("0:0", "Failed after"))] == [
+        f"✗ {names}: Join",
+        f"`kubectl get nodes` failed: {logged}",
+        "No.",
+        f"✗ {names}: Write: see above",
+        "✗ Check",
+        f"{names}: Join: see above",
+        "Correct this, and run `ansible-playbook quorum.kubeadm.reboot` again with the same options.",
+    ]
+
+
+def test_the_end_says_once_where_kubectl_runs(terminal):
+    for node in ("w1", "w2"):
+        terminal.printed(Text(f"see `kubectl --kubeconfig /etc/kubernetes/admin.conf describe node {node}`"), 1)
+    terminal.finish(2, failed=False)
+    assert terminal.words[2:-1] == ["Run kubectl as root on a control plane."]

@@ -166,9 +166,9 @@ def test_what_is_printed() -> None:
     version = Difference("kubelet version", "w1", "1.36.5", "1.37.2", "upgrade")
     assert Drift([version, *shutdown, *kept], {"w2": "kubeadm version failed"}).lines == [
         "Drift: the cluster differs from the inventory.",
-        "  ansible-playbook quorum.kubeadm.upgrade applies these changes:",
+        "  `ansible-playbook quorum.kubeadm.upgrade` applies these changes:",
         "    w1  change kubelet version from 1.36.5 to 1.37.2",
-        "  ansible-playbook quorum.kubeadm.reconfigure applies these changes:",
+        "  `ansible-playbook quorum.kubeadm.reconfigure` applies these changes:",
         "    cp1, cp2     change kube-apiserver --v from 2 to 4",
         "    the cluster  update apiServer.extraArgs.v, apiServer.extraArgs.w in kubeadm-config",
         "  w2 could not be compared: kubeadm version failed",
@@ -416,7 +416,7 @@ def test_by_what_objects_are_encrypted() -> None:
         there = {host: {**found, "encryption": {"flag": None, "layout": layout if host == "cp1" else by("new")}} for host, found in world.found.items()}
         return compare(world._replace(found=there)).rows
 
-    heading = "ansible-playbook quorum.kubeadm.rotate_encryption_key applies these changes:"
+    heading = "`ansible-playbook quorum.kubeadm.rotate_encryption_key` applies these changes:"
     assert rows(by("old")) == [heading, "  cp1  change encryption of secrets from secretbox old to secretbox new"]
     assert rows(None) == [heading, "  cp1  set encryption of secrets to secretbox new"]
     assert rows(by("new")) == []

@@ -34,7 +34,7 @@ def test_nothing_differs() -> None:
 
 def test_what_differs() -> None:
     drift = compared(CHANGED)
-    assert drift.lines[:2] == ["Drift: the cluster differs from the inventory.", "  ansible-playbook quorum.kubeadm.reconfigure applies these changes:"]
+    assert drift.lines[:2] == ["Drift: the cluster differs from the inventory.", "  `ansible-playbook quorum.kubeadm.reconfigure` applies these changes:"]
     # A host whose version the row of another repeats is named with it.
     assert "    cp1, cp2, w1  set kubelet maxPods to 60" in drift.lines
     assert Difference("kubelet maxPods", "w1", "", "60", "reconfigure") in drift.differences

@@ -496,9 +496,9 @@ def test_drift_is_a_warning_that_names_what_to_run() -> None:
     assert (check.passed, check.warning) == (True, True)
     assert lines([check]) == [
         "! The cluster is what the inventory describes:"
-        "\n    ansible-playbook quorum.kubeadm.upgrade applies these changes:"
+        "\n    `ansible-playbook quorum.kubeadm.upgrade` applies these changes:"
         "\n      w1  change kubelet version from 1.36.5 to 1.37.2"
-        "\n    ansible-playbook quorum.kubeadm.reconfigure applies these changes:"
+        "\n    `ansible-playbook quorum.kubeadm.reconfigure` applies these changes:"
         "\n      cp1, cp2, cp3  set kube-apiserver --audit-log-path to /var/log/audit.log"
         "\n    w2 could not be compared: kubeadm version failed"
     ]
