@@ -9,7 +9,7 @@ import json
 
 import pytest
 from harness import client, machines
-from harness.checks import assert_converged, assert_no_request_lost, assert_upgraded
+from harness.checks import assert_converged, assert_no_request_lost, assert_service_answered, assert_upgraded
 from harness.commands import STATE, report
 from harness.inventory import PREVIOUS_VERSION, VERSION
 from harness.machines import CONTROL_PLANES, CP1, NODES, W1
@@ -75,7 +75,7 @@ def assert_policy_is_enforced(node):
 
 def assert_service_lost_nothing(run):
     assert_no_request_lost(run)
-    report(*run.says("Of [0-9]{3,} requests to the Service, 0 failed twice").lines("requests to the Service"))
+    report(*assert_service_answered(run, at_least=100).lines("Test Service"))
 
 
 def traces_of_calico(node):

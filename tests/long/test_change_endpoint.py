@@ -107,7 +107,7 @@ def test_a_single_control_plane_becomes_highly_available(cluster):
     killed.wait_for("the new endpoint", lambda: CP1.exists(RECORD) and holders(members))
     killed.kill()
     run = cluster.run("change_endpoint").says("is away for about", f"with the server {CP1.address}:6443")
-    report(*run.lines("^Downtime: |^[✓!✗]  |failed twice"))
+    report(*run.lines("^Downtime: |^[✓!✗]  |^Kubernetes API"))
     announced, measured = (float(re.search(rf"{words} ([\d.]+) seconds", run.output)[1]) for words in ("is away for about", "was away for"))
     assert measured < 2 * announced
     assert_moved(cluster, f"{NAME}:16443", members)

@@ -32,7 +32,7 @@ def test_one_command_and_no_tag(cluster):
     assert tags() == [OLD] * 3
     run = cluster.start("upgrade")
     run.wait_for("every member is raised before any has the next minor", lambda: tags() == [RAISED] * 3)
-    report(*run.succeeds().lines(wording.FAILED_TWICE))
+    report(*run.succeeds().lines(wording.TOTALS))
     assert_upgraded(cluster, NODES)
 
 

@@ -55,7 +55,7 @@ def test_other_playbooks_name_the_remedy(cluster):
         client.kubectl_at(CP1, "get", "nodes")
     cluster.fails("verify").says("quorum.kubeadm.rotate_ca")
     for playbook in ("site", "renew_certificates"):
-        cluster.refuses(playbook).says("quorum.kubeadm.rotate_ca -e rotate=")
+        cluster.refuses(playbook).says("quorum.kubeadm.rotate_ca .*-e rotate=")
 
 
 def test_one_run_revives_the_cluster(cluster):

@@ -20,7 +20,7 @@ WIDGET = b"/registry/example.org/widgets/left"
 def orphan_a_secret():
     if "gone/left" not in client.stored_secrets():
         client.kubectl("apply", "--filename=-", stdin=NAMESPACE)
-        CP1.shell("export KUBECONFIG=/etc/kubernetes/admin.conf\n" + in_use.case("orphan_secret.sh").replace("kubectl create namespace gone\n", ""))
+        CP1.shell("export KUBECONFIG=/etc/kubernetes/admin.conf\n" + in_use.case("orphan_secret.sh").replace("kubectl .*create namespace gone\n", ""))
 
 
 def keys_in_etcd():
@@ -38,7 +38,7 @@ def test_a_key_stays_while_etcd_has_an_object_that_needs_it(cluster):
     before, widget = keys_of_api_servers(), {"key": base64.b64encode(WIDGET).decode()}
     cluster.inventory.update(cluster_encryption_keys=[SECOND, in_use.KEY])
     try:
-        cluster.fails("rotate_encryption_key").says("/namespaces/gone/secrets/left", "kubectl create namespace gone")
+        cluster.fails("rotate_encryption_key").says("/namespaces/gone/secrets/left", "kubectl .*create namespace gone")
         assert keys_of_api_servers() == before
 
         # As if its CustomResourceDefinition had been removed by force: only etcd shows it.

@@ -12,7 +12,7 @@ from harness.commands import FILES
 
 pytestmark = in_use.NEEDS
 PROBED = ("^✓ Pods reach pods on other nodes: 20 connections", "^✓ Pod addresses .*: 5 in ", "^[✓!] DNS and Services work")
-MEASURED = r"once, of [1-9]\d*; no acknowledged write is lost of [1-9]"
+MEASURED = r": [1-9]\d* reads?, .* No acknowledged write was lost"
 MEASURE = str(FILES / "in_use/measure.yml")
 DRILL = {"drill_faults": ["haproxy_reloaded"], "drill_repeats": 1}
 

@@ -85,7 +85,8 @@ def run_measured(cluster, playbook, *words, drained=False, **variables):
     """While clients use the API and a Service. `drained` is for a run that stops an API server."""
     run = checks.assert_no_request_lost(cluster.run(playbook, *words, measured_service_port=client.SERVED_PORT, **variables), drained=drained)
     # Requests in flight are reset when the VIP moves.
-    return run.says(r"Counted as failed: [0-8] requests, [0-8] writes", r"Of [1-9]\d+ requests to the Service, 0 failed twice")
+    assert all(one.reads.failed <= 8 and one.writes.failed <= 8 for one in checks.totals(run)), run.lines(wording.TOTALS)
+    return checks.assert_service_answered(run)
 
 
 def in_terminal(cluster, playbook):
@@ -362,8 +363,9 @@ def test_drill_moves_the_virtual_ip(cluster):
 def test_repair_rebuilds_a_torn_member(cluster):
     members, containers = repair.member_ids(), repair.application_containers(ALL)
     repair.tear_database(CP3)
-    cluster.refuses("site").says("^- cp3: the etcd member's data is damaged.*quorum.kubeadm.repair")
-    run = repair.repaired(cluster, "^Repaired .*cp3: the etcd member's data is damaged", f"^✓ {wording.NO_DRIFT}", "^[✓!] DNS and Services work in a pod")
+    refused = cluster.refuses("site").says("^- cp3: the etcd member's data is damaged.*quorum.kubeadm.repair")
+    run = cluster.follow(refused, "repair", "-e", f"repair={repair.name(cluster)}").succeeds().says("^✓ A pod runs on every node")
+    run.says("^Repaired .*cp3: the etcd member's data is damaged", f"^✓ {wording.NO_DRIFT}", "^[✓!] DNS and Services work in a pod")
     run.says("✓ Pods reach pods on other nodes", "✓ Pods and Services have both IP families", "✓ No admission webhook is down")
     repair.assert_rebuilt(members, CP3)
     assert containers <= repair.application_containers(ALL)

@@ -9,7 +9,7 @@ import time
 
 import pytest
 from harness import client, machines, wording
-from harness.checks import assert_no_request_lost
+from harness.checks import assert_no_request_lost, assert_service_answered, totals
 from harness.commands import report
 from harness.lab import BALANCED, add_balancer
 from harness.machines import CP1, CP2, CP3, NODES, W1, W3, Machine
@@ -46,11 +46,8 @@ def test_the_first_control_plane_and_a_worker_leave_and_join_again(cluster):
 
     left = assert_no_request_lost(cluster.run("remove_node", remove="cp1,w1", measured_service_port=client.SERVED_PORT))
     left.says("^Plan. without cp1, etcd has 2 healthy of 2 voters, and tolerates no failure", "^Done. cp1, w1 left the cluster")
-    left.says(
-        f"^0 {wording.FAILED_TWICE}, [0-8] once, of [0-9]{{3,}};",
-        "no acknowledged write is lost of [0-9]{2,};",
-        "Of [0-9]{3,} requests to the Service, 0 failed twice",
-    )
+    (measured,) = totals(assert_service_answered(left, at_least=100))
+    assert measured.reads.sent >= 100 and measured.reads.failed <= 8 and measured.writes.sent - measured.writes.failed - measured.writes.late >= 10
     assert client.names("nodes") == ["cp2", "cp3", "w2", "w3"]
     assert traces_of_pods(W1) == []
     cluster.run("remove_node", remove="w1").says("nothing of the cluster is on it any more")
@@ -87,7 +84,7 @@ def test_after_a_reset_a_proxy_on_every_node_forgets_a_control_plane(cluster):
     cluster.run("verify")
 
     W3.run("mount", "--bind", "--read-only", "/etc/haproxy", "/etc/haproxy")
-    report(*cluster.fails("remove_node", remove="cp3").says("w3: dropped out of the run").lines(wording.FAILED_TWICE))
+    report(*cluster.fails("remove_node", remove="cp3").says("w3: dropped out of the run").lines(wording.TOTALS))
     assert W3 in proxies_that_know(CP3)
     W3.run("umount", "/etc/haproxy")
     cluster.run("remove_node", remove="cp3")

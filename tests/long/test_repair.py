@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import contextlib
 import re
-import shlex
 import signal
 
 import pytest
@@ -115,8 +114,8 @@ def test_a_killed_procedure_is_continued_by_the_command_that_repair_names(cluste
         client.wait_for_readiness(W1, "True")
 
         command = re.search("Remedy: run `(.*)`, which continues it", run.output)[1]
-        assert command == "ansible-playbook quorum.kubeadm.reboot --limit cp3 -e reboot_all=yes"
-        cluster.start_command("continued", *shlex.split(command), "-i", cluster.inventory.path).succeeds()
+        assert re.fullmatch(r"ansible-playbook quorum.kubeadm.reboot -i \S+ --limit cp3 -e reboot_all=yes", command)
+        cluster.paste(command).succeeds()
         assert client.cordoned() == ["w1"]
     finally:
         reboot.kill()

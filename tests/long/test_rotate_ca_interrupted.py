@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 import re
-import shlex
 
 import pytest
 from harness import authorities, client, machines, rotation
@@ -99,7 +98,7 @@ def test_the_finish_is_repeated(cluster, company):
 
 def test_the_worker_comes_back(cluster, company):
     machines.power_on(W2)
-    cluster.start_command("advice", *shlex.split(CP1.read(ADVICE)), "-i", cluster.inventory.path).succeeds()
+    cluster.paste(CP1.read(ADVICE).strip()).succeeds()
     assert client.readiness()["w2"] == "True"
     # The API server and the kubelet accept each other's certificates.
     assert client.kubectl("get", "--raw=/api/v1/nodes/w2/proxy/healthz") == "ok"

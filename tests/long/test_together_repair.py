@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import json
 import re
-import shlex
 
 from harness import client, repair, together
 from harness.checks import assert_changed_nothing
@@ -35,11 +34,7 @@ def leave_stale_survivor():
 
 def printed_commands(run):
     report(*run.lines("^(Cause|  Evidence|  Remedy|  Cost): "))
-    return [shlex.split(command) for line in run.lines("^  Remedy: ") for command in re.findall("`(ansible-playbook .*?)`", line)]
-
-
-def follow(cluster, command):
-    return cluster.start_command(command[1].rpartition(".")[2], *command, "-i", cluster.inventory.path)
+    return [command for line in run.lines("^  Remedy: ") for command in re.findall("`(ansible-playbook .*?)`", line)]
 
 
 @together.NEEDS
@@ -53,16 +48,16 @@ def test_the_printed_command_restores_what_only_a_snapshot_has(cluster, tmp_path
 
     refused = repair.start(cluster, repair_survivor="cp3", **archives).fails()
     restore, from_survivor = printed_commands(refused)
-    assert restore[1:] == ["quorum.kubeadm.restore", "-e", f"restore=cp1:{snapshot}"]
+    assert restore.startswith("ansible-playbook quorum.kubeadm.restore -i ") and restore.endswith(f" -e restore=cp1:{snapshot}")
 
     # The other command gets as far as the remedy, which misses an image. Nothing listens at that address.
     CP3.shell(f"sed -i 's|image: |image: 127.0.0.1:1/|' {MANIFEST}")
     kubelet = CP3.run("pidof", "kubelet")
-    chosen = follow(cluster, from_survivor).fails()
+    chosen = cluster.paste(from_survivor).fails()
     assert CP3.run("pidof", "kubelet") == kubelet
     CP3.shell(f"sed -i 's|image: 127.0.0.1:1/|image: |' {MANIFEST}")
 
-    restored = follow(cluster, restore).succeeds()
+    restored = cluster.paste(restore).succeeds()
     assert "late" in client.names("namespaces")
     assert_changed_nothing(refused)
     refused.says(f"cp3: it has data up to {AGE}", f"snapshot cp1:{snapshot} has data up to {AGE}", f"snapshot cp3:.* up to {AGE}", f"archive .* up to {AGE}")

@@ -8,8 +8,6 @@ The tests are steps, in this order; continue after a failure with --running -k.
 
 from __future__ import annotations
 
-import re
-import shlex
 
 import pytest
 from harness import authorities, client, in_use, machines, repair, rotation, together
@@ -44,9 +42,7 @@ def cluster(lab, bare_cluster):
 
 def follow(cluster, run, playbook, *more):
     """Run the last command for a playbook that a run has printed."""
-    words = re.findall(rf"`ansible-playbook\s+quorum\.kubeadm\.{playbook}\b([^`]*)`", run.output)[-1]
-    report(f"following: {playbook}{words}")
-    return cluster.run(playbook, *shlex.split(words), *more)
+    return cluster.follow(run, playbook, *more).succeeds()
 
 
 def assert_old_client_works(*options):

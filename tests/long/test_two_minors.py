@@ -23,5 +23,5 @@ def test_skipping_one_is_refused_and_a_path_is_followed(cluster):
     # One bundle alone tells nothing of other versions.
     cluster.refuses("upgrade", cluster_bundle_path=STATE / "bundles" / VERSION).says(r"cluster_upgrade_path: \[1\.36")
     assert_version(OLDEST, NODES)
-    report(*cluster.run("upgrade", cluster_upgrade_path=[PREVIOUS_VERSION, VERSION]).lines(wording.FAILED_TWICE))
+    report(*cluster.run("upgrade", cluster_upgrade_path=[PREVIOUS_VERSION, VERSION]).lines(wording.TOTALS))
     assert_upgraded(cluster, NODES)

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import json
 import re
+from typing import NamedTuple
 
 from . import client, wording
 from .commands import report
@@ -72,25 +73,55 @@ def assert_upgraded(cluster, nodes=NODES):
     assert_converged(cluster, nodes)
 
 
+class Tally(NamedTuple):
+    sent: int
+    failed: int
+    twice: int
+    late: int
+
+
+class Totals(NamedTuple):
+    reads: Tally
+    writes: Tally
+    service: Tally
+    line: str
+
+
+def totals(run):
+    """The figures of each report of a run. One of two steps has two."""
+
+    def tally(line, start, noun):
+        found = re.search(rf"{start} (\d+) {noun}s?, (none|\d+) failed(?: \((\d+) {wording.RETRIED}\))?(?:, (\d+) late)?[;.]", line)
+        assert found or start not in line, f"{run}: the {noun}s of this line cannot be read: {line}"
+        return Tally(*(int(text) if text and text != "none" else 0 for text in (found.groups() if found else [0] * 4)))
+
+    lines = run.lines(f"^{wording.TOTALS}")
+    assert lines, f"{run} has measured nothing"
+    return [Totals(tally(line, ":", "read"), tally(line, ";", "write"), tally(line, "Test Service:", "request"), line) for line in lines]
+
+
 def assert_no_request_lost(run, drained=False):
-    """Of the clients that have used the cluster during a procedure, however slow the machine. One of two steps has two sums.
+    """Of the clients that have used the cluster during a procedure, however slow the machine.
 
     A request may fail once: those in flight are reset when the VIP moves. `drained`: the clients must have seen HAProxy close their connections.
     """
-    report(*run.lines(f"^ +node  |^[✓!✗]  |^Service|^Failed (requests|writes)|{wording.ONLY_LATE}|{wording.UNDRAINED}|{wording.FAILED_TWICE}"))
-    output = run.output
-    sums = re.findall(rf"^(\d+) {wording.FAILED_TWICE}, (\d+) once, of (\d+); ([^;]*);", output, re.MULTILINE)
-    assert sums, f"{run} has measured nothing"
-    for twice, _once, _sent, writes in sums:
-        assert twice == "0", f"{run}: {twice} {wording.FAILED_TWICE}"
-        assert writes.startswith(wording.NO_WRITE_LOST), f"{run}: {writes}"
+    report(*run.lines(f"^ +node  |^[✓!✗]  |^Service|^Failed (reads|writes)|{wording.UNDRAINED}|^{wording.TOTALS}"))
+    sums = totals(run)
+    for one in sums:
+        assert one.reads.twice == 0, f"{run}: {one.reads.twice} reads failed twice"
+        assert wording.NO_WRITE_LOST in one.line, f"{run}: {one.line}"
     assert not run.lines(wording.NOT_READ_BACK), f"{run}: writes {wording.NOT_READ_BACK}"
-    kept = re.findall(rf"^(\d+) {wording.UNDRAINED}", output, re.MULTILINE)
-    assert set(kept) <= {"0"}, f"{run}: {' and '.join(kept)} {wording.UNDRAINED}"
-    assert kept or not drained, f"{run}: no client saw its connection closed"
-    sent = sum(int(one[2]) for one in sums)
-    answered = sent - sum(int(one[1]) for one in sums) - sum(map(int, re.findall(rf"^{wording.ONLY_LATE}: (\d+)", output, re.MULTILINE)))
+    assert not run.lines(wording.UNDRAINED), f"{run}: {run.lines(wording.UNDRAINED)}"
+    assert run.lines(wording.DRAINED) or not drained, f"{run}: no client saw its connection closed"
+    sent = sum(one.reads.sent for one in sums)
+    answered = sent - sum(one.reads.failed + one.reads.late for one in sums)
     assert answered >= max(20, sent / 2), f"{run}: only {answered} of {sent} requests were answered at the first attempt"
+    return run
+
+
+def assert_service_answered(run, at_least=10):
+    """In a report, so many requests went to the test Service, and none failed twice."""
+    assert any(one.service.sent >= at_least and one.service.twice == 0 for one in totals(run)), f"{run}: {run.lines(wording.TOTALS)}"
     return run
 
 

@@ -6,10 +6,11 @@
 from __future__ import annotations
 
 import json
+import shlex
 from pathlib import Path
 
-from . import wording
-from .commands import ROOT, environment
+from . import printed_commands, wording
+from .commands import ROOT, environment, report
 from .runs import Run
 
 
@@ -36,7 +37,22 @@ class Cluster:
         """`playbook` is the name of one of the collection, or a path."""
         file = playbook if playbook.endswith(".yml") else self.playbooks.format(playbook)
         extra = [f"--extra-vars={json.dumps(variables, default=str)}"] if variables else []
-        return self.start_command(Path(playbook).stem, "ansible-playbook", file, "-i", self.inventory.path, *words, *extra)
+        run = self.start_command(Path(playbook).stem, "ansible-playbook", file, "-i", self.inventory.path, *words, *extra)
+        # Earlier releases do not complete their commands, and a test's own playbook may not.
+        if self.directory == ROOT and playbook != file and playbook != "adopt":
+            run.inventory = self.inventory.path
+        return run
+
+    def paste(self, command, *more):
+        """Start a command as a run has printed it, in a shell."""
+        report(f"as printed: {command}")
+        return self.start_command(printed_commands.COMMAND.match(command)[1], "sh", "-c", f"{command} {shlex.join(more)}")
+
+    def follow(self, run, playbook, *more):
+        """Start the last command for a playbook that a run has printed."""
+        commands = printed_commands.commands(run.output, playbook)
+        assert commands, f"{run.log} has no command for {playbook}"
+        return self.paste(commands[-1], *more)
 
     def run(self, playbook, *words, **variables):
         __tracebackhide__ = True

@@ -12,6 +12,7 @@ import signal
 import subprocess
 import time
 
+from . import printed_commands
 from .commands import command, report
 from .waiting import wait_for
 
@@ -52,7 +53,9 @@ def tail(output, count=60):
 
 class Run:
     def __init__(self, words, log, cwd, env):
-        self.log, self.began = log, time.monotonic()
+        self.log, self.began, self.directory = log, time.monotonic(), cwd
+        self.inventory = None
+        """If it is set, the commands that the run prints must have it."""
         with log.open("w") as file:
             self.process = subprocess.Popen([str(word) for word in words], stdin=subprocess.DEVNULL, stdout=file, stderr=subprocess.STDOUT, cwd=cwd, env=env)
 
@@ -84,12 +87,18 @@ class Run:
         __tracebackhide__ = True
         if status := self.wait(seconds):
             raise AssertionError(f"{self.log} has exit status {status}, expected 0")
-        return self
+        return self._prints_complete_commands()
 
     def fails(self):
         __tracebackhide__ = True
         if (status := self.wait()) <= 0:
             raise AssertionError(f"{self.log} has exit status {status}, expected a failure")
+        return self._prints_complete_commands()
+
+    def _prints_complete_commands(self):
+        __tracebackhide__ = True
+        if self.inventory and (found := printed_commands.incomplete(self.output, self.inventory, self.directory)):
+            raise AssertionError(f"{self.log} has commands that do not run as printed: {found}")
         return self
 
     def says(self, *patterns):

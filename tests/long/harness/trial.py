@@ -78,7 +78,7 @@ def start_measured(cluster, *words):
 
 
 def assert_nothing_failed(run):
-    checks.assert_no_request_lost(run.succeeds(), drained=True).says(r"Of [1-9]\d+ requests to the Service, 0 failed twice")
+    checks.assert_service_answered(checks.assert_no_request_lost(run.succeeds(), drained=True))
 
 
 def configured_version():

@@ -11,10 +11,11 @@ from .commands import ROOT
 
 REFUSED = "nothing on any host was changed"
 NO_DRIFT = "The cluster is what the inventory describes"
-FAILED_TWICE = "requests failed twice"
-ONLY_LATE = "Only late, while the cluster or the client was slow too"
+TOTALS = "Kubernetes API, from "
+RETRIED = "also when retried"
 UNDRAINED = "connections were still open when their API server began to stop"
-NO_WRITE_LOST = "no acknowledged write is lost"
+DRAINED = "Each API server was drained before it stopped"
+NO_WRITE_LOST = "No acknowledged write was lost"
 NOT_READ_BACK = "were not read back"
 UNPROFILED = "because the cluster has no security profile"
 

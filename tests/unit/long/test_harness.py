@@ -14,8 +14,9 @@ from pathlib import Path
 
 import pytest
 
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan import procedure_report
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.registry import PROCEDURES
-from ansible_collections.quorum.kubeadm.tests.long.harness import checks, kills, rounds, runs, wording
+from ansible_collections.quorum.kubeadm.tests.long.harness import checks, kills, printed_commands, rounds, runs, wording
 from ansible_collections.quorum.kubeadm.tests.long.harness.commands import ROOT, CommandFailed, command
 from ansible_collections.quorum.kubeadm.tests.long.harness.inventory import PREVIOUS, Inventory
 from ansible_collections.quorum.kubeadm.tests.long.harness.lab import Needs
@@ -27,7 +28,8 @@ PLAY RECAP *********************************************************************
 cp1                        : ok=6    changed={}    unreachable=0    failed=0    skipped=2    rescued=0    ignored=0
 w1                         : ok=1    changed=0    unreachable=0    failed=0    skipped=1    rescued=0    ignored=0
 """
-COST = "{} requests failed twice, 2 once, of 4821; no acknowledged write is lost of 1928; writes paused for 9.74 s at most\n"
+COST = "Kubernetes API, from w1: 4821 reads, {} failed{}, 300 late; 1928 writes, none failed. No acknowledged write was lost. Writes paused for at most 9 s.\n"
+GOOD = COST.format(2, "")
 
 
 @pytest.fixture(name="start")
@@ -119,8 +121,8 @@ def test_an_unchanged_run_has_a_recap_without_changes(printed):
 
 
 def test_no_request_is_lost_only_where_every_sum_says_so(printed):
-    checks.assert_no_request_lost(printed(COST.format(0) * 2))
-    for output in (COST.format(0) + COST.format(10), "nothing was measured"):
+    checks.assert_no_request_lost(printed(GOOD * 2))
+    for output in (GOOD + COST.format(10, " (10 also when retried)"), COST.format(10, " twice"), "nothing was measured"):
         with pytest.raises(AssertionError):
             checks.assert_no_request_lost(printed(output))
 
@@ -128,19 +130,43 @@ def test_no_request_is_lost_only_where_every_sum_says_so(printed):
 @pytest.mark.parametrize(
     ("good", "bad", "message"),
     [
-        ("0 connections", "1 connections", "still open"),
-        ("0 connections", "", "no client saw"),
-        (": 300", ": 3000", "only 1819 of 4821"),
-        (wording.NO_WRITE_LOST, "1 acknowledged writes are LOST", "LOST"),
-        (wording.NO_WRITE_LOST, "no write was acknowledged", "no write"),
+        ("Writes paused", f"1 of 2 {wording.UNDRAINED}", "still open"),
+        (wording.DRAINED, "", "no client saw"),
+        ("300 late", "3000 late", "only 1819 of 4821"),
+        (wording.NO_WRITE_LOST, "1 acknowledged write was LOST", "LOST"),
+        (wording.NO_WRITE_LOST, "No write was acknowledged", "No write"),
         ("at most", wording.NOT_READ_BACK, "not read back"),
     ],
 )
 def test_a_slow_run_passes_but_none_that_proves_nothing(printed, good, bad, message):
-    output = f"{wording.ONLY_LATE}: 300 requests\n0 {wording.UNDRAINED}\n{COST.format(0)}"
+    output = GOOD + wording.DRAINED
     checks.assert_no_request_lost(printed(output), drained=True)
     with pytest.raises(AssertionError, match=message):
         checks.assert_no_request_lost(printed(output.replace(good, bad)), drained=True)
+
+
+def test_the_totals_are_read_as_the_report_writes_them(printed):
+    figures = {"requests": 90, "lost": 4, "lost_twice": 1, "excused": 2, "writes_failed": 1, "service_requests": 50, "service_lost": 3, "service_lost_twice": 2}
+    found = procedure_report.costs([], {}, [])
+    found.update(clients=["w1", "w2"], writes=9, total={**found["total"], **figures})
+    run = printed(procedure_report.summary(found))
+    assert checks.totals(run)[0][:3] == ((90, 4, 1, 2), (10, 1, 0, 0), (50, 3, 2, 0))
+    with pytest.raises(AssertionError):
+        checks.assert_service_answered(run)
+
+
+@pytest.mark.parametrize(
+    ("line", "is_complete"),
+    [
+        ("run `ansible-playbook quorum.kubeadm.repair -i mine -e repair=lab`", True),
+        ("  to verify it  ansible-playbook quorum.kubeadm.verify -i {}/mine", True),
+        ("run `ansible-playbook quorum.kubeadm.repair -e repair=lab`", False),
+        ("run `ansible-playbook quorum.kubeadm.repair -i other`", False),
+        ("run `ansible-playbook quorum.kubeadm.mend -i mine`", False),
+    ],
+)
+def test_a_printed_command_needs_the_inventory_and_a_playbook(tmp_path, line, is_complete):
+    assert (printed_commands.incomplete(line.format(tmp_path), tmp_path / "mine", tmp_path) == []) is is_complete
 
 
 @pytest.mark.parametrize(

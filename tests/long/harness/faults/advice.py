@@ -27,6 +27,12 @@ class Command(NamedTuple):
         return cluster.start_command(self.playbook, *words, ANSIBLE_STDOUT_CALLBACK="quorum.kubeadm.terminal", PYTHONUNBUFFERED="1")
 
 
+def _options(text):
+    """Command.start gives the inventory."""
+    words = shlex.split(text, comments=True)
+    return tuple(word for pair in zip(words, words[1:]) if pair[0] in ("-e", "--limit", "--vault-password-file") for word in pair)
+
+
 def named(output, earlier):
     """The first command that a failed run names after its first error, or None. `earlier` are the commands so far, its own last.
 
@@ -39,7 +45,7 @@ def named(output, earlier):
                 return earlier[-1]
             if "with the same" in clause:
                 return next((one for one in reversed(earlier) if one.playbook == found[1]), Command(found[1]))
-            return Command(found[1], tuple(shlex.split(" ".join(re.findall(r"(?:-e|--limit) \S+", found[2])))))
+            return Command(found[1], _options(found[2]))
     return None
 
 
