@@ -5,7 +5,7 @@
   vars:
     procedure: rotate_ca
 
-- name: Work on the hosts without a Lease
+- name: Check for expired CAs and for dependents of the old CAs
   hosts: "{{ hostvars | default({}) | quorum.kubeadm.with_etcd_hosts }}"
   gather_facts: false
   any_errors_fatal: true
@@ -13,15 +13,15 @@
     plan: "{{ planned.plan }}"
     rotation: "{{ plan.rotate_ca }}"
   tasks:
-    - name: Replace the CAs on hosts that are cut off
+    - name: Replace the CAs after an expiry or a missed rotation
       ansible.builtin.include_tasks: tasks/rotate_ca/at_once.yml
       when: rotation.step in ['revive', 'catch_up'] and not ansible_check_mode
 
-    - name: Look for what depends on the old authorities
+    - name: Find what depends on the old CAs and keys
       ansible.builtin.include_tasks: tasks/rotate_ca/dependents.yml
       when: rotation.step in ['wait', 'distrust'] and (ansible_check_mode or not rotation.restarts_pods)
 
-- name: Make the next stage
+- name: Run the next stage
   ansible.builtin.import_playbook: tasks/rotate_ca/one_stage.yml
 
 - name: Gather facts and plan again
@@ -30,7 +30,7 @@
     procedure: rotate_ca
     everybody: "{{ groups.rotated_further | default([]) }}"
 
-- name: Make the second stage after the first
+- name: Run the second stage after the first
   ansible.builtin.import_playbook: tasks/rotate_ca/one_stage.yml
   vars:
     everybody: "{{ groups.rotated_further | default([]) }}"

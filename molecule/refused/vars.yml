@@ -73,7 +73,7 @@ states:
     host: refused-w1
     before: [ip route del default]
     after: [ip route add default via 198.18.81.1]
-    said: "refused-w1: has no default route, and none to the Services' network 10.96.0.0/12; give it a default route"
+    said: "refused-w1: has no default route, and none to the Services' network 10.96.0.0/12; add a default route"
   - is: the endpoint has a machine's own name
     host: refused-cp1
     before: [cp /etc/hosts /root/hosts, "sed -i '1i 127.0.1.1 refused-cp1.example.org refused-cp1' /etc/hosts"]

@@ -127,7 +127,8 @@ class ActionModule(ControllerAction):
             if not arguments["must_pass"]:
                 return {"changed": False, "refusal": [str(problem) for problem in refused.problems]}
             text = str(refused)
-            if task_vars.get("__round", {}).get("history", {}).get("applied"):
+            # Only a playbook that plans again, after a part of its work, passes `everybody`.
+            if "everybody" in task_vars or task_vars.get("__round", {}).get("history", {}).get("applied"):
                 text = text.replace("cannot begin; nothing on any host was changed", "cannot continue", 1)
             failure = refuse(text, len(refused.problems))
             return plan_keys.failed(self._task.args, failure, refused.problems)

@@ -105,7 +105,9 @@ def work(params: Mapping[str, Any], check_mode: bool, runner: Runner, warn: Call
     if remedy in ("resume", "restart"):
         problem = pods.resume_api_server(runner, root, restart=remedy == "restart")
     elif own is None:
-        raise Refused("this host has no manifest of etcd that names its data directory")
+        raise Refused(
+            "etcd's data directory is unknown, because etcd.yaml is missing or does not name it: run `ansible-playbook quorum.kubeadm.repair` to see the cause"
+        )
     elif remedy == "rebuild":
         kept, problem = remedies.rebuild(own, params["peers"], params["damaged"], params["disarm"], deadline, runner, root)
     elif remedy == "continue":

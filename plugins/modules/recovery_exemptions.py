@@ -74,7 +74,9 @@ def finish(kubectl: Kubectl, params: Mapping[str, Any], check_mode: bool) -> dic
         raise KubectlError("\n".join([*report, f"Remove the match condition {exemptions.CONDITION} from these with `kubectl edit`:", *outcome.errors]))
     if outcome.changed:
         names = ", ".join(sorted(outcome.changed))
-        report.append(f"These apply to all requests again: {names}. `ansible-playbook quorum.kubeadm.verify` names dead webhooks.")
+        report.append(
+            f"These admission rules apply to all requests again: {names}. To check for webhooks that are down, run `ansible-playbook quorum.kubeadm.verify`."
+        )
     return {"changed": released or bool(report), "report": report}
 
 

@@ -84,7 +84,7 @@ def main() -> None:
         set_file(Path("/"), hold, given["run"], given["dead"])
         answered = kubectl is not None and set_lease(kubectl, hold, given["run"], given["dead"])
     if given["lease"] and not hold and not answered:
-        module.warn("The Lease could not be released. The next confirmed run of quorum.kubeadm.repair releases it.")
+        module.warn("The Lease could not be released. When the API server answers again, run the same command again to release it.")
     module.exit_json(changed=False, answered=answered)
 
 

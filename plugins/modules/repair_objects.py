@@ -74,7 +74,7 @@ def repair(params: Mapping[str, Any], check_mode: bool, work: Path, root: Path =
         absent = remedy.absent(kubectl, names)
         if ADMINISTRATORS in names and ADMINISTRATORS not in absent and denial(root):
             advice = "As another administrator, let it bind the group kubeadm:cluster-admins to the ClusterRole cluster-admin, or delete it and run again"
-            raise Refused(f"the {ADMINISTRATORS} exists, but gives admin.conf no rights; that may be intended. {advice}")
+            raise Refused(f"the {ADMINISTRATORS} exists, but gives admin.conf no permissions; that may be intended. {advice}")
         if KUBEADM_CONFIG in absent or PROXY_CONFIG in absent:
             remedy.require_same_endpoint(described(params), root)
         objects = remedy.render(absent, described(params), version, work, run, kubectl, root)

@@ -77,7 +77,7 @@ def main() -> None:
         kubectl = Kubectl(given["kubeconfig"], Deadline(given["timeout"]))
         changed = [set_taint(kubectl.within(), name, present, module.check_mode) for name in given["names"]]
         staying = [pod for name in given["names"] if present and not module.check_mode for pod in wait_until_free(kubectl.within(), name)]
-    note = f"these tolerate the taint, and keep their volumes until you delete them: {', '.join(staying)}" if staying else ""
+    note = f"these pods tolerate the taint, and keep their volumes until you delete them: {', '.join(staying)}" if staying else ""
     module.exit_json(changed=any(changed), note=note)
 
 

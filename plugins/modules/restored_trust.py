@@ -98,7 +98,10 @@ def work(params: Mapping[str, Any], check_mode: bool, runner: Runner, warn: Call
     if step == "read":
         trust = restored_trust.read(params["known"], root)
         if trust["stale_data"]:
-            warn("The snapshot is from before the end of a rotation. Create token Secrets, and kubeconfigs in Secrets, again if they are refused.")
+            warn(
+                "The snapshot was taken before a CA rotation ended. If the API server rejects tokens or kubeconfigs that are stored in Secrets, "
+                "create them again."
+            )
             if lacking := restored_trust.wait_published(trust["ca"], local_kubectl(Deadline(RESTART), root)):
                 warn(f"kube-root-ca.crt lacks the cluster's CA in {', '.join(lacking)}: see the controller manager's log, and then restart the pods there.")
         return {"changed": False, "trust": trust}
@@ -112,7 +115,10 @@ def work(params: Mapping[str, Any], check_mode: bool, runner: Runner, warn: Call
         return {"changed": False, "needs_certificate": True, "restarted": 0}
     done = restored_trust.follow(trust, params["client"], runner, root)
     if done["restarted"]:
-        warn("Pods were restarted because their CA or token is not of the restored keys. If the restore has undone a rotation, run quorum.kubeadm.rotate_ca.")
+        warn(
+            "Pods were restarted because their CA or token did not match the restored keys. If the restore has undone a rotation, "
+            "repeat it with `ansible-playbook quorum.kubeadm.rotate_ca -e rotate=all`."
+        )
     return {**done, "needs_certificate": False}
 
 

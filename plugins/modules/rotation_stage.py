@@ -101,7 +101,7 @@ def change(params: Mapping[str, Any], runner: Runner, root: Path) -> bool:
         return bool(params["record"]) and record.join(params["record"], params["pairs"], root)
     rotation = read_rotation(root)
     if rotation is None:
-        raise Refused("this host has no record of a rotation")
+        raise Refused("this host has no record of a rotation: run the same command again")
     if params["publish"]:
         chain = located(root, CHAIN)
         return config_maps.publish(rotation, stage, str(chain) if chain.exists() else "", local_kubectl(Deadline(RESTART)))

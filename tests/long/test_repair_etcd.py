@@ -134,7 +134,7 @@ def test_a_survivor_continues_after_its_own_consent(cluster):
         crash(CP2, TEAR)
         last = revision(CP3)
         wait_for("etcd's complaint", lambda: CP1.shell("grep -l 'crc mismatch' /var/log/pods/kube-system_etcd-*/etcd/*.log"), seconds=90)
-        refused = repair.start(cluster).fails().says("etcd has lost its quorum for good", "repair_survivor=cp3", "any write after revision")
+        refused = repair.start(cluster).fails().says("etcd has permanently lost its quorum", "repair_survivor=cp3", "cp3 has data up to revision .*any later write is lost")
         assert_changed_nothing(refused)
         kill_when_changed(repair.start(cluster, repair_survivor="cp3"), CP3, f"echo {DATA}/before-repair-*")
         repair.repaired(cluster, "^Cause: cp3: a repair was interrupted", f"^Repaired.* cp1: {DAMAGED}", f"^Repaired.* cp2: {DAMAGED}", repair_survivor="cp3")
@@ -163,10 +163,10 @@ def test_a_dedicated_etcd_continues_only_once_a_silent_machine_is_declared_gone(
     client.kubectl("create", "configmap", "before-the-loss")
     machines.destroy(ETCD2)
     crash(ETCD1, TEAR)
-    assert_changed_nothing(repair.start(cluster, repair_survivor="etcd3").fails().says("may only be cut off", "repair_gone=etcd2"))
+    assert_changed_nothing(repair.start(cluster, repair_survivor="etcd3").fails().says("may still be running behind a network partition", "repair_gone=etcd2"))
     # It fails in the end, because etcd2 is still missing.
     run = repair.start(cluster, repair_survivor="etcd3", repair_gone="etcd2").fails()
-    run.says("^Repaired.* etcd has lost its quorum for good", f"^Repaired.* etcd1: {DAMAGED}")
+    run.says("^Repaired.* etcd has permanently lost its quorum", f"^Repaired.* etcd1: {DAMAGED}")
     assert set(voters(ETCD3)) == {"etcd1", "etcd3"}
     assert "before-the-loss" in client.names("configmaps")
     machines.create(ETCD2)

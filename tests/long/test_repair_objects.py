@@ -71,10 +71,10 @@ def test_all_objects_come_back_past_a_webhook_and_without_super_admin_conf(clust
             machine.run("mv", SUPER_ADMIN, "/root/super-admin.conf")
             undo.callback(machine.run, "mv", "/root/super-admin.conf", SUPER_ADMIN)
         delete(*(before.keys() - {ADMINISTRATORS}))
-        cluster.refuses("site").says("objects of kubeadm were deleted", "quorum.kubeadm.repair")
+        cluster.refuses("site").says("objects that kubeadm created were deleted", "quorum.kubeadm.repair")
         delete(ADMINISTRATORS)
-        cluster.fails("verify").says("^Cause: .*admin.conf has lost its rights")
-        repair.repaired(cluster, "^Repaired.*admin.conf has lost its rights", "^Repaired.*objects of kubeadm were deleted")
+        cluster.fails("verify").says("^Cause: .*admin.conf has lost its permissions")
+        repair.repaired(cluster, "^Repaired.*admin.conf has lost its permissions", "^Repaired.*objects that kubeadm created were deleted")
     assert kubeadms_objects() == before
     assert client.names("secrets", SYSTEM, "--field-selector=type=bootstrap.kubernetes.io/token") == []
     in_use.assert_intact(W1)

@@ -151,7 +151,7 @@ def assert_bad_restores_are_refused(cluster, vault, work):
     (work / "wrong").write_text("another one\n")
     cluster.refuses("restore", vault, restore=good).says("cluster.* is running")
     # The old majority would go on running.
-    cluster.refuses("restore", vault, "--limit=cp1", restore=good, **over).says("this run excludes it")
+    cluster.refuses("restore", vault, "--limit=cp1", restore=good, **over).says("excluded by --limit, but a restore needs")
     cluster.refuses("restore", vault, restore=work / "short.tar", **over).says("not a complete archive")
     cluster.refuses("restore", vault, restore=work / "flipped.tar", **over).says("is damaged")
     cluster.refuses("restore", f"--vault-password-file={work / 'wrong'}", restore=good, **over).says("no vault password of this run")

@@ -121,12 +121,12 @@ def test_a_second_run_changes_nothing(cluster):
 
 
 def test_other_playbooks_know_of_it(cluster):
-    cluster.run("verify").says("^! No rotation of CAs is unfinished", "waits for stage 3 of 3")
-    cluster.refuses("upgrade").says("waits for stage 3 of 3.*rotate_finish=yes")
+    cluster.run("verify").says("^! No rotation of CAs is unfinished", "is waiting for stage 3 of 3")
+    cluster.refuses("upgrade").says("is waiting for stage 3 of 3.*rotate_finish=yes")
 
 
 def test_dependents_hold_the_last_stage_back(cluster):
-    cluster.fails("rotate_ca", rotate_finish="yes").says("Nothing was distrusted", "default/shop", "kube-system/metrics-server", f"default/{SECRET}")
+    cluster.fails("rotate_ca", rotate_finish="yes").says("were not removed", "default/shop", "kube-system/metrics-server", f"default/{SECRET}")
     rotation.assert_accepted(rotation.original("credentials"))
 
 
@@ -163,7 +163,7 @@ def test_the_old_archive_is_restored(cluster, vault):
     run = run_showing_no_key(cluster, "restore", vault, restore=archive, restore_over="kubernetes")
     # Ansible wraps warnings.
     output = " ".join(run.output.split())
-    assert "This archive brings back" in output
+    assert "Restoring this archive undoes the rotation" in output
     assert "rotate_ca -e rotate=cluster,etcd,front_proxy,service_account" in output
 
 

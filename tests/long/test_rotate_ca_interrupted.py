@@ -75,7 +75,7 @@ def test_taken_back(cluster):
 
 
 def test_only_the_original_authorities_are_left(cluster):
-    cluster.run("rotate_ca", LIMIT, **FINISH).says("was taken back")
+    cluster.run("rotate_ca", LIMIT, **FINISH).says("was reverted")
     rotation.assert_trusts_only(rotation.original(), UP)
 
 
@@ -91,7 +91,7 @@ def test_killed_in_stage_3(cluster, company):
 
 def test_the_finish_is_repeated(cluster, company):
     run = cluster.run("rotate_ca", LIMIT, **FINISH)
-    (advice,) = set(re.findall("When the machine is back, run `([^`]+)`", " ".join(run.output.split())))
+    (advice,) = set(re.findall("When it is back, run `([^`]+)`", " ".join(run.output.split())))
     CP1.write(ADVICE, advice)
     assert_trusts_the_company(company, UP)
 

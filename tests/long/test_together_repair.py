@@ -63,4 +63,4 @@ def test_the_printed_command_restores_what_only_a_snapshot_has(cluster, tmp_path
     refused.says(f"cp3: it has data up to {AGE}", f"snapshot cp1:{snapshot} has data up to {AGE}", f"snapshot cp3:.* up to {AGE}", f"archive .* up to {AGE}")
     refused.says("torn.db is damaged")
     chosen.says("although the snapshot cp1:.* has newer data", "cannot be pulled, so nothing was stopped")
-    assert not restored.lines("Newer data is left")
+    assert not restored.lines("Newer data exists")

@@ -169,7 +169,7 @@ def test_an_archive_after_a_repair(adopted, vault, tmp_path):
     (archive,) = (tmp_path / "archives").glob("*.tar")
     client.kubectl("create", "configmap", "after")
     in_parallel(lambda node: node.shell(STOP_AND_BUMP, seconds=120), CONTROL_PLANES)
-    restore(adopted, vault, archive).says(r"Newer data is left|A repair or a restore has continued")
+    restore(adopted, vault, archive).says(r"Newer data exists|comes from a repair or a restore after this snapshot")
     assert {"before", "after"}.intersection(client.names("configmaps")) == {"before"}
     in_use.assert_intact(W1)
 

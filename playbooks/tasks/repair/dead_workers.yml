@@ -8,7 +8,7 @@
   quorum.kubeadm.dead_machine:
     name: "{{ item.name }}"
     addresses: "{{ item.addresses }}"
-    advice: It was not declared out of service. Power it off, and run this again
+    advice: It was not declared out of service. Power it off, and run the same command again
   loop: "{{ step.machines }}"
   loop_control:
     label: "{{ item.name }}"

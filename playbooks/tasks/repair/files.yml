@@ -21,7 +21,7 @@
   no_log: true
   register: __repair_files_offered
 
-- name: Replace the damaged files and start what is down
+- name: Replace the damaged files and start the stopped components
   quorum.kubeadm.repair_files:
     state: written
     work: "{{ step[inventory_hostname] }}"

@@ -21,7 +21,7 @@
   any_errors_fatal: true
   register: __restore_verified
 
-- name: Put back what was set aside, and release the Lease
+- name: Reinstate admission rules and finalizers, and release the Lease
   quorum.kubeadm.recovery_exemptions:
     state: absent
     run: "{{ plan.lease.run }}"
@@ -46,7 +46,7 @@
   run_once: true
   when: __restore_serving | length > 0
 
-- name: List what was put back
+- name: List the reinstated admission rules and finalizers
   ansible.builtin.debug:
     msg: "{{ __recovery_ended.report | join('\n') }}"
   run_once: true

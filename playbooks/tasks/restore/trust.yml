@@ -1,6 +1,6 @@
 ---
 # A rotation may lie between the snapshot and the restore. Without one, nothing changes here.
-- name: Read what the restored control plane trusts
+- name: Read the CAs of the restored control plane
   quorum.kubeadm.restored_trust:
     step: read
     known: "{{ plan.restore_known_cas }}"
@@ -40,7 +40,7 @@
       ansible.builtin.fail:
         msg: "{{ ansible_failed_result.msg | default('another node has failed') }}"
 
-- name: Remove retired CAs from what aggregated API servers trust
+- name: Remove retired CAs from the trust bundle of aggregated API servers
   quorum.kubeadm.restored_trust:
     step: distrust
     trust: "{{ __restore_read.trust }}"

@@ -12,11 +12,11 @@
   ansible.builtin.import_tasks: serve.yml
   when: rotation.step == 'issue' and rotation.reverted
 
-- name: Look for what depends on the old authorities
+- name: Find what depends on the old CAs and keys
   ansible.builtin.include_tasks: dependents.yml
   when: rotation.step == 'issue'
 
-- name: Remove what is left of the old authorities
+- name: Remove the old CAs and keys
   when: rotation.step == 'distrust'
   block:
     - name: Remove the old CAs from the cluster's ConfigMaps

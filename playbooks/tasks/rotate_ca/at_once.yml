@@ -13,11 +13,11 @@
     node: "{{ plan.nodes[inventory_hostname] | default(plan.etcd_hosts[inventory_hostname]) }}"
     rotation_stage: distrust
   block:
-    - name: Replace them on the etcd hosts
+    - name: Replace the CAs on the etcd hosts
       ansible.builtin.import_tasks: work.yml
       when: inventory_hostname in plan.etcd_hosts
 
-    - name: Replace them on the control planes
+    - name: Replace the CAs on the control planes
       ansible.builtin.import_tasks: work.yml
       when: inventory_hostname in plan.order.control_planes
 
@@ -31,7 +31,7 @@
         publish: true
       when: rotation.step == 'revive' and inventory_hostname == rotation.source
 
-    - name: Replace them on the workers
+    - name: Replace the CAs on the workers
       ansible.builtin.import_tasks: work.yml
       when: inventory_hostname in plan.order.workers and inventory_hostname in rotation.hosts
 
@@ -43,7 +43,7 @@
   delegate_to: "{{ plan.primary }}"
   run_once: true
 
-- name: Restart the pods that depend on the old authorities
+- name: Restart the pods that depend on the old CAs and keys
   ansible.builtin.import_tasks: dependents.yml
 
 - name: End the exemption from admission rules
@@ -55,7 +55,9 @@
 - name: Check that no pod is left to restart
   ansible.builtin.assert:
     that: __rotation_dependents.pods | length == 0 or plan.words.ignore_dependents | default(false, true) | bool
-    fail_msg: The nodes work again, but the pods above may not. Restart them and run again, or add -e ignore_dependents=yes.
+    fail_msg: >-
+      The nodes work again, but the pods listed above may still use the old CA or an old token. Restart them, and run the same command again.
+      To finish without restarting them, add -e ignore_dependents=yes.
     quiet: true
   run_once: true
 

@@ -14,7 +14,7 @@
     publish: true
   when: rotation.step == 'issue' and inventory_hostname == rotation.source
 
-- name: Restart the pods that depend on the old authorities
+- name: Restart the pods that depend on the old CAs and keys
   ansible.builtin.include_tasks: dependents.yml
   when: rotation.step in ['wait', 'distrust'] and rotation.restarts_pods
 

@@ -24,15 +24,17 @@
       {{ host }}: replace or remove {{ hostvars[host]['__rotation_host'].kubeconfigs | join(', ') }}
       {% endfor %}
     __left: "{{ __rotation_dependents.report + (__files | default('', true)).splitlines() }}"
-    __nothing: No pod, object or kubeconfig file is seen to depend on what is replaced. Clients outside the cluster cannot be seen.
+    __nothing: Found no pod, object or kubeconfig file that depends on the old CAs or keys. Clients outside the cluster were not checked.
   block:
-    - name: List what depends on the old authorities
+    - name: List what depends on the old CAs and keys
       ansible.builtin.debug:
         msg: "{{ __rotation_restarted.report | default([]) + (__left or [__nothing]) }}"
 
-    - name: Check that nothing depends on the old authorities
+    - name: Check that nothing depends on the old CAs and keys
       ansible.builtin.assert:
         that: __left | length == 0
-        fail_msg: Nothing was distrusted, since what is listed above may stop working. Correct it and run again, or add -e ignore_dependents=yes.
+        fail_msg: >-
+          The old CAs and keys were not removed, because the pods, objects or files listed above may stop working without them.
+          Update them, and run the same command again. To continue regardless, add -e ignore_dependents=yes.
         quiet: true
       when: rotation.refuses_dependents and not (ansible_check_mode and rotation.restarts_pods)

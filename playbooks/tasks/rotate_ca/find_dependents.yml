@@ -1,10 +1,10 @@
 ---
-- name: Find the kubeconfig files that depend on the old authorities
+- name: Find the kubeconfig files that depend on the old CAs and keys
   quorum.kubeadm.rotation_stage:
   when: inventory_hostname in plan.visits
   register: __rotation_host
 
-- name: Find the pods and objects that depend on the old authorities
+- name: Find the pods and objects that depend on the old CAs and keys
   quorum.kubeadm.authority_dependents:
     old: "{{ __record.old }}"
     new: "{{ __record.new }}"

@@ -11,7 +11,7 @@
   register: __rotation_keys
   when: rotation.step != 'catch_up'
 
-- name: Store the record of the rotation, and the keys that the host signs with
+- name: Store the rotation's record and the new signing keys
   quorum.kubeadm.rotation_stage:
     record: "{{ rotation.missed[inventory_hostname] | default(__rotation_keys.record) }}"
     pairs: "{{ __rotation_keys.pairs | default({}) | dict2items | selectattr('key', 'in', __signs) | items2dict }}"

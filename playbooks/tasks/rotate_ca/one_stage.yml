@@ -10,7 +10,7 @@
   ansible.builtin.import_playbook: all_hosts.yml
   vars: {part: before, title: Prepare the stage}
 
-- name: Make the stage on one node at a time
+- name: Run the stage on one node at a time
   ansible.builtin.import_playbook: ../../visits.yml
   vars:
     procedure: rotate_ca

@@ -9,7 +9,7 @@
   when: inventory_hostname in plan.order.workers and 'cluster' in rotation.names and rotation.step in ['issue', 'revive', 'catch_up']
   register: __visit_issued
 
-- name: Write the CAs and certificates, and restart what reads them
+- name: Write the CAs and certificates, and restart the components that use them
   quorum.kubeadm.rotation_stage:
     stage: "{{ rotation_stage }}"
     cluster_configuration: "{{ node.cluster_configuration | default(plan.kubeadm.cluster_configuration) }}"

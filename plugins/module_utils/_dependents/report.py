@@ -20,7 +20,10 @@ _USES = {
     ),
     "kubeconfig": ("Kubeconfigs that need an old CA", "Give them both CAs, and a client certificate of the new one."),
     "client_certificate": ("Certificates issued by an old CA", "Issue them again from the new CA, and restart the pods that use them."),
-    "ca_bundle": ("CA bundles without the new CA", "Add it: the CA's file on a control plane has both until the rotation is finished."),
+    "ca_bundle": (
+        "CA bundles without the new CA",
+        "Add the new CA to them. Until the rotation is finished, the CA's file on a control plane contains both CAs.",
+    ),
 }
 
 

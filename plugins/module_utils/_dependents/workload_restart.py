@@ -127,7 +127,7 @@ class WorkloadRestart:
 
     def _why_budgeted(self, pod: KubernetesObject) -> str:
         budgets = " and ".join(blocking(pod, self._run.view.budgets(self.owner.namespace)))
-        return budgets and f"kept by {budgets}; relax the budget, or use `kubectl rollout restart`"
+        return budgets and f"its eviction is blocked by {budgets}; relax the budget, or use `kubectl rollout restart`"
 
     def predict(self) -> None:
         """Record what would happen if all replacements became ready."""

@@ -44,9 +44,9 @@ def on_trial(component: str, manifest: str, version: str) -> str:
         if not manifest:
             raise Refused("it is missing")
         if own := [flag for flag in flags if flag.startswith(emulation.CONFLICTING_FLAGS)]:
-            raise Refused(f"it has {own[0]}")
+            raise Refused(f"it already has the flag {own[0]}")
         if old and not version.startswith(f"1.{int(old.split('.')[1]) + 1}."):
-            raise Refused(f"it has {old}, and {version} is not of the next minor version")
+            raise Refused(f"it has {old}, and {version} is not a release of the next minor version")
         return emulation.applied(manifest, emulation.Emulation(old, version))
     except Refused as error:
         raise Refused(f"/{static_pods.manifest_of(component)} cannot be put on trial: {error}. Correct that, or upgrade without a trial") from None
@@ -81,5 +81,5 @@ def replace_components(
         try:
             _run(fallback, timeout, root)
         except static_pods.NotUp as again:
-            raise Failed(f"{error}\nThe previous manifests are back, but the node does not serve with them either: {again}", restored=False) from None
-        raise Failed(f"{error}\nThe previous manifests are back on this node, and it serves with them.", restored=True) from None
+            raise Failed(f"{error}\nThe previous manifests are back, but the control plane is not healthy with them either: {again}", restored=False) from None
+        raise Failed(f"{error}\nThe previous manifests are back on this node, and its control plane is healthy again.", restored=True) from None

@@ -111,7 +111,7 @@ def move_files(moves: Moves, components: Sequence[str], cluster: Mapping[str, An
 def _wait(problem: Callable[[], str], seconds: float = 0) -> None:
     seconds = seconds or PATIENCE
     if why := last_problem(problem, Deadline(seconds), PAUSE):
-        raise Refused(f"after {seconds:g} seconds, {why}. Run quorum.kubeadm.repair again to continue the move")
+        raise Refused(f"after {seconds:g} seconds, {why}. Run the same command again to continue the change of address")
 
 
 def update_member(moves: Moves, ask: etcd.Ask, endpoints: Sequence[str], root: Path = Path("/")) -> None:
@@ -124,7 +124,7 @@ def update_member(moves: Moves, ask: etcd.Ask, endpoints: Sequence[str], root: P
                 if urls != member["peer_urls"]:
                     etcd.update(ask, endpoints, member, urls)
         except etcd.EtcdError as error:
-            return f"etcd has not taken the member's new address, for which a majority of its members must run: {error}"
+            return f"etcd has not accepted the member's new address, which requires a majority of its members to be running: {error}"
         return ""
 
     # The members may just have been restarted.

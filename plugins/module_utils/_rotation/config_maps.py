@@ -82,5 +82,5 @@ def publish(rotation: Rotation, stage: str, chain: str, kubectl: Kubectl) -> boo
             return changed
     raise Refused(
         f"after {kubectl.deadline.seconds:g} seconds, {len(behind)} ConfigMaps do not have the CAs of the control planes, such as {behind[0]}: "
-        "see the log of the controller manager that leads, since an admission rule may refuse the update"
+        "see the log of the leading kube-controller-manager, since an admission rule may refuse the update"
     )

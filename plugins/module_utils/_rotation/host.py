@@ -56,7 +56,10 @@ class Host(NamedTuple):
         if not is_before(reached, stage):
             return False
         if not rotation["at_once"] and progress.STAGES.index(stage) - progress.STAGES.index(reached) > 1:
-            raise Refused(f"this host has not completed the stage before `{stage}`")
+            raise Refused(
+                f"this host has not completed the stage before `{stage}`: "
+                "run `ansible-playbook quorum.kubeadm.rotate_ca` to continue from the stage that it has reached"
+            )
         for later in progress.STAGES[progress.STAGES.index(stage) :]:
             step_records.clear(stage_mark(rotation, later, root))
         due = self.write(stage)
@@ -68,7 +71,7 @@ class Host(NamedTuple):
             self._request_serving(leaf.path)
         if is_before(progress.stage_of_files(rotation, root), stage):
             left = ", ".join(leaf.name for leaf in progress.to_issue(rotation["new"], stage != ISSUE, root))
-            raise Refused(f"the new CA has not signed {left}: replace that by hand if something else issues it")
+            raise Refused(f"the new CA has not signed {left}: if another tool issues these certificates, replace them yourself, and run the same command again")
         step_records.mark(stage_mark(rotation, stage, root), progress.now(), 0o600)
         return True
 
@@ -147,7 +150,7 @@ class Host(NamedTuple):
                 aside.replace(current)
                 self._restart_kubelet()
             raise NotUp(
-                f"the cluster has issued the kubelet no serving certificate within {TIMEOUT} seconds: `kubectl get csr` shows its request, "
-                f"and `journalctl -u {APPROVER}` on a control plane why it was not approved"
+                f"the kubelet got no serving certificate within {TIMEOUT} seconds: `kubectl get csr` shows its request, "
+                f"and `journalctl -u {APPROVER}` on a control plane shows why it was not approved"
             )
         aside.unlink(missing_ok=True)

@@ -83,7 +83,7 @@ def end(root: Path) -> bool:
     rotation = found["rotation"]
     if rotation:
         if reached(rotation, root) != DISTRUST:
-            raise Refused("this host still uses or trusts what is being replaced")
+            raise Refused("the rotation cannot end, because this host still uses or trusts an old CA or key: run the same command again")
         known = dict.fromkeys([*public_blocks(found["retired"]), *filter(is_certificate, rotation["old"].values())])
         retired = [pem for pem in known if pem not in rotation["new"].values()]
         if retired:

@@ -9,6 +9,7 @@ import shlex
 from collections.abc import Iterable, Sequence
 
 RUN_REPAIR = "run `ansible-playbook quorum.kubeadm.repair`"
+RUN_SITE = "run `ansible-playbook quorum.kubeadm.site`"
 
 
 def listed(names: Iterable[str]) -> str:

@@ -5,9 +5,14 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from typing import NamedTuple
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
+
+# How `wrong` begins if it continues the sentence of a single subject.
+_SINGULAR = ("belongs ", "does ", "encrypts ", "has ", "is ", "lacks ", "needs ", "runs ", "uses ")
 
 
 class Problem(NamedTuple):
@@ -19,6 +24,11 @@ class Problem(NamedTuple):
 
     def __str__(self) -> str:
         return f"{self.subject}: {self.wrong}; {self.write}"
+
+
+def of_each(subjects: Sequence[str], wrong: str, write: str) -> Problem:
+    """One problem for all that have it, from words that were written for one of them: `cp1 and cp2: each has ...`."""
+    return Problem(listed(subjects), f"each {wrong}" if len(set(subjects)) > 1 and wrong.startswith(_SINGULAR) else wrong, write)
 
 
 class RefusedValue(Refused, ValueError):

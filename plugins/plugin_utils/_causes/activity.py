@@ -10,7 +10,7 @@ from collections.abc import Iterator
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import MAINTENANCE, holding_procedure, is_only_borrowed
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import UNFINISHED_STATES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.connections import DISK_ERRORS, explain
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed, remove_command
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_SITE, listed, remove_command, verb
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes import dead_workers
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.cause import CONTROL_PLANE_LINES, ETCD_LINES, NODE_LINES, Cause, Rank
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import Facts, Machine
@@ -49,12 +49,12 @@ def _running(facts: Facts) -> Iterator[Cause]:
 
     held, dead = holders(facts), dead_runs(facts)
     for run in (run for run in held if run not in dead):
-        unknown = f". This controller cannot tell whether that run is alive; if it is dead, add -e {TAKEOVER}=yes to {REPAIR}"
+        unknown = f". This controller cannot tell whether that run is alive; if it is dead, add -e {TAKEOVER}=yes to your {REPAIR} command"
         yield cause([], f"{held[run]} is running", f"started by {run}", unknown if facts.judge(run) == "unknown" else "")
     for host, found in facts.found.items() if len(held) == len(dead) else ():
         runs = [run for run in found.get("damage", {}).get("activity", {}).get("runs", ()) if run in dead or facts.judge(run) == "alive"]
         if runs or found.get("busy"):
-            yield cause([host], "a process of another run is still at work", f"started by {listed(runs)}" if runs else listed(found["busy"]))
+            yield cause([host], "a process of another run is still running", f"started by {listed(runs)}" if runs else listed(found["busy"]))
 
 
 def _silent(facts: Facts) -> Iterator[Cause]:
@@ -62,7 +62,7 @@ def _silent(facts: Facts) -> Iterator[Cause]:
         if any(words in said for words in DISK_ERRORS.values()):
             continue
         machine, reason = facts.hosts[host], explain(said)
-        gone = f"; if the machine is gone for good, run `{remove_command([host])}`" if facts.cluster and (machine.node or machine.etcd) else ""
+        gone = f"; if the machine is permanently lost, run `{remove_command([host])}`" if facts.cluster and (machine.node or machine.etcd) else ""
         explains = ("Every host is reachable", *_lines(machine), *(PROXY_LINES if machine.proxy else ()))
         remedy = reason.write + gone + dead_workers.advice(facts, host)
         yield Cause("silent", [host], "the host could not be reached or read", [reason.wrong], remedy, rank=Rank.MACHINE, explains=explains)
@@ -101,7 +101,7 @@ def _stopped(facts: Facts) -> Iterator[Cause]:
                     [host],
                     f"{name} is stopped",
                     [f"{unit} is {state}"],
-                    f"run `{command}` there; if it stops again, `journalctl -u {name}` says why",
+                    f"run `{command}` on {host}; if it stops again, see `journalctl -u {name}` there",
                     rank=Rank.MACHINE,
                     explains=FORWARDED_LINES if name == FORWARDER else PROXY_LINES if of_proxy else _lines(machine),
                     holds_back=[] if of_proxy or (is_in_repair and name == "kubelet" and state != "masked") else [host],
@@ -114,7 +114,7 @@ def _unfinished_joins(facts: Facts) -> Iterator[Cause]:
     joining = [host for host, found in facts.found.items() if found["state"] in UNFINISHED_STATES and host not in _leaving(facts)]
     if restoring or joining:
         name = "restore" if restoring else "site"
-        otherwise = "" if restoring else " if the host is to join; if it was to leave, repeat quorum.kubeadm.reset or quorum.kubeadm.remove_node"
+        otherwise = "" if restoring else " to finish the join; if you were resetting or removing nodes, repeat that command instead"
         yield Cause(
             f"unfinished_{name}",
             restoring or joining,
@@ -131,9 +131,10 @@ def _new_machines(facts: Facts) -> Iterator[Cause]:
     clean = [host for host, found in facts.found.items() if found["state"] == "clean" and not found.get("etcd", {}).get("dedicated")]
     hosts = [host for host in clean if facts.hosts[host].node or facts.hosts[host].etcd]
     if hosts and facts.cluster and (facts.cluster.get("lease") or {}).get("procedure") != REMOVAL:
-        remedy = "run `ansible-playbook quorum.kubeadm.site`, which joins new and replaced machines, or take it out of the inventory"
+        remedy = f"{RUN_SITE}, which joins new and replaced machines, or remove {verb(hosts, 'it', 'them')} from the inventory"
+        title = f"the {verb(hosts, 'machine has', 'machines have')} not joined the cluster"
         explains = [*(line for host in hosts for line in _lines(facts.hosts[host])), *PROXY_LINES]
-        yield Cause("new", hosts, "the machine has not joined the cluster", ["it has none of kubeadm's files"], remedy, rank=Rank.ADVICE, explains=explains)
+        yield Cause("new", hosts, title, ["none of kubeadm's files exist there"], remedy, rank=Rank.ADVICE, explains=explains)
 
 
 def _unfinished(facts: Facts) -> Iterator[Cause]:
@@ -153,13 +154,17 @@ def _unfinished(facts: Facts) -> Iterator[Cause]:
         again, options = ("site", "") if is_only_borrowed(lease) else (name, lease.get("options"))
         command = f"ansible-playbook quorum.kubeadm.{again} {options or ''}".strip()
         command += f" -e {TAKEOVER}=yes" if lease["run"] and facts.judge(lease["run"]) == "unknown" else ""
-        ended = f"it failed: {lease['failed']}" if lease["failed"] else f"its run, started at {lease['since']}, is dead and still has the Lease"
+        ended = f"it failed: {lease['failed']}" if lease["failed"] else f"the run that started at {lease['since']} was interrupted, and still holds the Lease"
         remedy = f"run `{command}`{' with the same options as before' * (options is None)}, which continues it"
         if lease["failed"]:
             remedy += ". First correct what made it fail, which may be an input or an option"
         if is_only_borrowed(lease):
             # `site` joins the nodes again that a reset has wiped.
-            remedy = f"repeat quorum.kubeadm.reset, or run `{command}` to keep the cluster" if name == "reset" else f"run `{command}`, which releases the Lease"
+            remedy = (
+                f"run `{command}` to keep the cluster, or repeat your reset command to finish the reset"
+                if name == "reset"
+                else f"run `{command}`, which releases the Lease"
+            )
         # What a removal has taken off a node must not come back.
         held = _leaving(facts)
         yield Cause("unfinished", list(left), f"{name} did not finish", [ended, *evidence], remedy, rank=Rank.ADVICE, explains=explains, holds_back=held)
@@ -172,7 +177,7 @@ def _unfinished(facts: Facts) -> Iterator[Cause]:
         yield Cause("drained", [host], "its API server is drained", [backends[host]], remedy, rank=Rank.ADVICE, explains=("Every HAProxy sees",))
     if REPAIR in holders(facts).values():
         remedy = f"run `{facts.command}`, which continues it"
-        yield Cause(KILLED_REPAIR, [], "repair did not finish", ["its run is dead and still has the lock"], remedy, rank=Rank.ADVICE)
+        yield Cause(KILLED_REPAIR, [], "repair did not finish", ["the run was interrupted, and still holds the lock"], remedy, rank=Rank.ADVICE)
 
 
 def diagnose(facts: Facts) -> Iterator[Cause]:

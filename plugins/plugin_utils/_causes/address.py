@@ -17,8 +17,9 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.constraints im
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.address import NODE_IP, PEER
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.authorities import CLUSTER, ETCD
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import url_host
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_REPAIR, RUN_SITE, listed, verb
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.cause import ETCD_LINES, NODE_LINES, Cause, Rank, Step
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.etcd.quorum import RESTORE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import Facts, Machine
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import ENDPOINT_TYPES, EndpointType
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model import address_choice
@@ -73,7 +74,7 @@ def _obstacles(facts: Facts, moves: Moves, host: str) -> Iterator[str]:
         if not new:
             is_main = (":" in old) == (":" in in_files(facts.found[host])[0])
             otherwise = f"set cluster_node_address of {host} to the new one" if is_main else "leave one address of that family on the node's interface"
-            yield f"if an interface is down, bring it up with {old}; if the address has changed for good, {otherwise}"
+            yield f"if an interface is down, bring it up with {old}; if the address has changed permanently, {otherwise}"
         # Raft messages for one member would reach another.
         for other in (one for one in moves if one != host and new in moves[one] and _serves(machine) and _serves(facts.hosts[one])):
             yield f"{new} is the former address of {other}: give {host} its own former address, or one that no control plane or etcd host has had"
@@ -93,11 +94,11 @@ def _obstacles(facts: Facts, moves: Moves, host: str) -> Iterator[str]:
     lacking = len(members) // 2 - (len(members) - len(away))
     if host in away and lacking > 0:
         yield (
-            f"the members of etcd cannot find each other. Give {lacking} of {listed(away)} its former address back, beside the new one and reachable by the "
-            "others, and repair; then remove that address, and repair again. If that is impossible, run quorum.kubeadm.restore with a snapshot"
+            f"the etcd members cannot find each other. On {lacking} of {listed(away)}, add the former address beside the new one, so that the other members "
+            f"can reach it, and run `{facts.command}`; then remove that address, and repeat the command. If that is impossible, {RESTORE}"
         )
     if not all(facts.hosts[one].in_run for one in _concerned(facts, [host])):
-        yield "run quorum.kubeadm.repair without --limit: other hosts have to learn the new address"
+        yield f"{RUN_REPAIR} without --limit, because other hosts need the new address too"
 
 
 def _endpoint_type(facts: Facts) -> EndpointType:
@@ -138,10 +139,10 @@ def _cause(facts: Facts, kind: str, moves: Moves, title: str, remedy: str, **fie
 
 
 def _left_to_owner(facts: Facts, moves: Moves) -> str:
-    backends = [f"{old} by {new}" for host in moves if facts.hosts[host].control_plane for old, new in moves[host].items()]
+    backends = [f"{old} with {new}" for host in moves if facts.hosts[host].control_plane for old, new in moves[host].items()]
     silent = [host for host in _concerned(facts, list(moves)) if host in facts.silent]
     balancer = f"; in your load balancer or DNS, replace {listed(backends)} yourself" if backends and _endpoint_type(facts).balanced else ""
-    return balancer + (f"; run quorum.kubeadm.site for {listed(silent)}, which did not answer" if silent else "")
+    return balancer + (f"; when {listed(silent)} {verb(silent, 'answers', 'answer')} again, {RUN_SITE}" if silent else "")
 
 
 def diagnose(facts: Facts) -> Iterator[Cause]:
@@ -152,7 +153,9 @@ def diagnose(facts: Facts) -> Iterator[Cause]:
     advice = {host: next(_obstacles(facts, moves, host), "") for host in moves}
     for remedy in dict.fromkeys(filter(None, advice.values())):
         stuck = {host: moves[host] for host in moves if advice[host] == remedy}
-        yield _cause(facts, "address-gone", stuck, "the address in the cluster is gone", remedy, rank=Rank.FILES, holds_back=list(stuck))
+        yield _cause(
+            facts, "address-gone", stuck, "the address that the cluster uses is no longer on the host", remedy, rank=Rank.FILES, holds_back=list(stuck)
+        )
     begun = {host: moves[host] for host in moves if not advice[host] and _read(facts, host)["restarted"] and not gone(facts.found[host])}
     if fresh := {host: moves[host] for host in moves if not advice[host] and host not in begun}:
         yield _cause(
@@ -160,7 +163,7 @@ def diagnose(facts: Facts) -> Iterator[Cause]:
             "address-changed",
             fresh,
             "the address has changed",
-            f"put the new address wherever the cluster has the former one{_left_to_owner(facts, fresh)}",
+            f"replace the former address with the new one throughout the cluster{_left_to_owner(facts, fresh)}",
             cost="the kubelet, static pods, kube-proxy and the pod network restart there; etcd's data, the Node and its pods stay",
             rank=Rank.FILES,
             step=_step(facts, "address_files.yml", fresh, list(fresh if facts.inputs["firewall"] == "none" else facts.hosts)),

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import verb
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.cause import NODE_LINES, Cause, Rank
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import Facts
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.authorities import rotation
@@ -17,8 +18,8 @@ def diagnose(facts: Facts) -> Iterator[Cause]:
         yield Cause(
             kind="missed rotation",
             hosts=late,
-            title="a rotation of the CAs has ended without this node",
-            evidence=["it has a CA that was replaced, or the record of that rotation"],
+            title=f"the {verb(late, 'node has', 'nodes have')} missed a CA rotation",
+            evidence=["the old CA, or the record of a rotation that has ended, is still there"],
             remedy=f"run `{rotation.catch_up_command(late)}`",
             rank=Rank.MACHINE,
             explains=(*NODE_LINES, "The endpoint answers", "No rotation"),

@@ -27,7 +27,7 @@ def _lost_node(machine: Machine, when: str | None) -> Cause:
         "deleted_node",
         [machine.host],
         CAUSES["deleted_node"][0] if when else "the Node was deleted, perhaps by the cloud controller manager",
-        [f"the event DeletingNode of {when}" if when else "no event says by whom; events are kept for an hour", "the machine is still a member by its files"],
+        [f"the event DeletingNode of {when}" if when else "no event says by whom; events are kept for an hour", "the machine still has the files of a node"],
         f"register it again; first make sure that the controller can find an instance with {looked_up}",
         cost="the kubelet restarts; labels and taints that are not in the inventory do not come back",
         explains=CONTROL_PLANE_LINES if machine.control_plane else NODE_LINES,

@@ -9,7 +9,7 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.out_of_service import KEY, is_ours, is_tainted
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed, verb
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.cause import NODE_LINES, Cause, Step
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import Facts
 
@@ -27,11 +27,12 @@ def advice(facts: Facts, host: str) -> str:
     node = workers(facts).get(host)
     if node and any(map(is_ours, node.get("taints", ()))):
         pods = f"kubectl get pods -A --field-selector spec.nodeName={node['name']}"
-        return f". It is declared out of service, and `{pods}` shows what it still holds; when it is back, `{facts.command}` lets it run pods again"
+        return f". It is declared out of service, and `{pods}` shows its remaining pods; when it is back, `{facts.command}` lets it run pods again"
     if not node or node["ready"] or is_tainted(node.get("taints", ())) or host in (*facts.named(IS_OFF), *facts.named(POWER_OFF)):
         return ""
     return (
-        f". To free its StatefulSets' pods and their volumes, make sure that the machine is off, not only cut off, and run `{facts.command} -e {IS_OFF}={host}`"
+        ". To free its StatefulSets' pods and their volumes, make sure that the machine is powered off, not just unreachable, "
+        f"and run `{facts.command} -e {IS_OFF}={host}`"
         f"; with -e {POWER_OFF}={host} instead, your {COMMAND} powers it off first"
     )
 
@@ -40,18 +41,26 @@ def _dead(facts: Facts, nodes: Mapping[str, Mapping[str, Any]]) -> Iterator[Caus
     silent = [host for host, node in nodes.items() if host in facts.silent and not is_tainted(node.get("taints", ()))]
     named = [host for host in silent if host in (*facts.named(IS_OFF), *facts.named(POWER_OFF))]
     if ready := [host for host in named if nodes[host]["ready"]]:
-        remedy = "none while it is Ready; unless the machine has only just stopped, it runs, and the controller's connection to it is broken"
-        yield Cause("still_ready", ready, "the worker may be running", [f"the Node of {host} is Ready" for host in ready], remedy, transient=True)
+        remedy = "if the machine has only just stopped, wait until its Node is NotReady; otherwise it is still running, so repair the SSH connection to it"
+        yield Cause(
+            "still_ready",
+            ready,
+            f"the {verb(ready, 'worker', 'workers')} may be running",
+            [f"the Node of {host} is Ready" for host in ready],
+            remedy,
+            transient=True,
+        )
     if hosts := [host for host in named if host not in ready]:
         powered, serving = [host for host in hosts if host in facts.named(POWER_OFF)], facts.serving
         machines = [{"name": nodes[host]["name"], "addresses": nodes[host]["addresses"]} for host in hosts]
         yield Cause(
             "dead_worker",
             hosts,
-            "a dead worker holds its pods and volumes",
-            ["it does not answer, its Node is not Ready, and you have named it"],
-            (f"power {listed(powered)} off with {COMMAND}, " if powered else "") + f"check that nothing answers at its addresses, and set the taint {KEY}",
-            cost="its pods are deleted and its volumes detached by force; if the machine still runs, two pods may write to one volume",
+            verb(hosts, "a dead worker holds its pods and volumes", "dead workers hold their pods and volumes"),
+            [f"{host} does not answer, its Node is not Ready, and you have named it in -e {POWER_OFF if host in powered else IS_OFF}" for host in hosts],
+            (f"power {listed(powered)} off with {COMMAND}, " if powered else "")
+            + f"check that nothing answers at {verb(hosts, 'its', 'their')} addresses, and set the taint {KEY}",
+            cost="the pods there are deleted and their volumes detached by force; if a machine still runs, two pods may write to one volume",
             step=Step("dead_workers.yml", serving, {"machines": machines, "power_off": powered}) if serving else None,
         )
 
@@ -64,8 +73,8 @@ def _returned(facts: Facts, nodes: Mapping[str, Mapping[str, Any]]) -> Iterator[
         yield Cause(
             "returned_worker",
             hosts,
-            "the worker is back, and still declared out of service",
-            [f"its Node has the taint {KEY} of an earlier repair"],
+            f"the {verb(hosts, 'worker is', 'workers are')} back, but still declared out of service",
+            [f"{verb(hosts, 'its Node has', 'their Nodes have')} the taint {KEY} from an earlier repair"],
             "remove the taint",
             explains=NODE_LINES,
             # A drain would count on its capacity.

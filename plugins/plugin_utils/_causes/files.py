@@ -31,6 +31,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_a
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import API_SERVER_FILES, ETCD_MANIFEST, MANIFESTS, PKI
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed, remove_command
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.cause import ETCD_LINES, NODE_LINES, Cause, Rank, Step
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.etcd.quorum import RESTORE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import Facts, Machine
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.machine import APART
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.machine import diagnose as machine_causes
@@ -79,7 +80,7 @@ def _faults(facts: Facts, read: Mapping[str, Files], host: str) -> list[Fault]:
     for stem in read[host]["unused"]:
         for name in (f"{stem}.crt", f"{stem}.key"):
             if name in read[host]["shared"] and host not in _holders(facts, read, name):
-                faults.append(Fault(name=name, path=f"{directory}/{name}", problem="is of another CA than the cluster's", source="copied", needed=True))
+                faults.append(Fault(name=name, path=f"{directory}/{name}", problem="belongs to another CA than the cluster's", source="copied", needed=True))
     # Against a wrong CA, every certificate looks foreign.
     wrong = [stem for stem in AUTHORITIES if any(fault["name"] == f"{stem}.crt" for fault in faults)]
     faults = [fault for fault in faults if fault["problem"] != FOREIGN or authority_of(fault["name"]) not in wrong]
@@ -110,8 +111,8 @@ def _without_copy(facts: Facts, fault: Fault) -> str:
     if fault["path"].startswith(f"/{API_SERVER_FILES}/"):
         return f"no host has an intact {fault['path']}: copy it from its source in cluster_files, or from a backup, to one control plane"
     return (
-        f"no host has an intact {fault['path']}, and it is never generated: put it on one control plane, from a backup or decrypted from an archive, "
-        "or run `ansible-playbook quorum.kubeadm.restore` with an archive"
+        f"no host has an intact {fault['path']}, and it cannot be generated again: copy it to one control plane from a backup or an archive, "
+        "or run `ansible-playbook quorum.kubeadm.restore -e restore=ARCHIVE`, where ARCHIVE is the path of an archive"
     )
 
 
@@ -137,7 +138,7 @@ def _work(facts: Facts, read: Mapping[str, Files], host: str) -> Work:
     work, machine = Work(_faults(facts, read, host)), facts.hosts[host]
     if machine.control_plane and facts.found[host].get("state") == "worker":
         again = f"run `{remove_command([host])}` and then `ansible-playbook quorum.kubeadm.site`"
-        return Work(work.faults, obstacles=[f"nothing of a control plane is left: {again}, or `ansible-playbook quorum.kubeadm.restore` if no other serves"])
+        return Work(work.faults, obstacles=[f"none of its control plane files are left: {again}; if no other control plane works, {RESTORE}"])
     for fault in work.faults:
         name = fault["name"]
         if fault["source"] == "copied":
@@ -214,7 +215,7 @@ def _cost(facts: Facts, machine: Machine, work: Work) -> str:
         if sum(one.control_plane for one in facts.hosts.values()) == 1 or sum(one.etcd for one in facts.hosts.values()) in (1, 2):
             parts.append("the API may be unavailable meanwhile")
     if any(fault["source"] == "rendered" for fault in work.faults):
-        parts.append("changes by hand are kept only as far as the peers, the mirror pod, a backup or the damaged file show them")
+        parts.append("manual edits are kept only if they can be recovered from other nodes, the mirror pod, a backup or the damaged file")
     return "; ".join(parts)
 
 
@@ -223,7 +224,7 @@ def _title(faults: list[Fault]) -> str:
     if not problems:
         return "certificates have expired"
     is_rejected = all(problem.startswith((*REJECTED, PREMATURE)) for problem in problems)
-    return "clients reject certificates" if is_rejected else "files of Kubernetes are missing or damaged"
+    return "clients reject certificates" if is_rejected else "Kubernetes files are missing or damaged"
 
 
 def _cause(facts: Facts, files: Files, machine: Machine, work: Work, step: Step) -> Cause:
@@ -281,7 +282,7 @@ def diagnose(facts: Facts) -> Iterator[Cause]:
             kind="files not loaded",
             hosts=[host],
             title="components have not restarted since their files were repaired",
-            evidence=["an earlier repair was interrupted, or the cluster could not spare them"],
+            evidence=["an earlier repair was interrupted, or could not restart them without an outage"],
             remedy="restart them, if etcd keeps its quorum and another API server is ready",
             cost=_cost(facts, facts.hosts[host], works[host]),
             rank=Rank.OBJECTS,

@@ -10,7 +10,7 @@ from bisect import bisect_left, bisect_right
 from collections.abc import Iterator, Sequence
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.connections import DISK_ERRORS, explain
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import duration, listed
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import duration, listed, verb
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.cause import ETCD_LINES, NODE_LINES, Cause, Rank
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import Facts
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.former_addresses import former
@@ -70,8 +70,8 @@ def _disk_pressure(facts: Facts) -> Iterator[Cause]:
             kind="disk_pressure",
             hosts=hosts,
             title="a disk is too full for pods",
-            evidence=[f"the Node has the taint {DISK_PRESSURE}"],
-            remedy=f"{REMEDIES['full']}; the taint goes about five minutes later",
+            evidence=[f"the {verb(hosts, 'Node has', 'Nodes have')} the taint {DISK_PRESSURE}"],
+            remedy=f"{REMEDIES['full']}; the kubelet removes the taint about five minutes later",
             rank=Rank.MACHINE,
             explains=NODE_LINES,
         )
@@ -99,7 +99,9 @@ def _clocks(facts: Facts) -> Iterator[Cause]:
             agree = False
             others = {other: ahead for other in read if abs(ahead := _ahead(bounds, read[other])) > APART}
             evidence = [f"it is {_offset(min(others.values(), key=abs))} {listed(others)}"]
-            evidence += ["it agrees with the controller's, so the other hosts may be the wrong ones"] if abs(of_controller[host]) <= APART else []
+            evidence += (
+                ["it agrees with the controller's clock, so the clocks of the other hosts may be wrong instead"] if abs(of_controller[host]) <= APART else []
+            )
             held = [host] if abs(of_controller[host]) > APART else list(read)
             lines = (*_lines(facts, held), *explains)
             yield Cause("clock", [host], "the clock is wrong", evidence, SET_CLOCK, rank=Rank.MACHINE, explains=lines, holds_back=held)

@@ -64,14 +64,16 @@ def _deleted(facts: Facts, read: Mapping[str, Any], names: Sequence[str]) -> Cau
     conflicts = list(_conflicts(facts, read[step.hosts[0]]["in_force"])) if set(names) - set(known.RULES) else []
     gone = [phase for phase, workload in known.WORKLOADS.items() if workload in names]
     settings = " or ".join(f"`{known.SECTIONS[phase]}: {{disabled: true}}`" for phase in gone)
-    remedy = "create them again from the inventory" + (f"; if the cluster does without, write {settings} into cluster_kubeadm_config instead" if gone else "")
+    remedy = "create them again from the inventory" + (f"; if the removal was intended, write {settings} into cluster_kubeadm_config instead" if gone else "")
     joins = any(one.node and one.in_run and facts.found.get(one.host, {}).get("state") in ("clean", "half_joined") for one in facts.hosts.values())
     return Cause(
         kind="deleted_objects",
         hosts=[],
-        title="objects of kubeadm were deleted",
+        title="objects that kubeadm created were deleted",
         evidence=[f"{name} does not exist" for name in names],
-        remedy=f"they are created from the inventory, so first write the cluster's values: {'; '.join(conflicts)}" if conflicts else remedy,
+        remedy=f"they would be created from the inventory, which differs from the cluster. First set these inputs: {'; '.join(conflicts)}"
+        if conflicts
+        else remedy,
         cost="; ".join(["edits of the deleted objects do not come back", *dict.fromkeys(COSTS[name] for name in names if name in COSTS)]),
         rank=Rank.OBJECTS,
         explains=(*NODE_LINES, "Pod addresses", "The cluster is what", "Edits in the cluster", "The Helm releases", "Metrics are", "Admission rules"),
@@ -87,8 +89,8 @@ def _undecided(phase: str) -> Cause:
         kind=f"absent_{section}",
         hosts=[],
         title=f"{phase.partition('/')[2]} is absent, which may be intended",
-        evidence=[f"{known.WORKLOADS[phase]} does not exist, and no known replacement"],
-        remedy=f"write into cluster_kubeadm_config `{section}: {{disabled: false}}` to have it created, or `{section}: {{disabled: true}}` to do without",
+        evidence=[f"{known.WORKLOADS[phase]} does not exist, and no known replacement is installed"],
+        remedy=f"write into cluster_kubeadm_config `{section}: {{disabled: false}}` to have it created, or `{section}: {{disabled: true}}` if that is intended",
         rank=Rank.ADVICE,
         explains=NODE_LINES,
     )
@@ -100,7 +102,7 @@ def _denied(facts: Facts, read: Mapping[str, Any]) -> Cause:
     return Cause(
         kind="admin_binding",
         hosts=[],
-        title="admin.conf has lost its rights",
+        title="admin.conf has lost its permissions",
         evidence=[next(iter(read.values()))["denied"], *([] if able else ["no control plane has the CA's key or super-admin.conf"])],
         remedy=f"create the {known.ADMINISTRATORS} again" if able else f"as another administrator, run `{by_hand}`",
         cost="every copy of admin.conf works again",

@@ -112,12 +112,13 @@ class Archive:
             self.description = cast(Description, self._json(self._described))
             if self.description.get("format") != FORMAT:
                 raise RefusedValue(
-                    f"{path} is of format {self.description.get('format')}, and this collection reads {FORMAT}: use the one that wrote it, or later"
+                    f"{path} has format {self.description.get('format')}, but this release of the collection reads format {FORMAT}: "
+                    "use the release that wrote it, or a later one"
                 )
             secret = self._json(self._small(tar, SECRETS, decrypt))
             files = {name: self._small(tar, FILES + name, decrypt) for name in secret["files"]}
         if any(archive.digest(content) != secret["files"][name] for name, content in files.items()):
-            raise RefusedValue(f"{path} is damaged: its files are not those that were written")
+            raise RefusedValue(f"{path} is damaged: its files do not match their checksums")
         self.contents = cast(Contents, {**secret, "files": {name: content.decode() for name, content in files.items()}})
 
     def _small(self, tar: tarfile.TarFile, name: str, decrypt: Cipher) -> bytes:

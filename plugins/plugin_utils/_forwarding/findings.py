@@ -12,7 +12,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.forwarder
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import abridged, listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._forwarding.plan import ForwardedPort, Forwarding, is_configured
 
-SITE = "run quorum.kubeadm.site"
+SITE = "run `ansible-playbook quorum.kubeadm.site`"
 NAMED = 5
 
 

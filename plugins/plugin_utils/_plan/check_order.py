@@ -9,7 +9,7 @@ from collections.abc import Iterable, Iterator
 from dataclasses import replace
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem, of_each
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster import etcd_checks
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.change_checks import (
     check_changes,
@@ -284,7 +284,7 @@ def together(problems: Iterable[Problem]) -> list[Problem]:
     subjects: dict[tuple[str, str], list[str]] = {}
     for problem in problems:
         subjects.setdefault((problem.wrong, problem.write), []).append(problem.subject)
-    return [Problem(listed(names), *text) for text, names in subjects.items()]
+    return [of_each(names, *text) for text, names in subjects.items()]
 
 
 def warnings_of(situation: Situation) -> list[str]:

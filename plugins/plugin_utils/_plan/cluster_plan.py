@@ -82,8 +82,7 @@ class RefusedPlan(RefusedValue):
 
     def __init__(self, problems: Sequence[Problem], procedure: Procedure) -> None:
         self.problems = problems
-        cannot = "This cluster cannot be set up with this inventory" if procedure.gives_steps else f"{procedure.playbook} cannot begin"
-        super().__init__("\n".join([f"{cannot}; nothing on any host was changed.", *(f"- {text}" for text in problems)]))
+        super().__init__("\n".join([f"{procedure.playbook} cannot begin; nothing on any host was changed.", *(f"- {text}" for text in problems)]))
 
 
 def _is_named(host: Host, address: str) -> bool:

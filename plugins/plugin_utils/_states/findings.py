@@ -36,7 +36,7 @@ def _held(situation: Situation) -> ProcedureLease | None:
 
 
 def _running(lease: ProcedureLease) -> str:
-    return f"{holding_procedure(lease)} is running, begun at {lease['since']} by {lease['run']}"
+    return f"{holding_procedure(lease)} is running, started at {lease['since']} by {lease['run']}"
 
 
 def _is_timer(lease: ProcedureLease) -> bool:
@@ -66,7 +66,7 @@ def repairing(situation: Situation) -> Iterator[Problem]:
         if run in locks and run not in dead_runs(facts) and not (lease and lease["run"] == run):
             ways = f"run `{facts.command} -e {TAKEOVER}=yes`, which releases the lock, or add -e {TAKEOVER}=yes"
             unknown = f"; this controller cannot tell whether that run is alive. If it is dead, {ways}"
-            yield Problem(CLUSTER, f"repair is running, begun by {run}", WAIT if facts.judge(run) == "alive" else WAIT + unknown)
+            yield Problem(CLUSTER, f"repair is running, started by {run}", WAIT if facts.judge(run) == "alive" else WAIT + unknown)
 
 
 def left_by(situation: Situation) -> str:
@@ -78,9 +78,9 @@ def left_by(situation: Situation) -> str:
 def _left(situation: Situation) -> Iterator[Problem]:
     lease, name = situation.lease, left_by(situation)
     if lease and not situation.said(TAKEOVER):
-        ended = lease["failed"] or f"its run, begun at {lease['since']} by {lease['run']}, is dead"
+        ended = lease["failed"] or f"the run that {lease['run']} started at {lease['since']} was interrupted"
         command = f"run `ansible-playbook {PROCEDURES[name].playbook}` again first, with the same options" if name in PROCEDURES else "end it first"
-        yield Problem(CLUSTER, f"{name} did not finish ({ended})", f"{command}, or add -e {TAKEOVER}=yes to leave it as it is")
+        yield Problem(CLUSTER, f"{name} did not finish ({ended})", f"{command}, or add -e {TAKEOVER}=yes to leave it unfinished")
 
 
 def interrupted(situation: Situation) -> Iterator[Problem]:
@@ -101,11 +101,15 @@ def interrupted_restore(situation: Situation) -> Iterator[Problem]:
     again = f"run `ansible-playbook {PROCEDURES[RESTORE].playbook}` again"
     if marked and is_empty:
         # After a takeover, `site` would initialise a cluster without the data.
-        yield Problem(listed(marked), "restore did not finish", f"{again} with the same options, or quorum.kubeadm.reset to give up the cluster's data")
+        yield Problem(
+            listed(marked),
+            "restore did not finish",
+            f"{again} with the same options; if you want to discard the cluster's data instead, run `ansible-playbook quorum.kubeadm.reset`",
+        )
     elif left_by(situation) == RESTORE:
         yield from _left(situation)
     elif marked and not any(found["api_ready"] for found in hosts.values()) and not situation.said(TAKEOVER):
-        yield Problem(listed(marked), "restore did not finish", f"{again} first, with the same options, or add -e {TAKEOVER}=yes to leave it as it is")
+        yield Problem(listed(marked), "restore did not finish", f"{again} first, with the same options, or add -e {TAKEOVER}=yes to leave it unfinished")
 
 
 def interrupted_borrower(situation: Situation) -> Iterator[Problem]:
@@ -127,7 +131,11 @@ def on_trial(situation: Situation) -> Iterator[Problem]:
 def incomplete_trial(situation: Situation) -> Iterator[Problem]:
     tried = trial_of(situation.request.found)
     if trial.was_interrupted(situation) or (tried and tried.lacking):
-        yield Problem(CLUSTER, "has an incomplete trial", f"continue it by {START}, or add -e {trial.WORD}=no for an upgrade that cannot be rolled back")
+        yield Problem(
+            CLUSTER,
+            "has a trial upgrade that did not reach every control plane",
+            f"continue it with {START}, or add -e {trial.WORD}=no for an upgrade that cannot be rolled back",
+        )
 
 
 def open_rotation(situation: Situation) -> Iterator[Problem]:
@@ -143,7 +151,7 @@ def open_rotation(situation: Situation) -> Iterator[Problem]:
 def missed_rotation(situation: Situation) -> Iterator[Problem]:
     late = [host for host in rotation.missed(situation.request.found) if host in situation.hosts and situation.hosts[host].in_run]
     if late:
-        yield Problem(listed(late), f"{verb(late, 'was', 'were')} away while the CA was replaced", f"run `{rotation.catch_up_command(late)}`")
+        yield Problem(listed(late), f"{verb(late, 'was', 'were')} down while the CA was replaced", f"run `{rotation.catch_up_command(late)}`")
 
 
 def old_endpoint(situation: Situation) -> Iterator[Problem]:

@@ -75,7 +75,7 @@ def _require_room(own: member.Local, size: int) -> None:
 def _finish(own: member.Local, deadline: Deadline, runner: Runner, root: Path) -> str | None:
     ask = etcd.asker(root)
     if not wait_until(lambda: member.agreed_members(ask, own.client_url), deadline, PAUSE):
-        raise Refused(f"etcd does not serve after {deadline.seconds:g} seconds. Last log lines: {static_pods.last_words(ETCD, root)}")
+        raise Refused(f"etcd is not ready after {deadline.seconds:g} seconds. Last log lines: {static_pods.last_words(ETCD, root)}")
     # No API server starts under an alarm, which the next remedy clears.
     problem = pods.resume_api_server(runner, root) if etcd.is_healthy(etcd.asker(root, 10), [own.client_url]) else None
     shutil.rmtree(own.staged, ignore_errors=True)
@@ -90,7 +90,10 @@ def _members_with_majority(ask: etcd.Ask, peers: Sequence[str], leaving: Sequenc
         voters = [one for members in answers[:1] for one in members if not (one["learner"] or one["id"] in leaving or peer_url in one["peer_urls"])]
         if len(answers) > len(voters) // 2:
             return answers[0]
-    raise Refused(f"{len(answers)} of {', '.join(peers)} answer this host as part of a quorum, which is too few to replace a member: nothing was changed")
+    raise Refused(
+        f"{len(answers) or 'none'} of the etcd members {', '.join(peers)} answered this host as part of a quorum, "
+        "which is too few to replace a member: nothing was changed. Check the network between them, and run again"
+    )
 
 
 def _require_agreement(ask: etcd.Ask, peers: Sequence[str], members: Sequence[etcd.Member], root: Path) -> None:
@@ -99,7 +102,7 @@ def _require_agreement(ask: etcd.Ask, peers: Sequence[str], members: Sequence[et
     if None in sums.values() or len(set(sums.values())) > 1:
         raise Refused(
             f"this member's data differs from a peer's, but the peers do not agree either (hashes at revision {revision}: {sums}), so nothing was changed. "
-            "If a second run says the same, run quorum.kubeadm.restore with a snapshot, or with the database that you trust"
+            "If a second run says the same, run `ansible-playbook quorum.kubeadm.restore` with a snapshot, or with the database that you trust"
         )
 
 
@@ -114,7 +117,7 @@ def _require_place_for_learner(ask: etcd.Ask, peers: Sequence[str], leaving: Seq
         problems += [f"{one['name'] or one['id']} is down" for one in voters if not any(member.agreed_members(ask, url) for url in one["client_urls"])]
         if not problems:
             return
-    raise Refused(f"etcd would accept no learner while {' and '.join(problems)}, so nothing was changed. Bring back or remove that member, and run again")
+    raise Refused(f"etcd cannot add the rebuilt member while {' and '.join(problems)}, so nothing was changed. Bring back or remove that member, and run again")
 
 
 def _remove(ask: etcd.Ask, peers: Sequence[str], leaving: Sequence[str]) -> None:
@@ -159,7 +162,9 @@ def rebuild(
         try:
             initial = joining.announce(ask, peers, own.name, own.peer_url, Deadline(CHANGE))
         except etcd.EtcdError as error:
-            raise Refused(f"etcd accepts no learner: {error}. Bring back or remove the other members that are down or learners, and run again") from None
+            raise Refused(
+                f"etcd refuses to add the rebuilt member: {error}. Bring back or remove the other members that are down or learners, and run again"
+            ) from None
         with pods.stopped(restarting, runner, root):
             _write_manifest(initial, root)
             kept = _move_aside(own)
@@ -170,14 +175,16 @@ def rebuild(
     try:
         joining.promote(ask, peers, own.peer_url, deadline, lambda _pause: time.sleep(PAUSE), data=own.database.parent)
     except etcd.EtcdError as error:
-        raise Refused(f"the learner has not caught up in {deadline.seconds:g} seconds: {error}. Last log lines: {static_pods.last_words(ETCD, root)}") from None
+        raise Refused(
+            f"the rebuilt member (a learner) has not caught up in {deadline.seconds:g} seconds: {error}. Last log lines: {static_pods.last_words(ETCD, root)}"
+        ) from None
     return kept, _finish(own, deadline, runner, root)
 
 
 def _require_unwritten(own: member.Local, before: database.Contents | None) -> None:
     if before and database.contents(own.database) != before:
         shutil.rmtree(own.staged)
-        raise Refused("etcd wrote to its database while that was copied, so the data was not replaced: run again")
+        raise Refused("etcd wrote to its database while it was being copied, so the data was not replaced: run again")
 
 
 def _stage(own: member.Local, runner: Runner, root: Path) -> None:
@@ -200,14 +207,17 @@ def continue_alone(own: member.Local, cluster: str, gone: Sequence[str], deadlin
     pods.require_startable([ETCD, *pods.CLIENTS], runner, root)
     if cluster and database.identity(own.wal)[1] == cluster:
         if alive := reader.answering(gone):
-            raise Refused(f"a machine answers at {', '.join(alive)}, so it is not gone: nothing was changed")
+            raise Refused(
+                f"a machine answers at {', '.join(alive)}, so it is not gone: nothing was changed. Start its etcd member, or power the machine off, "
+                "and run again"
+            )
         # From here on, the mark says that the staged data is complete.
         step_records.clear(own.mark)
         before = database.contents(own.database)
         _stage(own, runner, root)
         if member.agreed_members(etcd.asker(root, 2), own.client_url):
             shutil.rmtree(own.staged)
-            raise Refused("etcd has a quorum again: nothing was changed")
+            raise Refused("etcd has a quorum again: nothing was changed. Run `ansible-playbook quorum.kubeadm.repair` to see what is left to repair")
         _require_unwritten(own, before)
     if before or (own.mark.exists() and (own.staged / "member").exists()):
         with pods.stopped([ETCD, *pods.CLIENTS], runner, root):

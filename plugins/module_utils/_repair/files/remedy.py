@@ -228,7 +228,7 @@ class Remedy:
         """Return the ClusterConfiguration for a serving certificate. Names that the CA may not sign are left out, unless clients connect by them."""
         is_known = key_pairs.is_certificate(old)
         if not is_known:
-            self.notes.append(f"{name} has the names of the inventory and those that its peers share; others that it had are not known")
+            self.notes.append(f"{name} has the names of the inventory and those that its peers share; any other names that it had are lost")
         needed = self._read()["names"].get(name, [])
         endpoints = [server.hostname for server in recorded_servers(self.root) if server.hostname and name == "apiserver"]
         had = alternative_names(old) if is_known else [*self.names.get(name, []), *endpoints]
@@ -292,7 +292,7 @@ class Remedy:
             take(settings.with_flags(text, [word for word in left if settings.name_of(word) in changed]), "the flags left in the damaged file")
             if Path(path).stem == ETCD:
                 self._refuse_older_data(text, text_of(backup) if (backup := self._backup(path, rendered)) else "")
-        self.notes.append(f"{path} was made from {', '.join(sources)}; other changes by hand are not known")
+        self.notes.append(f"{path} was made from {', '.join(sources)}; any other manual edits are lost")
         if Path(path).stem == ETCD:
             # A member with data ignores the first flag. One without must not start an empty cluster.
             return settings.with_flags(text, ["--initial-cluster-state=existing"], ["--force-new-cluster"])

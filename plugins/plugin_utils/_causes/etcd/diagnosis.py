@@ -9,6 +9,7 @@ from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from typing import NamedTuple
 
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_REPAIR
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.cause import Cause, Rank
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.etcd import quorum, sources
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.etcd.members import Seen, cause, declared_gone, quorums, seen_in, step
@@ -25,9 +26,9 @@ class Fault(NamedTuple):
     evidence: Sequence[str]
 
 
-def _choose(facts: Facts, one: Seen) -> str:
-    command = sources.restore_command(facts, sources.of_member(one).place).replace(f"{one.host}:", "HOST:", 1)
-    return f"decide whose data counts, and run `{command}` with that host, or restore a snapshot (docs/operations/backup.md)"
+def _choose(facts: Facts, members: Sequence[Seen]) -> str:
+    commands = (f"If it is {one.host}, run `{sources.restore_command(facts, sources.of_member(one).place)}`" for one in members)
+    return ". ".join(["decide which host has the data to keep, or restore a snapshot (docs/operations/backup.md)", *commands])
 
 
 def _fault(one: Seen, cluster: Sequence[Seen]) -> Fault | None:
@@ -68,7 +69,13 @@ def _rebuilds(facts: Facts, seen: Sequence[Seen], cluster: Sequence[Seen], fault
         remaining = [voter for voter in cluster[0].voters if voter["id"] not in damaged and voter["peer_url"] != one.peer_url]
         if len(peers) <= len(remaining) // 2:
             then = "bring back the other members, without which it cannot be rebuilt" if remaining else quorum.RESTORE
-            yield cause("member", [one.host], *fault, f"do not restart it: run quorum.kubeadm.snapshot now, and {then}", Rank.NODES)
+            yield cause(
+                "member",
+                [one.host],
+                *fault,
+                f"do not restart it. Take a backup now with `ansible-playbook quorum.kubeadm.snapshot`, and then {then}",
+                Rank.NODES,
+            )
             continue
         options = {"remedy": "rebuild", "peers": [other.client_url for other in peers], "damaged": damaged, "disarm": disarm}
         restarts = "the kubelet and the control plane restart" if facts.hosts[one.host].control_plane else "the member restarts"
@@ -82,7 +89,7 @@ def _rebuilds(facts: Facts, seen: Sequence[Seen], cluster: Sequence[Seen], fault
             *fault,
             f"rebuild it from {', '.join(other.host for other in peers)}",
             Rank.QUORUM if stale else Rank.NODES,
-            cost=cost + ("; what was written only to the other cluster is lost" if fault.title == FOREIGN else ""),
+            cost=cost + ("; data that was written only to the other cluster is lost" if fault.title == FOREIGN else ""),
             refuses=True,
             step=step(facts, one.host, options, () if "NOSPACE" in cluster[0].alarms else peers, stale),
         )
@@ -95,10 +102,10 @@ def _no_space(facts: Facts, cluster: Sequence[Seen]) -> Cause:
         "no_space",
         [],
         "etcd has reached its quota, and refuses writes",
-        evidence + ([f"the largest resources, with their old revisions: {fullest.largest}"] if fullest.largest else []),
+        evidence + ([f"the largest resources, including their old revisions: {fullest.largest}"] if fullest.largest else []),
         "compact, defragment one member at a time, and clear the alarm",
         Rank.WRITES,
-        cost="old revisions are discarded, but no object; each member pauses while it is defragmented",
+        cost="old revisions are discarded, but no object is deleted; each member pauses while it is defragmented",
         refuses=True,
         step=None if "CORRUPT" in cluster[0].alarms else step(facts, cluster[0].host, {"remedy": "make_room"}, cluster),
     )
@@ -128,17 +135,17 @@ def _with_quorum(facts: Facts, seen: Sequence[Seen], cluster: Sequence[Seen]) ->
         known = [one for one in seen if one in cluster or one.host in faults or one.unfinished]
         unseen = sorted(voter["name"] for voter in view.voters if voter["id"] in alarmed and voter not in map(view.entry, known))
         title = "etcd has raised the alarm CORRUPT"
-        evidence = [f"it names {', '.join(named)}", *(f"{one.host}: the hash of its keys is {one.checksum}" for one in cluster if one.checksum)]
+        evidence = [f"the alarm is for {', '.join(named)}", *(f"{one.host}: the hash of its keys is {one.checksum}" for one in cluster if one.checksum)]
         if corrupt is None or unseen:
             compared = not unseen and sum(bool(one.checksum) for one in cluster) == len(view.voters)
-            later = "quorum.kubeadm.repair compares the members' data once they answer"
-            remedy = f"no majority has the same data: {_choose(facts, view)}" if compared else later
+            later = f"when all members answer, {RUN_REPAIR}, which compares their data"
+            remedy = f"no majority has the same data: {_choose(facts, cluster)}" if compared else later
             yield cause("corrupt", [], title, evidence, remedy, refuses=True)
             return
         faults.update(corrupt)
         if not faults:
             disarm = step(facts, view.host, {"remedy": "disarm"}, cluster)
-            yield cause("corrupt", [], title, evidence, "clear it, since the members have the same data", refuses=True, step=disarm)
+            yield cause("corrupt", [], title, evidence, "clear the alarm, since all members have the same data", refuses=True, step=disarm)
     if "NOSPACE" in view.alarms:
         yield _no_space(facts, cluster)
     yield from _rebuilds(facts, seen, cluster, faults, disarm=bool(alarmed))
@@ -161,7 +168,7 @@ def diagnose(facts: Facts) -> Iterator[Cause]:
     for one in seen:
         if one.unmounted and (one.damage or one.empty or (one.never_had_peers and len(seen) > 1)):
             evidence = [f"/etc/fstab lists {one.unmounted}, where nothing is mounted", *one.damage]
-            remedy = "mount it and restart the machine; if the disk is lost, mount a new one or remove that line"
+            remedy = "mount it and restart the machine; if the disk is lost, mount a new one or remove its line from /etc/fstab"
             yield cause("unmounted", [one.host], "etcd's disk is not mounted", evidence, remedy, Rank.MACHINE, holds_back=[one.host])
     if not cluster:
         yield from quorum.diagnose(facts, seen)
@@ -173,8 +180,9 @@ def diagnose(facts: Facts) -> Iterator[Cause]:
     elif cluster[0].unfinished == "continue" and len(cluster[0].voters) == 1:
         yield quorum.interrupted(facts, cluster[0])
     elif _is_contested(facts, seen, cluster):
+        intact = [one for one in seen if one in cluster or (one.id and not one.damage)]
         ages = {one.host: sources.age(sources.of_member(one), facts.now) for one in seen}
         evidence = [f"{one.host}: cluster {one.cluster} at {ages[one.host]}, {'with' if one.quorum else 'without'} a quorum" for one in seen if one.id]
-        yield cause("two_clusters", [], "etcd's members belong to different clusters", evidence, _choose(facts, cluster[0]), refuses=True)
+        yield cause("two_clusters", [], "etcd's members belong to different clusters", evidence, _choose(facts, intact), refuses=True)
     else:
         yield from _with_quorum(facts, seen, cluster)

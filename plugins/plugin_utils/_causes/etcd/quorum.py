@@ -12,13 +12,14 @@ from urllib.parse import urlsplit
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.etcd.database import Listed
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.etcd.reader import DISAGREES, OF_LOG
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.cause import Cause
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.etcd import sources
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.etcd.members import Seen, cause, declared_gone, step
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import Facts
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import YES
 
-RESTORE = "run quorum.kubeadm.restore with a snapshot (docs/operations/backup.md)"
+RESTORE = "run `ansible-playbook quorum.kubeadm.restore -e restore=ARCHIVE`, where ARCHIVE is the path of a backup (docs/operations/backup.md)"
 DISCARD = "repair_discard_newer"
 STARTED_ANEW = "it has started a new cluster, of which it is the only member"
 # Errors of SSH that only a running machine causes.
@@ -50,15 +51,15 @@ def _fate(facts: Facts, voter: Listed, survivor: Seen, seen: Sequence[Seen]) -> 
     host = machine.host if machine else voter["name"] or voter["id"]
     if machine and host in facts.found:
         if not facts.damage("etcd").get(host, {}).get("absent"):
-            return host, "unknown", "it answers, but has no usable manifest of etcd"
+            return host, "unknown", "it answers, but has no usable etcd manifest"
         # At another address, the old machine may still run.
         if machine.address == address:
-            return host, "destroyed", "the machine at its address has neither a member nor data"
+            return host, "destroyed", "the machine at its address has no etcd member and no etcd data"
     if any(voter["peer_url"] in (one.answering or ()) for one in seen) or _ANSWERED.search(facts.silent.get(host, "")):
         return host, "unknown", f"it cannot be inspected, but a machine answers at {address}, so it is not gone"
     if host in declared_gone(facts) and survivor.answering is not None:
         return host, "gone", f"it is declared gone, and nothing answers at {address}"
-    return host, "silent", "it does not answer, and may only be cut off"
+    return host, "silent", "it does not answer, but may still be running behind a network partition"
 
 
 def survivors(seen: Sequence[Seen]) -> list[Seen]:
@@ -91,7 +92,9 @@ def _without_survivor(facts: Facts, seen: Sequence[Seen]) -> Iterator[Cause]:
     evidence = [f"{one.host}: {why}" for one in seen if (why := _destroyed(one, seen))]
     silent = [host for host, machine in facts.hosts.items() if machine.etcd and host in facts.silent]
     if len(evidence) == len(seen):
-        evidence += [f"{host}: it has neither a member nor data" for host, read in facts.damage("etcd").items() if facts.hosts[host].etcd and "absent" in read]
+        evidence += [
+            f"{host}: it has no etcd member and no etcd data" for host, read in facts.damage("etcd").items() if facts.hosts[host].etcd and "absent" in read
+        ]
         left, restore = backups(facts, seen)
         remedy = f"bring back {', '.join(silent)}, whose data may be intact; failing that, {restore}" if silent else restore
         # A first member that has not started yet has no data either, and `site` continues with it.
@@ -122,10 +125,13 @@ def diagnose(facts: Facts, seen: Sequence[Seen]) -> Iterator[Cause]:
         evidence += sources.evidence(facts, left, seen)
         yield _lost(facts, seen, survivor, left, evidence, [url for url, fate in fates.items() if fate[1] == "gone"])
     elif survivor.answering is not None and (asked or set(states) != {"intact"} or any(one.damage for one in seen)):
-        remedy = "start the other members, or restore the network between them: nothing is rebuilt while the quorum may come back"
+        remedy = "start the other members, or repair the network between them. No member is rebuilt while etcd can still regain its quorum"
         if "silent" in states:
             silent = sorted(host for host, state, _why in fates.values() if state in ("silent", "gone"))
-            remedy += f". Only if these machines will never start again, add -e repair_gone={','.join(silent)}"
+            remedy += (
+                f". If you are sure that {listed(silent)} will never start again, "
+                f"run `ansible-playbook quorum.kubeadm.repair -e repair_gone={','.join(silent)}`"
+            )
         yield cause("no_quorum", [], "etcd has no quorum", evidence, remedy, transient=states.count("intact") > len(states) // 2)
 
 
@@ -134,18 +140,21 @@ def _lost(facts: Facts, seen: Sequence[Seen], survivor: Seen, left: Sequence[sou
     newer, has_consent = sources.newer_than(own, left), asked == host
     rival = newer or sources.uncompared(own, left)
     gone_hosts = f" -e repair_gone={','.join(declared_gone(facts))}" if gone else ""
-    discard = f"run `{facts.command} -e repair_survivor={host}{gone_hosts} -e {DISCARD}=yes`"
-    cost = f"any write after {sources.age(own, facts.now)}, the last that {host} has, is lost, even if it was acknowledged; the control plane restarts"
+    command = f"{facts.command} -e repair_survivor={host}{gone_hosts}"
+    discard = f"run `{command} -e {DISCARD}=yes`"
+    cost = f"{host} has data up to {sources.age(own, facts.now)}; any later write is lost, even if it was acknowledged; the control plane restarts"
     if rival is None:
-        remedy = f"continue from {host}, which has the newest intact data, and rebuild the other members from it"
+        remedy = f"restart etcd from the member on {host}, which has the newest intact data, and rebuild the other members from it"
         if not has_consent:
-            remedy += f". This needs a consent of its own: add -e repair_survivor={host}" + (f" instead of {asked}" if asked else "")
+            remedy += f". To confirm this{f' (with {host}, not {asked})' if asked else ''}, run `{command}`"
     elif has_consent and facts.words.get(DISCARD) in YES:
-        remedy = f"continue from {host} and rebuild the other members from it, although {rival.name} {'has' if newer else 'may have'} newer data"
+        remedy = (
+            f"restart etcd from the member on {host} and rebuild the other members from it, although {rival.name} {'has' if newer else 'may have'} newer data"
+        )
     elif newer:
         has_consent = False
         remedy = f"restore the {newer.kind}{newer.host and f' on {newer.host}'}, which has newer data than {host}: {sources.restore_advice(facts, newer)}"
-        remedy += f". To continue from {host} instead, and lose the newer data, {discard}"
+        remedy += f". To restart etcd from the member on {host} instead, and lose the newer data, {discard}"
         cost = f"the restore loses any write after {sources.age(newer, facts.now)}; all control planes are set up again"
     else:
         has_consent = False
@@ -158,7 +167,7 @@ def _lost(facts: Facts, seen: Sequence[Seen], survivor: Seen, left: Sequence[sou
     return cause(
         "quorum_lost",
         [],
-        "etcd has lost its quorum for good",
+        "etcd has permanently lost its quorum",
         evidence,
         remedy,
         cost=cost,
@@ -171,9 +180,9 @@ def interrupted(facts: Facts, one: Seen) -> Cause:
     return cause(
         "unfinished",
         [one.host],
-        "a repair was interrupted while etcd continued from this member",
+        "a repair was interrupted while it restarted etcd from this member",
         [f"{one.data}/quorum.kubeadm.unfinished exists"],
-        "finish it",
+        "finish that repair",
         cost="no further write is lost",
         refuses=True,
         step=step(facts, one.host, {"remedy": "continue"}, stale=True),

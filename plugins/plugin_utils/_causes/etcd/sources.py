@@ -22,7 +22,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts impor
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.snapshot_archive import description_of, matches_sums
 
 MEMBER, DATABASE, SNAPSHOT, ARCHIVE, UPLOAD = "member", "database", "snapshot", "archive", "uploaded archive"
-DAMAGED, FOREIGN, EMPTY = "is damaged", "is of another cluster", "is of an etcd that had lost its data"
+DAMAGED, FOREIGN, EMPTY = "is damaged", "belongs to another cluster", "was taken after etcd had lost its data"
 # Seconds by which two times may differ because of clocks and the interval between renewals of a Lease.
 TOLERANCE = 30
 
@@ -170,9 +170,9 @@ def evidence(facts: Facts, sources: Sequence[Source], seen: Sequence[Seen]) -> l
     if all(one.kind in (MEMBER, DATABASE) for one in sources):
         lines.append("no snapshot or archive was found")
     if (destination := facts.inputs.get("snapshot_destination")) and any(facts.hosts[host].control_plane for host in facts.silent):
-        lines.append(f"{destination} was not listed, and may have newer archives; restore takes the newest with -e restore=newest")
+        lines.append(f"{destination} was not searched, and may have newer archives; -e restore=newest restores the newest of them")
     elif destination and not any(one.kind == UPLOAD for one in sources):
-        lines.append(f"no host has a record of an upload, but {destination} may have archives; restore takes the newest with -e restore=newest")
+        lines.append(f"no host has a record of an upload, but {destination} may have archives; -e restore=newest restores the newest of them")
     return lines
 
 
@@ -193,5 +193,5 @@ def restore_advice(facts: Facts, one: Source) -> str:
     if silent := [host for host in facts.silent if facts.hosts[host].etcd or facts.hosts[host].control_plane]:
         first.append(f"replace {listed(silent)} or delete {verb(silent, 'it', 'them')} from the inventory")
     identity = " -e restore_identity=KEY_FILE" if one.kind == UPLOAD else ""
-    needs = " and the file of your secret age key" if identity else " and the archive's vault password" if one.encrypted else ""
-    return f"{''.join(f'{step}, ' for step in first)}{'then ' if first else ''}run `{restore_command(facts, place)}{identity}` with your inventory{needs}"
+    needs = ", where KEY_FILE is the file with your age secret key" if identity else " with the archive's vault password" if one.encrypted else ""
+    return f"{''.join(f'{step}, ' for step in first)}{'then ' if first else ''}run `{restore_command(facts, place)}{identity}`{needs}"

@@ -79,7 +79,7 @@ def check_hosts(situation: Situation) -> Iterator[Problem]:
     others = [host.host for host in dedicated.hosts(situation) if own and host.etcd["ca_hash"] not in (None, *own) and not has_damaged_ca(host, "etcd/ca")]
     if others:
         lost = f"if all control planes of that cluster are lost, run {RESTORE} with an archive; " if situation.course.initialise and not restoration else ""
-        write = f"{lost}if nobody needs its data, run `ansible-playbook quorum.kubeadm.reset` with --limit {','.join(others)}"
+        write = f"{lost}if nobody needs its data, run `ansible-playbook quorum.kubeadm.reset --limit {','.join(others)}`"
         yield Problem(
             listed(others), f"{verb(others, 'has', 'have')} the etcd of another cluster than the {'snapshot' if restoration else 'control planes'}", write
         )
@@ -91,10 +91,14 @@ def check_members(situation: Situation) -> Iterator[Problem]:
     members, joining = members_of(situation.request), [host.host for host in dedicated.joining(situation)]
     excluded = [host.host for host in hosts if not host.in_run]
     if situation.course.initialise and excluded:
-        yield Problem(listed(excluded), "must start etcd before the first control plane, but this run excludes it", "run once without --limit")
+        yield Problem(
+            listed(excluded),
+            f"must start etcd before the first control plane, but this run excludes {verb(excluded, 'it', 'them')}",
+            "run once without --limit",
+        )
     for host in dedicated.joining(situation) if not situation.request.restoration else ():
         if host.etcd["dedicated"] and not host.in_service and not host.etcd_is_empty:
-            write = f"put /{ETCD_MANIFEST} back, or {RUN_REPAIR}; if its data are not needed, run `{remove_command([host.host])}` first"
+            write = f"put /{ETCD_MANIFEST} back, or {RUN_REPAIR}; if its data is not needed, run `{remove_command([host.host])}` first"
             yield Problem(host.host, "has the data of an etcd member, and no manifest", write)
     if situation.course.initialise or not hosts or living is None or not dedicated.stored_external(situation):
         return
@@ -105,11 +109,14 @@ def check_members(situation: Situation) -> Iterator[Problem]:
         yield Problem("etcd", f"does not list its members: {problem}", "run again, or see /var/log/pods on its hosts")
     outside = [host.host for host in dedicated.running(situation) if members and host.in_run and not any(is_place_of(member, host) for member in members)]
     if outside:
-        write = f"if its data are not needed, run `{remove_command(outside)}`, and then `ansible-playbook quorum.kubeadm.site`, which adds it again"
-        yield Problem(listed(outside), "has a member that etcd no longer lists", write)
+        write = (
+            f"if the data there is not needed, run `{remove_command(outside)}`, and then `ansible-playbook quorum.kubeadm.site`, "
+            f"which adds {verb(outside, 'it', 'them')} again"
+        )
+        yield Problem(listed(outside), f"{verb(outside, 'has a member', 'have members')} that etcd no longer lists", write)
     for name in dead_members(situation) if joining else ():
-        write = f"if its machine is gone, run `{remove_command([name])}`; else {RUN_REPAIR}"
-        yield Problem(f"etcd member {name}", f"does not answer, and meanwhile etcd cannot add {listed(joining)}", write)
+        write = f"if its machine is gone, run `{remove_command([name])}`; otherwise {RUN_REPAIR}"
+        yield Problem(f"etcd member {name}", f"does not answer, and until it does, etcd cannot add {listed(joining)}", write)
 
 
 def check_unchanged(situation: Situation) -> Iterator[Problem]:
@@ -155,8 +162,15 @@ def check_quorum(situation: Situation, visited: Sequence[Host]) -> Iterator[Prob
     down = [member for member in members_of(situation.request) if not member["healthy"] or member["learner"]]
     if stopping and down and situation.course.serving and not (len(down) == 1 and any(is_place_of(down[0], host) for host in stopping)):
         names = [member["name"] or peer_addresses(member)[0] for member in down]
-        write = f"{RUN_REPAIR}; if its machine is gone, run `{remove_command(names)}`; or exclude the etcd hosts with --limit 'all:!etcd'"
-        yield Problem(f"etcd member {listed(names)}", "is not a healthy voter, so no other member may stop", write)
+        write = (
+            f"{RUN_REPAIR}; if {verb(names, 'its machine is', 'their machines are')} gone, run `{remove_command(names)}`; "
+            "or exclude the etcd hosts with --limit 'all:!etcd'"
+        )
+        yield Problem(
+            f"etcd {verb(names, 'member', 'members')} {listed(names)}",
+            f"{verb(names, 'is not a healthy voter', 'are not healthy voters')}, so no other member may stop",
+            write,
+        )
 
 
 def warnings(situation: Situation) -> Iterator[str]:

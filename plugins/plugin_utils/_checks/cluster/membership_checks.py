@@ -9,7 +9,7 @@ from collections.abc import Iterator
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.maintenance_gate import majority
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certificates import KUBELET_CLIENT
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_REPAIR, listed, remove_command, shortened
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_REPAIR, listed, remove_command, shortened, verb
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.damage_checks import has_damaged_ca
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines.host_checks import _unreached
@@ -86,9 +86,10 @@ def check_outside_etcd(situation: Situation) -> Iterator[Problem]:
     if hosts:
         yield Problem(
             listed(hosts),
-            f"etcd on {situation.course.primary} has no member for this host: the cluster was restored, or the member was removed, while the machine was down",
-            f"if its remaining data is not needed, run `{remove_command(hosts)}`, and then `ansible-playbook quorum.kubeadm.site`, "
-            "which joins it again",
+            f"etcd on {situation.course.primary} has no member for {verb(hosts, 'this host', 'these hosts')}: the cluster was restored, "
+            "or the member was removed, while the machine was down",
+            f"if the data there is not needed, run `{remove_command(hosts)}`, and then `ansible-playbook quorum.kubeadm.site`, "
+            f"which joins {verb(hosts, 'it', 'them')} again",
         )
 
 
@@ -118,7 +119,7 @@ def check_unfinished(situation: Situation) -> Iterator[Problem]:
         if members:
             yield Problem(
                 host.host,
-                f"has an unfinished `kubeadm init`, but {listed(members)} belongs to its cluster ({shortened(host.ca_hash)})",
+                f"has an unfinished `kubeadm init`, but {listed(members)} {verb(members, 'belongs', 'belong')} to its cluster ({shortened(host.ca_hash)})",
                 "run `kubeadm reset` on all of them, or repair the cluster by hand",
             )
         elif unknown:
@@ -148,7 +149,7 @@ def _lost_quorum(situation: Situation) -> str:
     # An API server whose etcd is gone may only say that it has timed out, or not start.
     gone = [host.host for host in members if host.found is None or (host.state == "clean" and not host.in_service and (etcd_fails or host.etcd_only))]
     has_quorum = not members or len(members) - len(gone) >= majority(len(members))
-    return "" if has_quorum else f"{listed(gone)} {'is' if len(gone) == 1 else 'are'} gone, of {len(members)} members"
+    return "" if has_quorum else f"{len(gone)} of {len(members)} members {verb(gone, 'is', 'are')} gone: {listed(gone)}"
 
 
 def check_serving(situation: Situation) -> Iterator[Problem]:
@@ -158,7 +159,7 @@ def check_serving(situation: Situation) -> Iterator[Problem]:
         yield Problem(
             "etcd",
             f"has lost its quorum ({lost}), and without it no member can be removed or added",
-            f"start one of these machines again; if their disks are lost, {RUN_REPAIR}, which can continue from the data of a member that is left, "
+            f"start one of these machines again; if their disks are lost, {RUN_REPAIR}, which can restart etcd from a remaining member, "
             "or restore the cluster from a snapshot with `ansible-playbook quorum.kubeadm.restore`",
         )
     elif silent and not situation.course.serving:
@@ -169,7 +170,7 @@ def check_serving(situation: Situation) -> Iterator[Problem]:
             why = f"certificates have expired on {listed(host.host for host in expired)}: {names}"
         yield Problem(
             listed(host.host for host in silent),
-            "belongs to a cluster, but none of its API servers is ready" + (f" ({why})" if why else ""),
+            "no API server of the cluster is ready" + (f" ({why})" if why else ""),
             expiry_advice(name for host in expired for name in host.expired(situation.request.now)) if expired else RUN_REPAIR,
         )
     living = situation.request.cluster
@@ -183,6 +184,6 @@ def check_members(situation: Situation) -> Iterator[Problem]:
     for name in dead_members(situation) if situation.joining_as(control_plane=True) and situation.etcd.beside_api_servers else ():
         yield Problem(
             f"etcd member {name}",
-            f"does not answer, and meanwhile etcd cannot add {listed(situation.joining_as(control_plane=True))}",
-            f"if its machine is gone, run `{remove_command([name])}`; else {RUN_REPAIR}",
+            f"does not answer, and until it does, etcd cannot add {listed(situation.joining_as(control_plane=True))}",
+            f"if its machine is gone, run `{remove_command([name])}`; otherwise {RUN_REPAIR}",
         )

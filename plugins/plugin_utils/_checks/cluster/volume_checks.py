@@ -44,8 +44,8 @@ def check_abandoned(situation: Situation) -> Iterator[Problem]:
     for where, volumes in only_on(situation, situation.leaving).items():
         yield Problem(
             where,
-            f"has local volumes whose data no other node has: {volumes}",
-            f"move the data, and delete these claims and volumes; or add -e {ABANDON_VOLUMES}=yes to go on without the data",
+            f"local volumes there have data that no other node has: {volumes}",
+            f"move the data, and delete these claims and volumes; or add -e {ABANDON_VOLUMES}=yes to continue without the data",
         )
     for where, volumes in only_on(situation, _replacements(situation)).items():
         yield Problem(

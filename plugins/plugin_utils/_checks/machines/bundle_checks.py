@@ -11,7 +11,7 @@ from collections.abc import Iterator, Sequence
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.pod_networks import POD_NETWORKS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_files import SUMS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem, of_each
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model import installation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
@@ -58,7 +58,7 @@ def absent_directory(situation: Situation, bundle: str, version: str, hosts: Seq
     if not others:
         return Problem("cluster_bundle_path", f"{path} lacks Kubernetes {version} (it has {listed(dict(there))})", MAKE)
     wrong = f"has the architecture {architecture}, and {path} has Kubernetes {version} only for {listed(others)}"
-    return Problem(listed(host.host for host in hosts) or situation.course.primary, wrong, _for_architecture(architecture))
+    return of_each([host.host for host in hosts] or [situation.course.primary], wrong, _for_architecture(architecture))
 
 
 def is_refused(situation: Situation) -> bool:

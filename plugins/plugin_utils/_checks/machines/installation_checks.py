@@ -9,7 +9,7 @@ from collections.abc import Iterator, Sequence
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import MEMBER_STATES, PKI
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem, of_each
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import release
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines.software_checks import OLDEST_CONTAINERD
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host, grouped
@@ -105,7 +105,7 @@ def problems(situation: Situation, visited: Sequence[Host]) -> Iterator[Problem]
     for host in visited if procedure.replaces_packages or "new settings" in procedure.aspects else ():
         for advice in _kubelet_files(host):
             found.setdefault(advice, []).append(host.host)
-    yield from (Problem(listed(hosts), *advice) for advice, hosts in found.items())
+    yield from (of_each(hosts, *advice) for advice, hosts in found.items())
     owned = grouped(procedure.needs_containerd(situation, visited), lambda host: host.has_own_runtime).get(True)
     if owned and situation.said("remove_packages"):
         yield Problem("remove_packages", f"would remove the runtime of {listed(owned)} (cluster_container_runtime: existing)", "run without it")

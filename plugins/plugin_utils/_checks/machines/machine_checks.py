@@ -21,8 +21,8 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._host.pod_interface
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.pod_networks import POD_NETWORKS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.machine_condition import CNI_CONFIGURATION, Space
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ETCD_DATA, MANIFESTS, MEMBER_STATES, STATIC_PODS
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed, verb
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem, of_each
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import contains
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.machine import APART
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.node_files import NamedFile, named_files
@@ -106,7 +106,10 @@ def _system(_situation: Situation, host: Host, found: Node) -> Iterator[Finding]
     if condition["read_only"]:
         yield Finding(f"{listed(condition['read_only'])} cannot be written", "see `findmnt --target` and `lsattr -d` of it there")
     if condition["few_inodes"] and not host.inputs.kubelet_config.get("evictionHard"):
-        yield Finding(f"{listed(condition['few_inodes'])} has almost no inodes left, so the kubelet would run no pods", "delete files: see `df -i` there")
+        yield Finding(
+            f"{listed(condition['few_inodes'])} {verb(condition['few_inodes'], 'has', 'have')} almost no inodes left, so the kubelet would run no pods",
+            "delete files: see `df -i` there",
+        )
     if condition["hosts_file_problem"]:
         yield Finding(f"/etc/hosts {condition['hosts_file_problem']}", "make it a file there")
 
@@ -141,8 +144,8 @@ def _space(_situation: Situation, host: Host, found: Node) -> Iterator[Finding]:
         kept_free = max(kept_free_mb(host, place) for place in disk)
         if disk[0]["free_mb"] < needed + kept_free:
             yield Finding(
-                f"{listed(place['path'] for place in disk)} has {disk[0]['free_mb']} MB left; a node takes {needed} MB"
-                + (f", and runs no pods with less than {kept_free} MB free" if kept_free else ""),
+                f"{listed(place['path'] for place in disk)} {verb([place['path'] for place in disk], 'has', 'have')} {disk[0]['free_mb']} MB left; "
+                f"a node takes {needed} MB" + (f", and runs no pods with less than {kept_free} MB free" if kept_free else ""),
                 "make room there" + (", or lower evictionHard in cluster_kubelet_config" if kept_free else ""),
             )
 
@@ -210,7 +213,7 @@ def _found(situation: Situation, ignored: bool) -> Iterator[Problem]:
                 if _is_ignored(finding, situation, host) is ignored:
                     alike.setdefault(finding, []).append(host.host)
     for finding, hosts in alike.items():
-        yield Problem(listed(hosts), finding.wrong, finding.write)
+        yield of_each(hosts, finding.wrong, finding.write)
 
 
 def check_machines(situation: Situation) -> Iterator[Problem]:
@@ -290,8 +293,8 @@ def check_way_to_services(situation: Situation) -> Iterator[Problem]:
     for interface, hosts in without.items():
         yield Problem(
             listed(hosts),
-            f"has no {'IPv6 ' if services.version == 6 else ''}default route, and none to the Services' network {services}",
-            f"give it a default route, or one for them: `ip route add {services} dev {interface}`, also at boot",
+            f"{verb(hosts, 'has', 'have')} no {'IPv6 ' if services.version == 6 else ''}default route, and none to the Services' network {services}",
+            f"add a default route, or run `ip route add {services} dev {interface}` there and make that route permanent",
         )
 
 

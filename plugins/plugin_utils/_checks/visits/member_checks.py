@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed, verb
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines.machine_checks import apart, clocks, disks, kept_free_mb
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model import upgrade
@@ -46,11 +46,14 @@ def _disk_pressure(situation: Situation, host: Host) -> Iterator[Problem]:
         free, kept_free = disk[0]["free_mb"], max(kept_free_mb(host, place) for place in disk)
         if kept_free and free < needed + kept_free:
             takes = f"the upgrade takes up to {needed} MB, and " if needed else ""
-            wrong = f"{listed(place['path'] for place in disk)} has {free} MB left; {takes}the kubelet evicts pods with less than {kept_free} MB free"
+            paths = [place["path"] for place in disk]
+            wrong = f"{listed(paths)} {verb(paths, 'has', 'have')} {free} MB left; {takes}the kubelet evicts pods with less than {kept_free} MB free"
             yield Problem(host.host, wrong, "make room there, or lower evictionHard in cluster_kubelet_config")
     few = host.found["condition"]["few_inodes"]
     if few and not host.inputs.kubelet_config.get("evictionHard"):
-        yield Problem(host.host, f"{listed(few)} has less than 5% of its inodes left, so the kubelet evicts pods", "delete files: see `df -i` there")
+        yield Problem(
+            host.host, f"{listed(few)} {verb(few, 'has', 'have')} less than 5% free inodes, so the kubelet evicts pods", "delete files: see `df -i` there"
+        )
 
 
 def check_disks(situation: Situation, visited: Sequence[Host]) -> Iterator[Problem]:

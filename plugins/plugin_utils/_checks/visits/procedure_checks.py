@@ -9,7 +9,7 @@ import re
 from collections.abc import Iterator
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_kinds import duration_advice
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_REPAIR, listed, remove_command
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_REPAIR, listed, remove_command, verb
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.visits.left_behind import limit_without
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import NO, YES
@@ -57,11 +57,15 @@ def check_nodes_serve(situation: Situation) -> Iterator[Problem]:
     if others:
         # No node may miss a change of the endpoint.
         may_skip = workers and "new endpoint" not in situation.request.procedure.aspects
-        without = f"; to go on without {listed(workers)}, use {limit_without(situation, workers)}" if may_skip else ""
+        without = f"; to continue without {listed(workers)}, use {limit_without(situation, workers)}" if may_skip else ""
         yield Problem(
             listed(others),
             "is not Ready" if len(others) == 1 else "are not Ready",
             f"{RUN_REPAIR}; if the machine is gone, run `{remove_command([*leaving, *others])}`{without}",
         )
     for name, certificates in expired.items() if "new certificates" not in situation.request.procedure.aspects else ():
-        yield Problem(name, f"is not Ready, since {listed(certificates)} has expired", "run `ansible-playbook quorum.kubeadm.renew_certificates`")
+        yield Problem(
+            name,
+            f"is not Ready, since {listed(certificates)} {verb(certificates, 'has', 'have')} expired",
+            "run `ansible-playbook quorum.kubeadm.renew_certificates`",
+        )

@@ -94,7 +94,7 @@ def cut_off(rotation: Rotation, found: Found) -> list[str]:
 def describe(rotation: Rotation, found: Found) -> tuple[str, str]:
     """How far it is, and what to do next."""
     reached = sorted(stages(rotation, found).values(), key=STAGES.index)
-    subject = f"the rotation of {titles(rotation['new'])}{', which is being taken back,' if rotation['reverted'] else ''}"
+    subject = f"the rotation of {titles(rotation['new'])}{', which is being reverted,' if rotation['reverted'] else ''}"
     if rotation["at_once"]:
         return f"{subject} did not finish", f"run `{COMMAND} -e {RESTART_PODS}=yes`"
     if late := cut_off(rotation, found):
@@ -103,7 +103,7 @@ def describe(rotation: Rotation, found: Found) -> tuple[str, str]:
     if is_before(reached[0], ISSUE):
         return f"{subject} is in stage {STAGES.index(reached[0]) + 1} of 3", f"continue it with `{COMMAND}`"
     has_begun = reached[-1] == DISTRUST or (reached[-1] == SERVE and not rotation["reverted"])
-    return f"{subject} {'is in' if has_begun else 'waits for'} stage 3 of 3", f"finish it with `{COMMAND} -e {FINISH}=yes`"
+    return f"{subject} {'is in' if has_begun else 'is waiting for'} stage 3 of 3", f"finish it with `{COMMAND} -e {FINISH}=yes`"
 
 
 def missed(found: Found) -> list[str]:

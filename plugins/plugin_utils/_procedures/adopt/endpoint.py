@@ -15,7 +15,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.pr
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import hosts_file
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import MANIFESTS, STATIC_PODS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.settings_files import HAPROXY, HAPROXY_CERTIFICATES, HEALTH_REPORTER, HOSTS, KEEPALIVED
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed, verb
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import as_address
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.endpoint_checks import check_failover
@@ -75,7 +75,13 @@ def _proxies(routers: Sequence[str], facts: Facts) -> list[str]:
     peers = _at(re.findall(r"^ +(\S+) min_ttl", configurations[first], re.MULTILINE), list(facts.connections), facts)
     missing = [address for address, host in peers.items() if host is None]
     if missing:
-        raise RefusedAdoption(Problem(listed(missing), f"is a proxy beside {first}, and not among the hosts of this run", "name every proxy after -i too"))
+        raise RefusedAdoption(
+            Problem(
+                listed(missing),
+                f"{verb(missing, 'is a proxy', 'are proxies')} beside {first}, and not among the hosts of this run",
+                "name every proxy after -i too",
+            )
+        )
     return [first, *filter(None, peers.values())]
 
 

@@ -11,7 +11,7 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import aligned, listed
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import aligned, listed, verb
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import kubeconfig
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import Procedure
@@ -39,7 +39,11 @@ def check_monitoring(situation: Situation) -> Iterator[Problem]:
     if not re.fullmatch("([a-z0-9]([a-z0-9.-]*[a-z0-9])?)?", _release(situation)):
         yield Problem(f"-e {RELEASE}", "is not the name of a Helm release", "write the name under which kube-prometheus-stack is installed")
     if unknown := [name for name, host in situation.hosts.items() if not host.address]:
-        yield Problem(listed(unknown), "does not answer, so its address is unknown", "set its cluster_node_address, or run again when it answers")
+        yield Problem(
+            listed(unknown),
+            verb(unknown, "does not answer, so its address is unknown", "do not answer, so their addresses are unknown"),
+            verb(unknown, "set its cluster_node_address, or run again when it answers", "set their cluster_node_address, or run again when they answer"),
+        )
 
 
 def warnings(situation: Situation) -> Iterator[str]:

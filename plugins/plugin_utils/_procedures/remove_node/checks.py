@@ -8,7 +8,7 @@ from __future__ import annotations
 import difflib
 from collections.abc import Iterator, Sequence
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_REPAIR, listed, remove_command, shortened
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_REPAIR, listed, remove_command, shortened, verb
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.authorities.lineage import lineage
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.etcd import dedicated
@@ -39,10 +39,15 @@ def check_removed_hosts(situation: Situation) -> Iterator[Problem]:
     in_inventory = set(situation.request.variables)
     left_out = [host.host for host in situation.leaving if host.host in in_inventory and not host.in_run]
     if left_out:
-        yield Problem(listed(left_out), "is to leave the cluster, but this run excludes it", "add it to --limit, or run without")
+        are, them = verb(left_out, "is", "are"), verb(left_out, "it", "them")
+        yield Problem(listed(left_out), f"{are} to leave the cluster, but this run excludes {them}", f"add {them} to --limit, or run without")
     dead = [host.host for host in situation.leaving if host.found is None]
     if dead and not any(host.in_run and host.found for host in situation.nodes):
-        yield Problem(listed(dead), "does not answer, and this run excludes all who could tell whether it is dead", "run without --limit")
+        yield Problem(
+            listed(dead),
+            f"{verb(dead, 'does', 'do')} not answer, and this run excludes all who could tell whether {verb(dead, 'it is', 'they are')} dead",
+            "run without --limit",
+        )
     for host in situation.leaving:
         related = lineage(situation.course.ca_hash, situation.request.found.values())
         if host.state not in (None, "clean") and host.ca_hash not in (None, *related) and not situation.course.initialise:
@@ -90,7 +95,8 @@ def check_endpoint_without(situation: Situation) -> Iterator[Problem]:
         yield Problem(listed(situation.inventory.proxies), "would leave the group proxies empty", "add another proxy first")
     left_out = [proxy for proxy, answers in situation.proxies_left_out.items() if answers]
     if left_out and removal.changes_endpoint(situation):
-        yield Problem(listed(left_out), "has to be updated when a node leaves, but this run excludes it", "add it to --limit, or run without")
+        has, them = verb(left_out, "has", "have"), verb(left_out, "it", "them")
+        yield Problem(listed(left_out), f"{has} to be updated when a node leaves, but this run excludes {them}", f"add {them} to --limit, or run without")
 
 
 def check_endpoint_host(situation: Situation) -> Iterator[Problem]:

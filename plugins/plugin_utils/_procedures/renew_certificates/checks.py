@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certificates import AUTHORITIES
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed, verb
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.authorities.rotation import expiry_advice
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host
@@ -20,7 +20,7 @@ def check_authorities(situation: Situation) -> Iterator[Problem]:
     for host in situation.control_planes:
         expired = [name for name in host.expired(situation.request.now) if name in AUTHORITIES] if host.state == "control_plane" else []
         if expired:
-            yield Problem(host.host, f"{listed(expired)} has expired", expiry_advice(expired))
+            yield Problem(host.host, f"{listed(expired)} {verb(expired, 'has', 'have')} expired", expiry_advice(expired))
 
 
 # Seconds. CertificateBackdate in cmd/kubeadm/app/constants/constants.go: what a clock further ahead signs is not yet valid for the others.

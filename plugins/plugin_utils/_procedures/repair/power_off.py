@@ -39,13 +39,13 @@ def commands(hosts: Iterable[str], hostvars: Mapping[str, Any], resolve: Callabl
 def _fault(facts: Facts, host: str) -> tuple[str, str] | None:
     machine = facts.hosts.get(host)
     if not machine or not machine.node or machine.control_plane:
-        return "which is not a worker", "write workers as the inventory names them; replace or remove a lost control plane"
+        return "which is not a worker", "name only workers, by their inventory names; a lost control plane must be replaced or removed instead"
     if host in facts.found:
         return "which is running and answers", "leave it out, or switch the machine off first"
     if not machine.in_run:
         return "which --limit excludes", "add it to --limit"
     if facts.cluster and host not in workers(facts):
-        return "which has no worker's Node in the cluster", "leave it out"
+        return "which is not a worker Node of the cluster", "leave it out"
     return None
 
 

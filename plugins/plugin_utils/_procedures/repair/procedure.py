@@ -24,11 +24,11 @@ def check_consents(situation: Situation) -> Iterator[Problem]:
     name, words = situation.inputs.name, situation.request.words
     if CONFIRM in words and str(words[CONFIRM]) != name:
         write = f"write -e {CONFIRM}={name} to apply the remedies, or leave it out to see them"
-        yield Problem(f"-e {CONFIRM}", f"is {str(words[CONFIRM])!r}, and the cluster is {name!r}", write)
+        yield Problem(f"-e {CONFIRM}", f"is {str(words[CONFIRM])!r}, but the cluster's name is {name!r}", write)
     members = [host.host for host in situation.etcd_members]
     if SURVIVOR in words and str(words[SURVIVOR]) not in members:
-        write = f"write the one of {listed(members)} that a run without it names" if members else "leave it out: someone else operates etcd"
-        yield Problem(f"-e {SURVIVOR}", f"is {str(words[SURVIVOR])!r}, which is no host with an etcd member", write)
+        write = f"the members are on {listed(members)}; leave the option out to see which has the newest data" if members else "leave it out: etcd is external"
+        yield Problem(f"-e {SURVIVOR}", f"is {str(words[SURVIVOR])!r}, which is not a host with an etcd member", write)
 
 
 def check_name(situation: Situation) -> Iterator[Problem]:
@@ -36,7 +36,7 @@ def check_name(situation: Situation) -> Iterator[Problem]:
     facts, name = of_situation(situation), situation.inputs.name
     names = [one for read in facts.damage("activity").values() for one in read.get("cluster_names", ())]
     if names and name not in names and not (facts.cluster and facts.cluster["name"]):
-        yield Problem("cluster_name", f"is {name}, but the cluster on these hosts is {listed(names)}", "take the inventory of the cluster that you mean")
+        yield Problem("cluster_name", f"is {name}, but the cluster on these hosts is {listed(names)}", "use that cluster's inventory, or correct cluster_name")
 
 
 REPAIR = Procedure(

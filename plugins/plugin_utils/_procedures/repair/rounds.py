@@ -20,7 +20,7 @@ CONFIRM, SURVIVOR, WAIT = "repair", "repair_survivor", "repair_wait"
 DEFAULT_WAIT = 180
 # Seconds for which a cause may outlast its remedy, and for which a host counts as starting.
 GRACE, STARTING = 30, 600
-SUPPORT = "`ansible-playbook quorum.kubeadm.support_archive` collects the logs"
+SUPPORT = "collect the logs with `ansible-playbook quorum.kubeadm.support_archive`"
 
 
 @dataclass
@@ -60,7 +60,7 @@ def unexplained(facts: Facts, causes: Sequence[Cause]) -> Iterator[Cause]:
     down = {node["name"] for node in (facts.cluster or {}).get("nodes", ()) if not node["ready"]}
     symptoms = []
     for host, found in facts.found.items():
-        symptoms += [(host, f"the evidence about {subject} could not be read ({error})") for subject, error in facts.damage("errors").get(host, {}).items()]
+        symptoms += [(host, f"the check of `{subject}` could not run ({error})") for subject, error in facts.damage("errors").get(host, {}).items()]
         if host not in explained and found["state"] == "control_plane" and not found["api_ready"]:
             symptoms.append((host, f"its API server is not ready ({found['api_problem'] or 'no reason given'})"))
         elif host not in explained and facts.hosts[host].name in down:
@@ -68,7 +68,7 @@ def unexplained(facts: Facts, causes: Sequence[Cause]) -> Iterator[Cause]:
     evidence = [f"{host}: {text}" for host, text in symptoms] or ([] if facts.cluster or causes else ["no API server returns the state of the cluster"])
     if evidence:
         hosts = list(dict.fromkeys(host for host, _text in symptoms))
-        remedy = f"none; the cluster may be starting, overloaded or partitioned. If it lasts, {SUPPORT}"
+        remedy = f"wait a few minutes, since the cluster may be starting, overloaded or partitioned. If the problem persists, {SUPPORT}"
         yield Cause("unexplained", hosts, "not known", evidence, remedy, rank=Rank.ADVICE, transient=True)
 
 
@@ -100,8 +100,8 @@ def preview(facts: Facts, causes: Sequence[Cause]) -> Decision:
     consents = "".join(f" {as_option(word, value)}" for word, value in facts.words.items() if word != CONFIRM)
     can_apply = any(cause.step and not obstacle(cause, causes, facts) for cause in causes)
     limit = "" if all(machine.in_run for machine in facts.hosts.values()) else " with the same --limit"
-    confirm = f"To apply the remedies, run `{facts.command}{consents}`{limit}. Add your inventory and vault options."
-    advice = confirm if can_apply else "Follow the remedies above, and run this again."
+    confirm = f"To apply the remedies, run `{facts.command}{consents}`{limit}."
+    advice = confirm if can_apply else "Follow the remedies above, and run the same command again."
     return Decision("fail", [*(line for cause in causes for line in _text(cause, causes, facts)), f"Nothing was changed. {advice}"])
 
 
@@ -112,12 +112,12 @@ def _without_step(facts: Facts, causes: Sequence[Cause], history: History, now: 
     passing = [cause for cause in ours if cause.transient]
     if passing and has_time and not any(cause.kind == RUNNING and not cause.transient for cause in causes):
         history.has_waited = True
-        waiting = f"Waiting at most {patience} s, in case this passes:"
+        waiting = f"Waiting up to {patience} s for this to resolve by itself:"
         return Decision("wait", history.once([waiting, *(f"  {text}" for cause in passing for text in cause.evidence)]))
     lines = [line for cause in causes for line in _text(cause, causes, facts)]
     if ours:
         done = "These causes are left." if history.applied else "Nothing was changed."
-        return Decision("fail", [*lines, f"{done} Follow the remedies above, and run this again."])
+        return Decision("fail", [*lines, f"{done} Follow the remedies above, and run the same command again."])
     lines += [] if history.applied or causes else history.once(["Found nothing to repair."])
     if not all(machine.in_run for machine in facts.hosts.values()):
         return Decision("end", [*lines, "The cluster was not verified because of --limit: run `ansible-playbook quorum.kubeadm.verify`."])
@@ -132,7 +132,7 @@ def decide(facts: Facts, found: Sequence[Cause], history: History, now: float) -
     for cause in (cause for cause in causes if _identity(cause) in history.applied):
         if now - history.since < GRACE:
             return Decision("wait", [])
-        return Decision("fail", [*described(cause), f"The remedy was applied, and the cause is still there. {SUPPORT}."])
+        return Decision("fail", [*described(cause), f"The remedy was applied, but the problem persists. To investigate, {SUPPORT}."])
     lines = [f"Repaired in {history.since - history.began:.0f} s: {one}" for one in history.pending if one not in map(headline, causes)]
     history.pending = []
     due = next((cause for cause in causes if cause.step and not obstacle(cause, causes, facts)), None)
@@ -140,7 +140,7 @@ def decide(facts: Facts, found: Sequence[Cause], history: History, now: float) -
         decision = _without_step(facts, causes, history, now)
         return decision._replace(lines=[*lines, *decision.lines])
     if len(history.applied) >= 10 + 3 * len(facts.hosts):
-        return Decision("fail", [*lines, *described(due), f"New causes keep appearing after {len(history.applied)} remedies. {SUPPORT}."])
+        return Decision("fail", [*lines, *described(due), f"New causes keep appearing after {len(history.applied)} remedies. To investigate, {SUPPORT}."])
     lines += [line for cause in causes if cause.step or not cause.transient for line in history.once(_text(cause, causes, facts))]
     history.applied.append(_identity(due))
     history.pending, history.began = [headline(cause) for cause in causes if cause.step == due.step], now

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed, remove_command, shortened
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed, remove_command, shortened, verb
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.cluster.volume_checks import only_on
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.authorities.lineage import identities
@@ -50,6 +50,6 @@ def check_reset(situation: Situation) -> Iterator[Problem]:
     if staying:
         yield Problem(
             listed(staying),
-            "belongs to the cluster, but this run excludes it",
-            f"run without --limit, or take single nodes out by `{remove_command(['NAME'])}`",
+            f"{verb(staying, 'belongs', 'belong')} to the cluster, but this run excludes {verb(staying, 'it', 'them')}",
+            f"run without --limit, or remove single nodes with `{remove_command(['NAME'])}`",
         )

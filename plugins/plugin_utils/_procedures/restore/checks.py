@@ -9,8 +9,10 @@ from collections.abc import Iterator
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import API_SERVER
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.restored_node import DATABASE
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed, shortened
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed, shortened, verb
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.etcd.sources import restore_command
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import of_situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.network.endpoint_hosts import endpoint_hosts, floating_hosts
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.restore import rotations
@@ -31,7 +33,7 @@ def check_first_serves_endpoint(situation: Situation) -> Iterator[Problem]:
     stops = all(host.control_plane and host.found and all(one["manifest"] for one in host.found["address_movers"]) for host in floating)
     needs = [([host.host for host in floating], f"copy the static pods that serve it to {primary}")] if floating and stops else []
     if situation.endpoint_port == API_SERVER:
-        needs += [(sorted(hosts), f"let the endpoint lead to {primary}") for hosts in endpoint_hosts(situation)]
+        needs += [(sorted(hosts), f"point the endpoint at {primary}") for hosts in endpoint_hosts(situation)]
     for hosts, write in needs:
         if primary not in hosts and set(hosts) <= {host.host for host in situation.control_planes}:
             other = f"name a snapshot on {hosts[0]}" if restoration.snapshot["host"] else f"list {hosts[0]} first in the group control_planes"
@@ -52,37 +54,40 @@ def check_restoration(situation: Situation) -> Iterator[Problem]:
     yield from rotations.expired(situation.request, snapshot)
     others = {host: node["ca_hash"] for host, node in restoration.replaced.items() if node["ca_hash"] not in (None, snapshot["ca_hash"])}
     for ca_hash in dict.fromkeys(others.values()):
+        hosts = [host for host, of_host in others.items() if of_host == ca_hash]
         yield Problem(
-            listed(host for host, of_host in others.items() if of_host == ca_hash),
-            f"belongs to another cluster ({shortened(ca_hash)}) than the snapshot ({shortened(snapshot['ca_hash'])})",
-            "take a snapshot of this one, or run `kubeadm reset` on its hosts if nobody needs it",
+            listed(hosts),
+            f"{verb(hosts, 'belongs', 'belong')} to another cluster ({shortened(ca_hash)}), not to the snapshot's ({shortened(snapshot['ca_hash'])})",
+            "name a snapshot of that cluster in -e restore; if that cluster is no longer needed, run `kubeadm reset` on its hosts instead",
         )
     name = situation.inputs.name
     if restoration.restored and not others:
         (newest, why), *_others = restoration.restored.items()
         yield Problem(
             listed(restoration.restored),
-            f"has what an earlier run has restored from this snapshot, and what was written since, but no API server tells of it{f' ({why})' if why else ''}",
-            f"run again when one is ready; if none can be, restore what is there, by -e restore={newest}:{database_of(situation, newest)}; "
-            "to discard it and begin with the snapshot again, add -e restore_again=yes",
+            "an earlier run has already restored this snapshot there, and restoring it again would discard everything written since. "
+            f"That run cannot be continued now, because no API server answers{f' ({why})' if why else ''}",
+            "wait until an API server is ready, and run the same command again. If none becomes ready, keep the current data with "
+            f"`{restore_command(of_situation(situation), f'{newest}:{database_of(situation, newest)}')}`, "
+            "or add -e restore_again=yes to discard it and start from the snapshot",
         )
     elif restoration.serving and not others and situation.request.words.get("restore_over") != name:
         yield Problem(
             "this cluster",
-            f"is running: the API server on {listed(restoration.serving)} is ready, and the snapshot would replace it",
-            f"add -e restore_over={name} if you want that; to replace a lost control plane, run `ansible-playbook quorum.kubeadm.site`",
+            f"is running (an API server is ready on {listed(restoration.serving)}), and a restore would discard everything written since the snapshot",
+            f"to confirm that, add -e restore_over={name}; to replace only a lost control plane, run `ansible-playbook quorum.kubeadm.site` instead",
         )
     excluded = [host.host for host in situation.control_planes if not host.in_run and host.host in (*restoration.replaced, snapshot["host"])]
     if excluded:
         yield Problem(
             listed(excluded),
-            "has the snapshot, or would go on as the old cluster, and this run excludes it",
-            "add it to --limit; only a control plane that has nothing of the cluster can join later",
+            f"{verb(excluded, 'is', 'are')} excluded by --limit, but a restore needs every control plane that has the snapshot or the old cluster's data",
+            f"add {verb(excluded, 'it', 'them')} to --limit; only a new, empty machine can be left out and joined later",
         )
     silent = [host.host for host in situation.control_planes if host.found is None]
     if 2 * len(silent) > len(situation.control_planes):
         yield Problem(
             listed(silent),
-            "cannot be seen, and may go on as the old cluster, of which they are a majority",
-            "bring them into this run, or delete them from the inventory when their machines are gone for good",
+            "a majority of the control planes could not be inspected, and may keep running the old cluster beside the restored one",
+            "make these hosts reachable and include them in the run, or delete them from the inventory if the machines are permanently lost",
         )

@@ -64,12 +64,12 @@ def newest(files: Sequence[str], where: str, cluster: str, ca_hashes: Collection
 
 def _identity(request: Request, controller: ControllerFiles) -> str:
     said = str(request.words.get(IDENTITY) or "")
-    write = "write the path of the file that `age-keygen -o` has written; if it is encrypted with ansible-vault, add the vault password"
+    write = "give the path of the identity file that `age-keygen -o` created; if it is encrypted with ansible-vault, add the vault password"
     if not said or age.secret_keys(said):
         raise Unavailable(f"-e {IDENTITY}", "is a key and not a path" if said else "is not set, and the archive is encrypted with age", write)
     text = controller.read(os.path.abspath(os.path.expanduser(said)))
     if not age.secret_keys(text):
-        raise Unavailable(f"-e {IDENTITY}", "is not a readable file with a secret key of age", write)
+        raise Unavailable(f"-e {IDENTITY}", "is not a readable file with an age secret key", write)
     _require("age")
     return text
 

@@ -27,7 +27,7 @@ def warnings(facts: Facts, snapshot: Snapshot) -> Iterator[str]:
     named = sources.Source(sources.SNAPSHOT, snapshot.get("url", snapshot["path"]), snapshot["host"], snapshot["revision"], taken)
     chosen = next((replace(one, revision=one.revision or named.revision) for one in left if one.place == named.place), named)
     if newer := sources.newer_than(chosen, left):
-        yield f"Newer data is left: {newer.name} has data up to {sources.age(newer, facts.now)}. To restore that instead, use -e restore={newer.place}."
+        yield f"Newer data exists: {newer.name} has data up to {sources.age(newer, facts.now)}. To restore that instead, use -e restore={newer.place}."
     elif rival := sources.uncompared(chosen, left):
-        has = f"could not be compared, and has data up to {sources.age(rival, facts.now)}"
-        yield f"Newer data may be left: {rival.name} {has}. To restore that instead, use -e restore={rival.place}."
+        has = f"could not be compared with the snapshot, and has data up to {sources.age(rival, facts.now)}"
+        yield f"Newer data may exist: {rival.name} {has}. To restore that instead, use -e restore={rival.place}."

@@ -129,12 +129,13 @@ def _snapshot(request: Request, controller: ControllerFiles) -> tuple[Snapshot |
     """What the user wants to restore from, and what is wrong with it."""
     said = str(request.words.get("restore") or "")
     host, path = place(said)
-    write = f"write an archive on the controller, or a file on {'an etcd host as etcd1' if request.etcd_hosts else 'a control plane as cp1'}:/path"
+    kind, example = ("an etcd host", request.etcd_hosts) if request.etcd_hosts else ("a control plane", request.groups.control_planes)
+    write = f"give the path of an archive on the controller, or of a snapshot on {kind} in the form {next(iter(example), 'HOST')}:/path"
     if not said:
-        return None, Problem("-e restore", "is not set", f"{write}; for an uploaded archive, its URL or newest")
+        return None, Problem("-e restore", "is not set", f"{write}; for an uploaded archive, give its URL, or use -e restore=newest")
     if not ETCD_TOPOLOGIES[read_inputs(request.variables).cluster.etcd_topology].ours:
-        write = "give its operator the snapshot; docs/operations/backup.md says how to take it out of an archive"
-        return None, Problem("cluster_etcd_topology", "is external, so someone else restores etcd", write)
+        write = "give the snapshot to whoever operates that etcd; docs/operations/backup.md explains how to extract it from an archive"
+        return None, Problem("cluster_etcd_topology", "is external, and this playbook cannot restore an external etcd", write)
     try:
         if host in request.etcd_hosts:
             control_planes = {name: request.found[name] for name in request.groups.control_planes if name in request.found and name in request.run}

@@ -76,7 +76,7 @@ def place(restore: str) -> tuple[str, str]:
 def from_host(host: str, found: FoundSnapshot | None) -> Snapshot:
     """A file that a control plane has, as module node_info told of it; raise RefusedValue with the reason why no cluster can be restored from it."""
     if found is None:
-        raise RefusedValue(f"{host} is no control plane of this run that answers")
+        raise RefusedValue(f"{host} is not a control plane of this run, or is unreachable")
     if found["problem"] or not (found["ca_hash"] and found["ca_certificate"] and found["taken"]):
         raise RefusedValue(f"{host}: {found['problem'] or 'it has no CA'}")
     return Snapshot(
@@ -96,10 +96,10 @@ def from_etcd_host(host: str, found: Node | None, control_planes: Mapping[str, N
     """A file on a dedicated etcd host, with the keys of a control plane; raise RefusedValue like `from_host`."""
     file = found["snapshot"] if found else None
     if file is None or file["problem"]:
-        raise RefusedValue(f"{host}: {file['problem'] if file else 'it does not answer'}")
+        raise RefusedValue(f"{host}: {file['problem'] if file else 'it is unreachable'}")
     keys = {name: own for name, node in control_planes.items() if (own := node.get("restorable"))}
     if not keys:
-        raise RefusedValue("no control plane has the cluster's keys, without which etcd's data are of no use; an archive has them")
+        raise RefusedValue("no control plane has the cluster's keys, which are needed to restore a snapshot (an archive includes them)")
     name, own = next(iter(keys.items()))
     snapshot = from_host(host, {**file, "ca_hash": own["ca_hash"], "ca_certificate": own["ca_certificate"]})
     return {**snapshot, "keys_host": name, "etcd_ca_hash": own["etcd_ca_hash"]}
@@ -122,12 +122,12 @@ def lacking_keys(snapshot: Snapshot, described: Mapping[str, str]) -> Problem | 
         if path == encryption_at_rest.FILE:
             continue
         lacking = [name for kind, name, secret in _keys(text) if (kind, name, secret) not in set(_keys(described.get(path, "")))]
-        archived = f"{commands_to_view(snapshot, path)} show the file as it was"
+        archived = f"{commands_to_view(snapshot, path)} show the archived file"
         if path not in described:
-            return Problem("cluster_files", f"lacks {path}, by which Secrets in the snapshot are encrypted", f"write it there; {archived}")
+            return Problem("cluster_files", f"lacks {path}, which is needed to decrypt the snapshot's Secrets", f"add that file; {archived}")
         if lacking:
             return Problem(
-                "cluster_files", f"{path} lacks the key {lacking[0]}, by which Secrets in the snapshot are encrypted", f"add it after yours; {archived}"
+                "cluster_files", f"{path} lacks the key {lacking[0]}, which is needed to decrypt the snapshot's Secrets", f"add it after your keys; {archived}"
             )
     return None
 
@@ -188,4 +188,4 @@ def _span(span: timedelta) -> str:
 def lost(snapshot: Snapshot, now: datetime) -> str:
     """What a person reads of the time that a restored cluster has lost."""
     taken = datetime.fromisoformat(snapshot["taken"]).astimezone(timezone.utc)
-    return f"what was written since {taken:{TIME}}, {_span(now - taken)} ago"
+    return f"everything written since {taken:{TIME}}, {_span(now - taken)} ago"

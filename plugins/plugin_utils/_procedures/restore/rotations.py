@@ -76,9 +76,9 @@ def warnings(request: Request, snapshot: Snapshot) -> Iterator[str]:
                 back.append(name)
                 break
     if back:
-        pods = " Pods with a service-account token restart, on all workers at once." if {"cluster", "service_account"} & set(back) else ""
+        pods = " Pods with a service account token restart on all workers at once." if {"cluster", "service_account"} & set(back) else ""
         yield (
-            f"This archive brings back what was replaced: {listed(AUTHORITIES[name].title for name in back)}. Its credentials are valid again, "
-            f"leaked ones too, and the present ones are refused.{pods} "
+            f"Restoring this archive undoes the rotation of {listed(AUTHORITIES[name].title for name in back)}. The old credentials become valid again, "
+            f"including any that have leaked, and the current ones stop working.{pods} "
             f"Afterwards, rotate again: `ansible-playbook quorum.kubeadm.rotate_ca -e rotate={','.join(back)}`."
         )

@@ -33,14 +33,14 @@ def _other_data(situation: Situation, restored: Restoration, snapshot: Snapshot)
     """Data that the owner may have meant instead of the snapshot."""
     holder = snapshot["host"]
     if holder and snapshot["path"] == f"/{DATABASE}" != database_of(situation, holder):
-        yield f"etcd on {holder} does not use {snapshot['path']}. For its present data, use -e restore={holder}:{database_of(situation, holder)}."
+        yield f"etcd on {holder} does not use {snapshot['path']}. To restore its current data, use -e restore={holder}:{database_of(situation, holder)}."
     newer = list(newer_data.warnings(of_situation(situation), snapshot))
     yield from newer
     continued = [] if restored.serving or newer else list(restored_from(snapshot, restored.replaced))
     if continued:
         yield (
-            f"A repair or a restore has continued the data on {listed(continued)} after this snapshot. They are replaced, and kept in {KEPT}. "
-            f"To continue with them instead, use -e restore={continued[0]}:{database_of(situation, continued[0])}."
+            f"The etcd data on {listed(continued)} comes from a repair or a restore after this snapshot. It will be replaced, with a backup in {KEPT}. "
+            f"To restore that data instead, use -e restore={continued[0]}:{database_of(situation, continued[0])}."
         )
 
 
@@ -51,7 +51,7 @@ def summary(situation: Situation) -> list[str]:
     kept = list(restored.replaced)
     pods = grouped(situation.control_planes, _owners_manifests)
     rows = [
-        (kept, f"{verb(kept, 'stops', 'stop')} first; what {verb(kept, 'it has', 'they have')} is kept in {KEPT}"),
+        (kept, f"{verb(kept, 'stops', 'stop')} first; {verb(kept, 'its', 'their')} current data is kept in {KEPT}"),
         *((hosts, f"{verb(hosts, 'keeps', 'keep')} the static pods in {names}") for names, hosts in pods.items() if names),
         (["lost"], lost(restored.snapshot, situation.request.now)),
     ]
@@ -64,8 +64,8 @@ def warnings(situation: Situation) -> Iterator[str]:
     yield from edited_containerd.warnings(situation.request)
     if situation.request.restoration is None:
         yield (
-            "An earlier run has restored this cluster, and this one goes on with its work, whatever -e restore names. To replace the cluster by another "
-            f"snapshot, add -e restore_again=yes -e restore_over={situation.inputs.name}."
+            "An earlier run has already restored a snapshot. This run finishes that restore, and ignores -e restore. To restore another "
+            f"snapshot instead, add -e restore_again=yes -e restore_over={situation.inputs.name}."
         )
     elif situation.request.restoration.snapshot:
         yield from _other_data(situation, situation.request.restoration, situation.request.restoration.snapshot)

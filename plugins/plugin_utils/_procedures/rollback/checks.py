@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_REPAIR, listed, remove_command
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_REPAIR, listed, remove_command, verb
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import release
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
@@ -28,12 +28,14 @@ def _final(situation: Situation, old: str, new: str) -> Problem:
     first, before = max(left.items(), key=lambda pair: release(pair[0]) or (), default=(new, old))
     taken = [(path, host) for host, one in facts.items() for path in one["snapshots"] if f"/before-{first}-" in path]
     snapshot = "{1}:{0}".format(*max(taken)) if taken else "ARCHIVE"
-    finish = "run `ansible-playbook quorum.kubeadm.upgrade` to finish the upgrade. Otherwise " if situation.upgrade_under_way else ""
+    finish = "run `ansible-playbook quorum.kubeadm.upgrade` to finish the upgrade. Otherwise, " if situation.upgrade_under_way else ""
+    which = "" if taken else f", where ARCHIVE is the path of an archive that was taken with {before}"
     return Problem(
         "this cluster",
-        f"has Kubernetes {new} without emulation, so it cannot be rolled back to {old}",
-        f"{finish}only a snapshot from before brings {before} back, and what was written since is lost: write {before} into cluster_kubernetes_version, "
-        f"and run `ansible-playbook quorum.kubeadm.restore -e restore={snapshot} -e restore_over={situation.inputs.name}`",
+        f"cannot be rolled back from Kubernetes {new} to {old}, because a minor upgrade can be rolled back only while it is on trial",
+        f"{finish}the only way back is to restore a snapshot from before the upgrade, which discards everything written since: "
+        f"set cluster_kubernetes_version to {before}, "
+        f"and run `ansible-playbook quorum.kubeadm.restore -e restore={snapshot} -e restore_over={situation.inputs.name}`{which}",
     )
 
 
@@ -56,7 +58,11 @@ def check_last_upgrade(situation: Situation) -> Iterator[Problem]:
     if minor(before) < minor(wanted):
         yield _final(situation, before, wanted)
     elif older(before, wanted):
-        yield Problem("cluster_kubernetes_version", f"is {wanted}, which the cluster has", f"write the release to return to; the one before was {before}")
+        yield Problem(
+            "cluster_kubernetes_version",
+            f"is {wanted}, which the cluster already runs",
+            f"set it to the version to roll back to; the previous version was {before}",
+        )
 
 
 def check_control_planes_known(situation: Situation) -> Iterator[Problem]:
@@ -66,8 +72,8 @@ def check_control_planes_known(situation: Situation) -> Iterator[Problem]:
     unread = [host.host for host in situation.control_planes if host.found is None]
     unread += [node["name"] for node in nodes if node["control_plane"] and node["name"] not in known]
     if unread:
-        write = f"it must be in the inventory and answer; if the machine is gone, run `{remove_command(unread)}`"
-        yield Problem(listed(unread), "is a control plane whose version cannot be read", write)
+        write = f"every control plane must be in the inventory and reachable; if the machine is gone, run `{remove_command(unread)}`"
+        yield Problem(listed(unread), f"{verb(unread, 'is a control plane', 'are control planes')} whose version cannot be read", write)
     for node in situation.versions if trial_of(situation.request.found) else ():
         if node.control_plane and node.host not in unread and not release(node.api_server() or ""):
-            yield Problem(node.host, "the manifest of its API server names no release of Kubernetes", f"give the image a plain tag, or {RUN_REPAIR}")
+            yield Problem(node.host, "the image tag in kube-apiserver.yaml is not a Kubernetes version", f"tag the image with its version, or {RUN_REPAIR}")

@@ -44,4 +44,4 @@ def next_step(situation: Situation) -> Upgrade | None:
 
 
 def summary(situation: Situation) -> Iterator[str]:
-    yield f"Plan: rolls the cluster {situation.inputs.name} back to Kubernetes {situation.version}, and keeps all its data."
+    yield f"Plan: roll the cluster {situation.inputs.name} back to Kubernetes {situation.version}. No data is lost."

@@ -37,7 +37,7 @@ def planned(situation: Situation) -> dict[str, Any]:
 
 def summary(situation: Situation) -> Iterator[str]:
     if (trial := trial_of(situation.request.found)) and todo(situation):
-        yield f"Plan: takes back the trial of Kubernetes {trial.new}; the cluster {situation.inputs.name} returns to {trial.old} and keeps all its data."
+        yield f"Plan: roll the cluster {situation.inputs.name} back from the trial of Kubernetes {trial.new} to {trial.old}. No data is lost."
     if hosts := failing(situation):
         yield f"Plan: the components that are not healthy on {listed(hosts)} are rolled back first."
 

@@ -42,7 +42,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.rotate_
     trusted,
 )
 
-CHOICES = f"write all, or some of {', '.join(AUTHORITIES)}, separated by commas"
+CHOICES = f"use -e {ROTATE}=all, or one or more of {', '.join(AUTHORITIES)}, separated by commas"
 OWN = "cluster_certificate_authorities"
 
 
@@ -50,29 +50,33 @@ def check_request(situation: Situation) -> Iterator[Problem]:
     found, names = situation.request.found, requested(situation)
     rotation = state.current(found)
     if unknown := [name for name in names if name not in AUTHORITIES]:
-        yield Problem(f"-e {ROTATE}", f"has {listed(unknown)}", CHOICES)
+        yield Problem(f"-e {ROTATE}", f"has the unknown {verb(unknown, 'name', 'names')} {listed(unknown)}", CHOICES)
     elif ETCD in names and not situation.etcd.ours:
-        yield Problem(f"-e {ROTATE}", "has etcd, which this cluster does not run itself", "leave it out; whoever runs that etcd rotates its CA")
+        yield Problem(f"-e {ROTATE}", "names etcd, but this cluster's etcd is external", "leave it out; whoever operates that etcd must rotate its CA")
     elif rotation and names and set(names) != set(rotation["new"]):
         stage, advice = state.describe(rotation, found)
-        yield Problem(f"-e {ROTATE}", f"has {listed(names)}, but {stage}", f"first {advice}")
+        yield Problem(f"-e {ROTATE}", f"names {listed(names)}, but {stage}", f"first {advice}")
     elif not rotation and names and (situation.said(FINISH) or situation.said(REVERT)):
         word = FINISH if situation.said(FINISH) else REVERT
-        yield Problem(f"-e {word}", "is for a rotation in progress, and there is none", "leave it out to begin one")
+        yield Problem(f"-e {word}", "applies only to a rotation in progress, and there is none", "leave it out to begin one")
     elif not names and ROTATE in situation.request.words:
         yield Problem(f"-e {ROTATE}", "is empty", CHOICES)
     if rotation is None:
         return
     if situation.said(REVERT) and not rotation["reverted"]:
         if situation.said(FINISH):
-            yield Problem(f"-e {REVERT}", f"contradicts -e {FINISH}", "write one of them")
+            yield Problem(f"-e {REVERT}", f"contradicts -e {FINISH}", "use only one of them")
         elif state.is_irreversible(rotation, found):
-            yield Problem(f"-e {REVERT}", "comes too late: a host no longer trusts what was replaced", state.describe(rotation, found)[1])
+            yield Problem(f"-e {REVERT}", "is no longer possible, because a host has already removed the old CA or key", state.describe(rotation, found)[1])
         elif gone := expired(rotation["old"], situation):
-            yield Problem(f"-e {REVERT}", f"{titles(gone)} has expired", state.describe(rotation, found)[1])
+            yield Problem(
+                f"-e {REVERT}",
+                f"is no longer possible, because the old {verb(gone, 'certificate', 'certificates')} of {titles(gone)} {verb(gone, 'has', 'have')} expired",
+                state.describe(rotation, found)[1],
+            )
     elif situation.said(FINISH) and next_step(situation).kind not in (DISTRUST, REVIVE):
         stage, advice = state.describe(rotation, found)
-        yield Problem(f"-e {FINISH}", f"comes too early: {stage}", advice)
+        yield Problem(f"-e {FINISH}", f"is not possible yet, because {stage}", advice)
 
 
 def check_hosts(situation: Situation) -> Iterator[Problem]:
@@ -84,7 +88,11 @@ def check_hosts(situation: Situation) -> Iterator[Problem]:
         later = f"use {limit_without(situation, late)} until this rotation has ended, and then" if step.rotation or step.kind == REVIVE else "first"
         yield Problem(listed(late), f"{verb(late, 'has', 'have')} missed an earlier rotation", f"{later} run `{state.catch_up_command(late)}`")
     if step.rotation and step.kind != REVIVE and (cut_off := state.cut_off(step.rotation, situation.request.found)):
-        yield Problem(listed(cut_off), "cannot catch up during stage 3", state.describe(step.rotation, situation.request.found)[1])
+        yield Problem(
+            listed(cut_off),
+            "missed stage 2, and cannot get the new CA until stage 3 has ended",
+            state.describe(step.rotation, situation.request.found)[1],
+        )
     if silent := [host.host for host in situation.hosts.values() if was_removed(host, situation.request)]:
         write = f"delete {verb(silent, 'it', 'them')} from the inventory until the rotation has ended, or use {limit_without(situation, silent)}"
         yield Problem(listed(silent), f"{verb(silent, 'is', 'are')} not in the cluster", write)
@@ -98,15 +106,19 @@ def check_hosts(situation: Situation) -> Iterator[Problem]:
     if excluded := list(dict.fromkeys(host.host for host in (*central, *ready) if not host.in_run)):
         gone = [host for host in excluded if situation.hosts[host].found is None and situation.hosts[host] in central] or ["NAME"]
         write = f"exclude only workers that are down; if a machine is gone, run `{remove_command(gone)}`, and delete it from the inventory"
-        yield Problem(listed(excluded), f"{verb(excluded, 'is', 'are')} excluded by --limit, and would be cut off", write)
+        yield Problem(
+            listed(excluded), f"{verb(excluded, 'is', 'are')} excluded by --limit, and would lose access to the cluster without the new CAs and keys", write
+        )
     described = {host.name for host in situation.nodes}
     strangers = [name for name, node in nodes.items() if name not in described and (node["control_plane"] or CLUSTER in step.names)]
     if replaced := [name for name in strangers if name in situation.request.found]:
         write = f"run `{remove_command(replaced)}`; `ansible-playbook quorum.kubeadm.site` joins the machine after the rotation"
-        yield Problem(listed(replaced), f"{verb(replaced, 'has', 'have')} nothing of the cluster any more", write)
+        yield Problem(
+            listed(replaced), f"{verb(replaced, 'was', 'were')} reset or reinstalled, but {verb(replaced, 'is', 'are')} still registered in the cluster", write
+        )
     if unknown := [name for name in strangers if name not in replaced]:
-        write = f"add {verb(unknown, 'it', 'them')}, or run `{remove_command(unknown)}`"
-        yield Problem(listed(unknown), f"{verb(unknown, 'is', 'are')} in the cluster but not in the inventory, and would be cut off", write)
+        write = f"add {verb(unknown, 'it', 'them')} to the inventory, or run `{remove_command(unknown)}`"
+        yield Problem(listed(unknown), f"{verb(unknown, 'is', 'are')} in the cluster but not in the inventory, and would lose access to the cluster", write)
 
 
 def check_files(situation: Situation) -> Iterator[Problem]:
@@ -124,11 +136,20 @@ def check_files(situation: Situation) -> Iterator[Problem]:
             if signs and name in progress["keyless"]:
                 fault = f"the key of {authority.title} is missing, and an external CA is not supported", f"put it at /{authority.key}"
             elif flags := progress["own_flags"].get(name):
-                fault = f"{listed(flags)} would not follow the rotation", f"return to kubeadm's files, or leave {name} out of -e {ROTATE}"
+                fault = (
+                    f"the rotation would not update the custom files in {listed(flags)}",
+                    f"use kubeadm's default files there, or leave {name} out of -e {ROTATE}",
+                )
             elif text and len(public_blocks(text)) > 1:
-                fault = f"/{authority.trusted} has several entries, and the others would stay trusted", "keep only the one that belongs to the key"
+                fault = (
+                    f"/{authority.trusted} has several entries, and the rotation would replace only one",
+                    f"keep only the entry that matches /{authority.key}",
+                )
             elif (signs and not text) or (text and text != trusted(situation).get(name)):
-                fault = f"/{authority.trusted} is not that of {situation.course.primary}", "copy the right one, or run `ansible-playbook quorum.kubeadm.repair`"
+                fault = (
+                    f"/{authority.trusted} is missing or differs from the file on {situation.course.primary}",
+                    "copy the right one, or run `ansible-playbook quorum.kubeadm.repair`",
+                )
             else:
                 continue
             faults.setdefault(fault, []).append(host)
@@ -144,8 +165,8 @@ def check_new(situation: Situation) -> Iterator[Problem]:
     for name, own in own_authorities(situation.inputs.certificate_authorities).items():
         same = [other for other, text in there.items() if pins(own.certificate) & pins(text)]
         if name in step.names and same:
-            write = f"write a CA with a new key there; remove the entry to get a self-signed one; or leave {name} out of -e {ROTATE}"
-            yield Problem(f"{OWN}.{name}", f"has the key of {titles(same)} that is in use, so its credentials would stay valid", write)
+            write = f"provide a CA with a new key, remove the entry to get a self-signed CA, or leave {name} out of -e {ROTATE}"
+            yield Problem(f"{OWN}.{name}", f"has the key that is in use for {titles(same)}, so the old credentials would stay valid", write)
 
 
 def check_names(situation: Situation) -> Iterator[Problem]:
@@ -158,9 +179,9 @@ def check_names(situation: Situation) -> Iterator[Problem]:
             # What is taken back to has signed for this cluster before, whatever its issuers allow.
             issuers = step.rotation["issuers"] if name == CLUSTER and not step.rotation["reverted"] else ""
             if outside := forbidden(with_issuers(step.rotation["new"][name], issuers), all_names(situation, name)):
-                back = "" if step.rotation["reverted"] else f", or take the rotation back with `{COMMAND} -e {REVERT}=yes`"
-                wrong = f"the name constraints of the one that stays do not allow {listed(outside)}"
-                yield Problem(titles([name]), wrong, f"remove that from the inventory{back}")
+                back = "" if step.rotation["reverted"] else f", or revert the rotation with `{COMMAND} -e {REVERT}=yes`"
+                wrong = f"the name constraints of the {'original' if step.rotation['reverted'] else 'new'} CA do not allow {listed(outside)}"
+                yield Problem(titles([name]), wrong, f"remove {verb(outside, 'that name', 'those names')} from the inventory{back}")
 
 
 def check_expiry(situation: Situation) -> Iterator[Problem]:
@@ -192,4 +213,4 @@ def check_proxy_certificate(situation: Situation) -> Iterator[Problem]:
     elif pem and CLUSTER in step.names and step.kind in (DISTRUST, REVIVE):
         if step.rotation is None or is_foreign(pem, pem, step.rotation["new"][CLUSTER], True):
             write = "issue a new one with ca.crt and ca.key of a control plane" if step.kind == DISTRUST else "remove it until the new CA can sign another"
-            yield Problem("cluster_proxy_check_certificate", "is not signed by the CA that stays", write)
+            yield Problem("cluster_proxy_check_certificate", "is not signed by the CA that is trusted after the rotation", write)

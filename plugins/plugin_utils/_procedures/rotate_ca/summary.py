@@ -11,7 +11,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certific
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import common_name, validity
 from ansible_collections.quorum.kubeadm.plugins.module_utils._rotation.progress import DISTRUST, ISSUE, TRUST
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.authorities import AUTHORITIES, CLUSTER, ETCD, SERVICE_ACCOUNT
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed, verb
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.own_authorities import own_authorities
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.authorities.lineage import authorities_of, pins
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.authorities.rotation import (
@@ -36,6 +36,12 @@ def _sides(step: Step) -> tuple[str, str]:
     return ("abandoned", "original") if step.rotation and step.rotation["reverted"] else ("old", "new")
 
 
+def _kinds(names: list[str]) -> str:
+    """`CA`, `CAs`, `key`, or such as `CAs and key`."""
+    cas = [name for name in names if name != SERVICE_ACCOUNT]
+    return listed([*([verb(cas, "CA", "CAs")] if cas else []), *(["key"] if SERVICE_ACCOUNT in names else [])])
+
+
 def _origin(name: str, own: str) -> str:
     if own:
         return f"{common_name(own) or 'the CA'!r} from cluster_certificate_authorities, valid until {validity(own).not_after:%Y-%m-%d}"
@@ -44,16 +50,16 @@ def _origin(name: str, own: str) -> str:
 
 def summary(situation: Situation) -> list[str]:
     step = next_step(situation)
-    what, (old, new) = titles(step.names), _sides(step)
+    what, kinds, (old, new) = titles(step.names), _kinds(step.names), _sides(step)
     if step.kind == NOTHING:
         return []
     line = {
-        TRUST: f"Plan: rotate {what}. Stage 1 of 3: trust both the old and the new. Stage 2 follows in this run.",
-        ISSUE: f"Plan: rotate {what}. Stage 2 of 3: sign with the {new}, and keep trusting the {old}.",
-        WAIT: f"No stage is made: {describe(step.rotation, situation.request.found)[0]}." if step.rotation else "",
-        DISTRUST: f"Plan: rotate {what}. Stage 3 of 3: serve with the {new}, and distrust the {old}. This cannot be taken back.",
-        REVIVE: f"Plan: a CA has expired, so replace {what} on all hosts at the same time. This cannot be taken back.",
-        CATCH_UP: f"Plan: give {listed(step.reached)} the cluster's CA, and a client certificate from it.",
+        TRUST: f"Plan: rotate {what}. Stage 1 of 3: trust both the old and the new {kinds}. Stage 2 follows in this run.",
+        ISSUE: f"Plan: rotate {what}. Stage 2 of 3: issue credentials with the {new} {kinds}; the {old} credentials stay valid.",
+        WAIT: f"Plan: no stage runs without -e {FINISH}=yes; {describe(step.rotation, situation.request.found)[0]}." if step.rotation else "",
+        DISTRUST: f"Plan: rotate {what}. Stage 3 of 3: stop using and trusting the {old} {kinds}. This cannot be undone.",
+        REVIVE: f"Plan: a CA has expired, so replace {what} on all hosts at the same time. This cannot be undone.",
+        CATCH_UP: f"Plan: give {listed(step.reached)} the cluster's current CA and a new kubelet client certificate.",
     }[step.kind]
     if step.rotation or step.kind not in (TRUST, REVIVE):
         return [line]
@@ -68,10 +74,10 @@ def warnings(situation: Situation) -> Iterator[str]:
     retired = pins(authorities_of(situation.hosts[situation.course.primary].found)["retired"])
     for name, own in own_authorities(situation.inputs.certificate_authorities).items():
         if name in step.names and pins(own.certificate) & retired:
-            yield f"cluster_certificate_authorities.{name} has the key of a CA that was replaced before. What that has signed becomes valid again."
+            yield f"cluster_certificate_authorities.{name} has the key of a CA that was replaced before. Certificates that it has signed become valid again."
     certificates = [one for host in situation.control_planes if host.found for one in host.found["certificates"] if one["name"] not in NAMES]
     if step.kind == TRUST and any(is_due(one, situation.request.now) for one in certificates):
-        yield "Certificates are due for renewal, and none is renewed during a rotation: finish it before they expire."
+        yield "Certificates are due for renewal, but cannot be renewed during a rotation. Finish the rotation before they expire."
 
 
 def left_behind_notice(situation: Situation, _notice: str) -> str:
@@ -79,35 +85,40 @@ def left_behind_notice(situation: Situation, _notice: str) -> str:
     hosts = [host.host for host in situation.nodes if not host.in_run and (host in situation.left_behind or step.kind == REVIVE)]
     if not hosts or not affects_workers(step.names):
         return ""
-    notice = f"Left behind: {listed(hosts)}. When the machine is back, run `{catch_up_command(hosts)}`."
+    notice = f"Skipped: {listed(hosts)}. When {verb(hosts, 'it is', 'they are')} back, run `{catch_up_command(hosts)}`."
     if CLUSTER in step.names:
         return notice
     # A worker has no file of the service-account key, so nothing shows later that it has missed the rotation.
     reboot = f"ansible-playbook quorum.kubeadm.reboot -e reboot_all=yes --limit {','.join(hosts)}"
-    return f"{notice} If the rotation has ended by then and the machine was not off, its pods still have old tokens: run `{reboot}`."
+    return f"{notice} If the rotation has ended by then, pods that kept running there still have old tokens: run `{reboot}`."
 
 
 def closing(situation: Situation) -> list[str]:
     step = next_step(situation)
     what, (old, new) = titles(step.names), _sides(step)
     if step.kind == NOTHING:
-        return [f"No rotation is in progress. To begin one, add -e {ROTATE}=all, or name some of {', '.join(AUTHORITIES)}."]
+        return [f"No rotation is in progress. To begin one, run `{COMMAND} -e {ROTATE}=all`; in place of all, you can name some of {', '.join(AUTHORITIES)}."]
     if step.kind == CATCH_UP:
         return [f"Back in the cluster: {listed(step.reached)}."]
     outside = [
-        *(["Give clients outside the cluster new kubeconfigs; /etc/kubernetes/admin.conf on a control plane is one."] if CLUSTER in step.names else []),
-        *([f"Give your own clients of etcd {situation.certificates_dir}/etcd/ca.crt, and new certificates."] if ETCD in step.names else []),
+        *(
+            ["Give clients outside the cluster new kubeconfigs. /etc/kubernetes/admin.conf on the control planes is already updated."]
+            if CLUSTER in step.names
+            else []
+        ),
+        *([f"Give your own etcd clients new certificates, and the CA file {situation.certificates_dir}/etcd/ca.crt."] if ETCD in step.names else []),
     ]
     if step.kind in (DISTRUST, REVIVE):
-        done = f"The rotation of {what} {'is complete' if old == 'old' else 'was taken back'}: only the {new} ones are trusted."
+        done = f"The rotation of {what} {'is complete' if old == 'old' else 'was reverted'}. The {old} credentials no longer work."
         notices = [*outside, left_behind_notice(situation, "")] if step.kind == REVIVE else []
-        return [done, *filter(None, notices), "Take a new archive with `ansible-playbook quorum.kubeadm.snapshot`."]
+        return [done, *filter(None, notices), "Take a new backup with `ansible-playbook quorum.kubeadm.snapshot`."]
     if step.kind == WAIT and step.rotation and is_irreversible(step.rotation, situation.request.found):
-        return [f"Some hosts still trust the {old} ones. To continue: {COMMAND} -e {FINISH}=yes"]
+        return [f"Stage 3 did not finish: some hosts still accept the {old} credentials. To continue, run `{COMMAND} -e {FINISH}=yes`."]
     restart = f" -e {RESTART_PODS}=yes" if affects_workers(step.names) else ""
     return [
-        f"The {new} ones sign now. The {old} ones are still trusted, so their credentials still work.",
+        f"Stage 2 of 3 is complete: credentials are now issued with the {new} {_kinds(step.names)}. "
+        f"The {old} credentials still work until you finish the rotation.",
         *(outside if old == "old" else []),
-        f"To distrust the {old} ones: {COMMAND} -e {FINISH}=yes{restart}",
-        *([f"To take the rotation back: {COMMAND} -e {REVERT}=yes"] if old == "old" else []),
+        f"To finish the rotation, run `{COMMAND} -e {FINISH}=yes{restart}`.",
+        *([f"To revert it instead, run `{COMMAND} -e {REVERT}=yes`."] if old == "old" else []),
     ]

@@ -10,7 +10,7 @@ from collections.abc import Iterator
 import yaml
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import UNFINISHED_STATES
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_REPAIR, listed, remove_command
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_REPAIR, listed, remove_command, verb
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import release
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines import machine_checks
@@ -50,14 +50,19 @@ def check_upgrade_hosts(situation: Situation) -> Iterator[Problem]:
         return
     unfinished = [host.host for host in situation.nodes if host.state in UNFINISHED_STATES]
     if unfinished:
-        yield Problem(listed(unfinished), "has an unfinished kubeadm run", "run `ansible-playbook quorum.kubeadm.site` first, which ends it")
+        yield Problem(
+            listed(unfinished),
+            f"{verb(unfinished, 'has', 'have')} an unfinished kubeadm run",
+            "run `ansible-playbook quorum.kubeadm.site` first, which ends it",
+        )
     known = {host.name for host in situation.nodes}.union(*situation.inventory)
     strangers = [node["name"] for node in living["nodes"] if node["control_plane"] and node["name"] not in known]
     if strangers:
-        yield Problem(listed(strangers), "is a control plane of the cluster, and not in the inventory", f"add it there, or run `{remove_command(strangers)}`")
+        wrong = f"{verb(strangers, 'is a control plane', 'are control planes')} of the cluster, and not in the inventory"
+        yield Problem(listed(strangers), wrong, f"add {verb(strangers, 'it', 'them')} there, or run `{remove_command(strangers)}`")
     left_out = [host.host for host in situation.with_kubelet if (host.control_plane or host.etcd_only) and host.host in following["nodes"] and not host.in_run]
     if left_out:
-        yield Problem(listed(left_out), "would keep the old version, since this run excludes it", "run without --limit")
+        yield Problem(listed(left_out), f"would keep the old version, since this run excludes {verb(left_out, 'it', 'them')}", "run without --limit")
 
 
 def check_upgrade_health(situation: Situation) -> Iterator[Problem]:
@@ -77,7 +82,11 @@ def check_upgrade_health(situation: Situation) -> Iterator[Problem]:
     sick = [member["name"] or member["id"] for member in known_members(situation) if not member["healthy"] and member["name"] not in excused]
     learners = [member["name"] or member["id"] for member in known_members(situation) if member["learner"]]
     if sick:
-        yield Problem(f"etcd member {listed(sick)}", "is not healthy", f"{RUN_REPAIR}, or replace its machine: without it, no other may stop")
+        yield Problem(
+            f"etcd {verb(sick, 'member', 'members')} {listed(sick)}",
+            f"{verb(sick, 'is', 'are')} not healthy",
+            f"{RUN_REPAIR}, or replace {verb(sick, 'its machine', 'their machines')}; until then, no other member may stop",
+        )
     if learners:
         yield Problem(f"etcd member {listed(learners)}", "is a learner, which has no vote", "wait until it is promoted, or remove it")
 
@@ -180,8 +189,9 @@ def check_upgrade_cgroups(situation: Situation) -> Iterator[Problem]:
     if hosts:
         yield Problem(
             listed(hosts),
-            f"uses cgroup v1, on which the kubelet of Kubernetes {following['version']} does not start",
-            "boot it with systemd.unified_cgroup_hierarchy=1; or write failCgroupV1: false into cluster_kubelet_config and SystemVerification into "
+            f"{verb(hosts, 'uses', 'use')} cgroup v1, on which the kubelet of Kubernetes {following['version']} does not start",
+            f"boot {verb(hosts, 'it', 'them')} with systemd.unified_cgroup_hierarchy=1; or write failCgroupV1: "
+            "false into cluster_kubelet_config and SystemVerification into "
             "cluster_ignore_preflight_errors, and first run `ansible-playbook quorum.kubeadm.reconfigure` with the version that the cluster has",
         )
 

@@ -17,13 +17,14 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certific
     is_urgent,
     time_left,
 )
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_SITE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.authorities import rotation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import Check, Evidence, _is_member, _listed, _rows, _together
 
 # In place of the days that a certificate is still valid.
 UNREADABLE, EXPIRED = -2, -1
 # By whether it is about a CA.
-ADVICE = {"run quorum.kubeadm.renew_certificates": False, "run quorum.kubeadm.rotate_ca": True}
+ADVICE = {"run `ansible-playbook quorum.kubeadm.renew_certificates`": False, "run `ansible-playbook quorum.kubeadm.rotate_ca -e rotate={}`": True}
 
 APPROVER_TELLS = "see `journalctl -u quorum-kubelet-certificates` on control planes, where requests are approved"
 
@@ -39,7 +40,7 @@ def _kubelets(evidence: Evidence) -> Iterator[Check]:
     control_planes = [host for host in evidence.planned(control_plane=True) if _is_member(evidence.found.get(host))]
     idle = [host for host in control_planes if evidence.found[host]["kubelet_serving"]["approver"] != "active"]
     if idle and evidence.kubelets:
-        advice.append(f"no request is approved on {_listed(idle)}: run quorum.kubeadm.site")
+        advice.append(f"no request is approved on {_listed(idle)}: {RUN_SITE}")
     missing = [] if evidence.plan["kubelet_certificates"]["required"] else evidence.plan["kubelet_certificates"]["missing"]
     open_ = [f"API servers accept any certificate until {_listed(missing)} {'has' if len(missing) == 1 else 'have'} one of the cluster"] if missing else []
     rows = [*refused, *late, *advice, *open_, *_time_left(served, evidence.now)]
@@ -66,7 +67,7 @@ def _certificates(evidence: Evidence) -> Iterator[Check]:
 
 def _rotation(evidence: Evidence) -> Iterator[Check]:
     record, late = rotation.current(evidence.found), rotation.missed(evidence.found)
-    rows = [f"{_listed(late)} missed one: run `{rotation.catch_up_command(late)}`"] if late else []
+    rows = [f"{_listed(late)} missed a rotation: run `{rotation.catch_up_command(late)}`"] if late else []
     rows += [": ".join(rotation.describe(record, evidence.found))] if record else []
     if rows:
         yield Check("No rotation of CAs is unfinished", not late, _rows(*rows), warning=not late)
@@ -84,5 +85,6 @@ def _time_left(certificates: Iterable[tuple[str, Certificate]], now: datetime, a
             together.setdefault(tuple(dict.fromkeys(hosts)), []).append(name)
         names = "; ".join(f"{_listed(names)} on {_listed(hosts)}" for hosts, names in together.items())
         said = {UNREADABLE: "cannot be read", EXPIRED: "expired"}.get(days, f"{days} day{'' if days == 1 else 's'} left")
-        advice = [word for word, concerned in ADVICE.items() if advise and any((name in AUTHORITIES) is concerned for name in having)]
+        cas = ",".join(rotation.NAMES[name] for name in having if name in AUTHORITIES)
+        advice = [word.format(cas) for word, concerned in ADVICE.items() if advise and any((name in AUTHORITIES) is concerned for name in having)]
         yield f"{said}: {names}" + (f" ({'; '.join(advice)})" if advice else "")

@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.state_file import WEIGHT, Worth
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_SITE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import as_address
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._forwarding import findings
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import NO_HOST, Check, Evidence, _judge, _listed, _several, _together
@@ -45,7 +46,7 @@ def _deaf(evidence: Evidence) -> list[str]:
         wanted = min(254, planned["priority"] + WEIGHT * Worth.ACTIVE)
         if proxy["holds_vip"] and proxy["worth"] == Worth.ACTIVE and said is not None and said < wanted:
             problems.append(
-                f"keepalived on {host} does not read what HAProxy says there (its priority is {said} and not {wanted}): "
+                f"keepalived on {host} does not track HAProxy's state (its priority is {said} instead of {wanted}): "
                 f"see `journalctl -u keepalived`, and with SELinux `ausearch -m avc -c keepalived`"
             )
     return problems
@@ -138,11 +139,11 @@ def _name(evidence: Evidence) -> Iterator[Check]:
         lines[host] = wanted or _listed(means["hosts_file"]) or "DNS"
         # Where DNS is to decide, a line in /etc/hosts is somebody else's.
         if wanted and means["hosts_file"] != [wanted]:
-            problems.append(f"/etc/hosts on {host} has {_listed(means['hosts_file']) or 'no address'} for it and not {wanted}: run quorum.kubeadm.site")
+            problems.append(f"/etc/hosts on {host} has {_listed(means['hosts_file']) or 'no address'} for it and not {wanted}: {RUN_SITE}")
         if not means["addresses"]:
             problems.append(f"{host} cannot resolve it: see /etc/resolv.conf there")
         if means["stale_copies"]:
-            problems.append(f"{host} has outdated copies of /etc/hosts ({_listed(means['stale_copies'])}): run quorum.kubeadm.site")
+            problems.append(f"{host} has outdated copies of /etc/hosts ({_listed(means['stale_copies'])}): {RUN_SITE}")
     places: dict[str, list[str]] = {}
     for host, address in lines.items():
         places.setdefault(address, []).append(host)

@@ -9,6 +9,7 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads.survey import ZONE
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_REPAIR, RUN_SITE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import NO_HOST, NOT_CHECKED, Check, Evidence, _judge, _listed
 
 # The share of its quota that a database may take.
@@ -70,8 +71,8 @@ def _zones(evidence: Evidence) -> Iterator[Check]:
 
 
 ALARMS = {
-    "NOSPACE": "its database reached its quota, and etcd takes no more writes: run quorum.kubeadm.repair",
-    "CORRUPT": "its data differ from those of the other members, and none answers: run quorum.kubeadm.repair",
+    "NOSPACE": f"its database has reached its quota, and etcd refuses writes: {RUN_REPAIR}",
+    "CORRUPT": f"its data differs from that of the other members, and etcd refuses requests: {RUN_REPAIR}",
 }
 
 
@@ -81,7 +82,7 @@ def _room(evidence: Evidence) -> Iterator[Check]:
         yield Check(name, None, NOT_CHECKED)
         return
     members, _silent = _members(evidence)
-    defragment = "quorum.kubeadm.etcd_defragment" if _topology(evidence)["ours"] else "a defragmentation"
+    defragment = "`ansible-playbook quorum.kubeadm.etcd_defragment`" if _topology(evidence)["ours"] else "a defragmentation"
     told = [member for member in members if member["db_size"] is not None]
     if not told:
         # The line before this one says so.
@@ -103,7 +104,7 @@ def _snapshots(evidence: Evidence) -> Iterator[Check]:
     if not evidence.plan["inputs"]["snapshot_schedule"]:
         return
     found = {host: evidence.found[host]["snapshots"] for host in _member_hosts(evidence) if host in evidence.found}
-    problems = [f"{host} has no timer that runs: run quorum.kubeadm.site" for host, told in found.items() if not told["scheduled"]]
+    problems = [f"the timer is not running on {host}: {RUN_SITE}" for host, told in found.items() if not told["scheduled"]]
     problems += [f"the last one failed on {host}: see `journalctl -u quorum-etcd-snapshots` there" for host, told in found.items() if told["failed"]]
     last = _listed(f"{told['last'] or 'none yet'} on {host}" for host, told in found.items())
     yield _judge("etcd's snapshots are taken on schedule", problems, f"the last {last}", unchecked="" if found else NO_HOST)

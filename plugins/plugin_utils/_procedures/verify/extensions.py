@@ -22,7 +22,7 @@ def _apis(evidence: Evidence) -> Iterator[Check]:
     problems = [
         f"the APIService {one['name']} is unavailable ({one['problem']}): "
         + (
-            f"repair what is behind the Service {one['service']}, or if that was uninstalled, run `kubectl delete apiservice {one['name']}`"
+            f"repair the workload behind the Service {one['service']}, or if that was uninstalled, run `kubectl delete apiservice {one['name']}`"
             if one["service"]
             else f"see `kubectl describe apiservice {one['name']}`"
         )
@@ -36,7 +36,7 @@ def _apis(evidence: Evidence) -> Iterator[Check]:
 
 def _exemptions(evidence: Evidence) -> Iterator[Check]:
     if exempted := (evidence.extensions or {}).get("exempted"):
-        advice = "run it again; if it has nothing left to do, `ansible-playbook quorum.kubeadm.renew_certificates` ends the exemption"
+        advice = "run that playbook again; if it has nothing left to do, `ansible-playbook quorum.kubeadm.renew_certificates` ends the exemption"
         yield Check("Admission rules apply to all requests", False, f"an unfinished restore or renewal is still exempt from {_listed(exempted)}: {advice}")
 
 

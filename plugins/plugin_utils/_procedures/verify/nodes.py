@@ -10,6 +10,7 @@ from collections.abc import Iterator
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cloud_nodes import TAINT, findings
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import PORTS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.connections import explain
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_SITE, verb
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node_loss.cost import cost
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import (
     BELOW,
@@ -51,8 +52,8 @@ def _nodes(evidence: Evidence) -> Check:
     missing = [name for name in expected if name not in evidence.nodes and name not in lost]
     broken = [name for name in expected if name in evidence.nodes and not evidence.nodes[name]["ready"]]
     others = [name for name in evidence.nodes if name not in expected]
-    problems = [f"{_listed(missing)} did not join: run quorum.kubeadm.site"] if missing else []
-    problems += [f"the cluster has lost {_listed(lost)}, on which the kubelet goes on: run quorum.kubeadm.site, which lets it register again"] if lost else []
+    problems = [f"{_listed(missing)} did not join: {RUN_SITE}"] if missing else []
+    problems += [f"no Node exists for {_listed(lost)} any more: {RUN_SITE}, which registers {verb(lost, 'it', 'them')} again"] if lost else []
     problems += [f"{name} is not Ready: see `kubectl describe node {name}`, and `journalctl -u kubelet` there" for name in broken]
     beside = f"; not in the inventory: {_listed(others)}" if others else ""
     return _judge("Every expected node exists and is Ready", problems, f"{len(expected)} of {len(expected)}{beside}")
@@ -94,7 +95,7 @@ def _planned_workers(evidence: Evidence) -> Check:
         if found:
             running = sorted({entry["process"] for entry in found["listening"] if (entry["port"], entry["process"]) in CONTROL_PLANE_LISTENERS})
             if running:
-                problems.append(f"{_listed(running)} run on {host}: see /etc/kubernetes/manifests there")
+                problems.append(f"{_listed(running)} {verb(running, 'runs', 'run')} on {host}: see /etc/kubernetes/manifests there")
             if node and found["state"] != "worker":
                 problems.append(f"{host} is {_said(found['state'])} according to its files")
     return _judge_role("Workers are workers", evidence, False, problems, "without label, taint or static pods")
@@ -105,7 +106,7 @@ def _control_planes(evidence: Evidence) -> Check:
     problems = []
     for host, name, node, found in evidence.seen(control_plane=True):
         if node and not node["control_plane"]:
-            problems.append(f"{name} lacks the label {CONTROL_PLANE_TAINT}: run quorum.kubeadm.site, which gives it back")
+            problems.append(f"{name} lacks the label {CONTROL_PLANE_TAINT}: {RUN_SITE}, which adds it")
         if node and found and found["state"] != "control_plane":
             problems.append(f"{host} is {_said(found['state'])} according to its files")
         elif node and found and not found["api_ready"]:
@@ -125,7 +126,7 @@ def _ports(evidence: Evidence) -> Iterator[Check]:
 @_needs_cluster("No bootstrap token of this collection remains")
 def _tokens(evidence: Evidence) -> Check:
     ours = [token["id"] for token in evidence.cluster["bootstrap_tokens"] if token["ours"]]
-    problems = [f"{_listed(ours)}: left by an interrupted run; the next run of quorum.kubeadm.site deletes it"] if ours else []
+    problems = [f"{_listed(ours)}: left by an interrupted run; to delete {verb(ours, 'it', 'them')}, {RUN_SITE}"] if ours else []
     others = len(evidence.cluster["bootstrap_tokens"])
     return _judge("No bootstrap token of this collection remains", problems, f"{others} created by others" if others else "the cluster has none")
 
@@ -138,7 +139,7 @@ def _encryption(evidence: Evidence) -> Iterator[Check]:
         yield Check(name, None, NOT_CHECKED)
         return
     problems = _together((host, told["problem"]) for host, told in evidence.encryption.items() if not told["in_force"])
-    advice = "run quorum.kubeadm.reconfigure, and then quorum.kubeadm.rotate_encryption_key"
+    advice = "run `ansible-playbook quorum.kubeadm.reconfigure`, and then `ansible-playbook quorum.kubeadm.rotate_encryption_key`"
     fine = _listed(f"{resource} by {said(providers) or 'nothing'}" for resource, providers in described.items())
     yield _judge(name, [f"{problem}: {advice}" for problem in problems], fine)
 

@@ -9,6 +9,7 @@ import re
 from collections.abc import Iterator
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.repository_keys import KEY_INPUTS, RENEWAL
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_SITE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.trial.state import trial_of
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.evidence import Check, Evidence, _is_member, _listed, _rows, _together
 
@@ -29,7 +30,7 @@ def _daemons(evidence: Evidence) -> Iterator[Check]:
     members = [host for host in outdated if _is_member(evidence.found[host])]
     others = [host for host in outdated if host not in members]
     rows = _together((host, f"{unit} runs with an old {_listed(files)}") for host, units in outdated.items() for unit, files in units.items())
-    rows += [f"run quorum.kubeadm.reboot, which drains and reboots {_listed(members)} in turn"] if members else []
+    rows += [f"run `ansible-playbook quorum.kubeadm.reboot`, which drains and reboots {_listed(members)} in turn"] if members else []
     rows += [f"reboot {_listed(others)} yourself, one at a time: quorum.kubeadm.reboot visits only nodes of the cluster"] if others else []
     yield from _warning("Daemons run with the installed programs and libraries", rows)
 
@@ -38,7 +39,7 @@ def _containerd_advice(evidence: Evidence, host: str, package: str, version: str
     """`upgrade` compares upstream's versions, so it does not see a distribution's fix to the installed one."""
     upstream = re.sub(r"^\d+:|[-~+].*", "", version)
     if upstream != evidence.found[host]["containerd"]["version"]:
-        return f"write {upstream} into cluster_containerd_version and run quorum.kubeadm.upgrade, which drains one node at a time"
+        return f"write {upstream} into cluster_containerd_version and run `ansible-playbook quorum.kubeadm.upgrade`, which drains one node at a time"
     deb = evidence.found[host]["system"]["packages"] == "deb"
     command = f"apt-get install --allow-change-held-packages {package} && apt-mark hold {package}" if deb else f"dnf upgrade --disableexcludes=all {package}"
     return f"no playbook installs a new revision of the same containerd: drain one node at a time, run `{command}` on it, and uncordon it"
@@ -53,7 +54,7 @@ def _updates(evidence: Evidence) -> Iterator[Check]:
     proxies = list(dict.fromkeys(host for host, _package, _version in of_proxies))
     others = [host for host in proxies if not _is_member(evidence.found[host])]
     rows = _together((host, f"{package} {version} is available") for host, package, version in of_proxies)
-    rows += ["run quorum.kubeadm.reboot -e reboot_update=yes, which drains and updates the nodes in turn"] if proxies != others else []
+    rows += ["run `ansible-playbook quorum.kubeadm.reboot -e reboot_update=yes`, which drains and updates the nodes in turn"] if proxies != others else []
     rows += [f"update {_listed(others)} yourself, one at a time: quorum.kubeadm.reboot visits only nodes of the cluster"] if others else []
     rows += _together((host, f"{package} {version} is available") for host, package, version in of_containerd)
     rows += dict.fromkeys(_containerd_advice(evidence, *update) for update in of_containerd)
@@ -64,5 +65,5 @@ def _repository_keys(evidence: Evidence) -> Iterator[Check]:
     keys = [(host, key) for host, found in evidence.found.items() for key in found.get("expiring_keys", [])]
     rows = _together((host, f"the key of {key['repository']} {'expired' if key['expired'] else 'expires'} on {key['expires']}") for host, key in keys)
     inputs = " or ".join(dict.fromkeys(KEY_INPUTS[key["repository"]] for _host, key in keys))
-    rows += [f"run quorum.kubeadm.site, which fetches it again; if the repository has no newer key, write where one is into {inputs}"] if keys else []
+    rows += [f"{RUN_SITE}, which fetches it again; if the repository has no newer key, write the location of one into {inputs}"] if keys else []
     yield from _warning(f"No repository key expires within {RENEWAL // 86400} days", rows)

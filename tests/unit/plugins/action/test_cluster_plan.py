@@ -156,6 +156,11 @@ def test_refused(site: Site) -> None:
     assert site.output.count("cluster_endpoint_adress") == 1
 
 
+def test_a_refusal_of_a_later_plan_does_not_say_that_nothing_was_changed(site: Site) -> None:
+    site.plan(inventory(everybody=["cp1"]), "-e", "cluster_proxy_maxconn=many")
+    assert "quorum.kubeadm.site cannot continue." in site.output and "nothing on any host" not in site.output
+
+
 def test_a_word_of_another_procedure(site: Site) -> None:
     """Only what is said with -e counts, in each of its forms: an inventory may have words for all procedures."""
     (site.directory / "words.yml").write_text("drill_repeats: 1\n", encoding="utf-8")

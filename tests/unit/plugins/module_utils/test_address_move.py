@@ -105,7 +105,7 @@ def test_only_its_own_member_is_updated_and_only_with_a_quorum(monkeypatch):
         return {}
 
     monkeypatch.setattr(address_move, "PATIENCE", 0)
-    with pytest.raises(Refused, match="a majority of its members must run: timed out"):
+    with pytest.raises(Refused, match="a majority of its members to be running: timed out"):
         address_move.update_member(MOVES, ask, ["https://etcd"])
     address_move.update_member(MOVES, ask, ["https://etcd"])
     assert updates == [{"ID": "26", "peerURLs": [f"https://{NEW}:2380"]}] * 2

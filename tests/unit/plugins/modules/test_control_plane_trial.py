@@ -92,8 +92,8 @@ def test_without_the_flag_the_new_version_is_in_effect():
     [
         (of(f"{OLD}@sha256:{'0' * 64}"), "has a digest"),
         (of(f"{OLD}-vendor.1"), "a tag that is not a release"),
-        (of("1.35.8"), "is not of the next minor version"),
-        (PLAIN.replace("--allow-privileged=true", "--emulated-version=1.35"), "it has --emulated-version=1.35"),
+        (of("1.35.8"), "is not a release of the next minor version"),
+        (PLAIN.replace("--allow-privileged=true", "--emulated-version=1.35"), "it already has the flag --emulated-version=1.35"),
         (json.dumps(yaml.safe_load(PLAIN)), "one to a line"),
     ],
     ids=lambda value: value[:20],

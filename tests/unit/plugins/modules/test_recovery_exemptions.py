@@ -125,5 +125,5 @@ def test_finalizers_return_to_the_nodes_that_have_joined():
 def test_verify_fails_while_an_exemption_is_left():
     (check,) = _exemptions(SimpleNamespace(extensions={"exempted": ["ValidatingAdmissionPolicy freeze"]}))
     assert check.passed is False
-    assert "still exempt from ValidatingAdmissionPolicy freeze: run it again" in check.detail
+    assert "still exempt from ValidatingAdmissionPolicy freeze: run that playbook again" in check.detail
     assert not list(_exemptions(SimpleNamespace(extensions={"exempted": []})))

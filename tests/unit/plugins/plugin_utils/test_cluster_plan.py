@@ -1016,7 +1016,7 @@ def test_a_cluster_that_does_not_answer_is_not_taken_for_none(name: str) -> None
 def test_where_no_api_server_is_ready_the_verdict_says_so(name: str, refused: bool) -> None:
     silent = {host: control_plane(host, api_ready=False, api_problem="etcd failed") for host in CONTROL_PLANES}
     if refused:
-        with pytest.raises(Refused, match="none of its API servers is ready"):
+        with pytest.raises(Refused, match="no API server of the cluster is ready"):
             plan(found={**living(), **silent}, procedure=name)
     else:
         assert plan(found={**living(), **silent}, procedure=name)["primary"] == "cp1"
@@ -1417,7 +1417,7 @@ REFUSED = [
         "no API server answers",
         {"found": {host: control_plane(host, api_ready=False, api_problem="refused") for host in CONTROL_PLANES}},
         "cp1, cp2 and cp3",
-        "none of its API servers is ready (cp1: refused;",
+        "no API server of the cluster is ready (cp1: refused;",
     ),
     (
         "all certificates have expired",
@@ -2009,7 +2009,7 @@ def test_what_a_minor_version_takes_away_is_no_reason_to_stop(cluster: dict[str,
     [
         (at("1.37.2"), {"version": "1.36.5"}, "cluster_kubernetes_version: is 1.36.5, but the cluster has 1.37.2, and Kubernetes has no way back"),
         (at("1.35.8"), {}, "write cluster_upgrade_path: [1.36.N, 1.37.2], each N the newest patch release"),
-        (at("1.36.5"), {"run": ("cp1", *WORKERS)}, "cp2 and cp3: would keep the old version, since this run excludes it; run without --limit"),
+        (at("1.36.5"), {"run": ("cp1", *WORKERS)}, "cp2 and cp3: would keep the old version, since this run excludes them; run without --limit"),
         (
             {**at("1.36.5"), "cluster": {**at("1.36.5")["cluster"], "nodes": [*at("1.36.5")["cluster"]["nodes"], {**CLUSTER["nodes"][0], "name": "cp9"}]}},
             {},
@@ -2033,7 +2033,7 @@ def test_what_a_minor_version_takes_away_is_no_reason_to_stop(cluster: dict[str,
         (
             {**at("1.36.5"), "cluster": {**at("1.36.5")["cluster"], "lease": LEASE}},
             {"lease_verdict": "alive"},
-            f"this cluster: reboot is running, begun at 2026-11-28T16:53:28Z by {RUN}; wait until it has ended",
+            f"this cluster: reboot is running, started at 2026-11-28T16:53:28Z by {RUN}; wait until it has ended",
         ),
     ],
 )
@@ -2208,7 +2208,7 @@ def test_a_node_that_nobody_puts_back_is_not_forgotten(differs: dict[str, Any], 
     ("lease", "verdict", "procedure", "words", "refusal"),
     [
         (None, "unknown", "reboot", {}, None),
-        (LEASE, "alive", "reboot", {}, f"this cluster: reboot is running, begun at 2026-11-28T16:53:28Z by {RUN}; wait until it has ended"),
+        (LEASE, "alive", "reboot", {}, f"this cluster: reboot is running, started at 2026-11-28T16:53:28Z by {RUN}; wait until it has ended"),
         (LEASE, "dead", "reboot", {}, None),
         (LEASE, "own", "reboot", {}, None),
         (
@@ -2216,7 +2216,7 @@ def test_a_node_that_nobody_puts_back_is_not_forgotten(differs: dict[str, Any], 
             "unknown",
             "reboot",
             {},
-            f"this cluster: reboot is running, begun at 2026-11-28T16:53:28Z by {RUN}, and this controller cannot tell whether that run is alive; "
+            f"this cluster: reboot is running, started at 2026-11-28T16:53:28Z by {RUN}, and this controller cannot tell whether that run is alive; "
             "wait until it has "
             "ended; if that run is dead, add -e procedure_takeover=yes",
         ),
@@ -2226,9 +2226,9 @@ def test_a_node_that_nobody_puts_back_is_not_forgotten(differs: dict[str, Any], 
             "dead",
             "reboot",
             {},
-            f"this cluster: drill did not finish (its run, begun at 2026-11-28T16:53:28Z by {RUN}, is dead); "
+            f"this cluster: drill did not finish (the run that {RUN} started at 2026-11-28T16:53:28Z was interrupted); "
             "run `ansible-playbook quorum.kubeadm.drill` again first, with the same options, or add -e procedure_takeover=yes "
-            "to leave it as it is",
+            "to leave it unfinished",
         ),
         (
             {**LEASE, "procedure": "drill", "run": "", "failed": "cp1: it does not boot"},
@@ -2237,10 +2237,10 @@ def test_a_node_that_nobody_puts_back_is_not_forgotten(differs: dict[str, Any], 
             {},
             "this cluster: drill did not finish (cp1: it does not boot); "
             "run `ansible-playbook quorum.kubeadm.drill` again first, with the same options, or add -e procedure_takeover=yes "
-            "to leave it as it is",
+            "to leave it unfinished",
         ),
         ({**LEASE, "run": "", "failed": "cp1: it does not boot"}, "unknown", "reboot", {}, None),
-        (LEASE, "alive", "site", {}, f"this cluster: reboot is running, begun at 2026-11-28T16:53:28Z by {RUN}; wait until it has ended"),
+        (LEASE, "alive", "site", {}, f"this cluster: reboot is running, started at 2026-11-28T16:53:28Z by {RUN}; wait until it has ended"),
         # What a dead run has left is nothing in the way of a host that joins.
         (LEASE, "dead", "site", {}, None),
         # Who changes nothing that a procedure changes is not kept away.

@@ -96,8 +96,8 @@ def test_of_two_survivors_the_newer_one_is_named_with_what_is_lost():
     more = [{"id": name, "name": name, "peer_url": f"https://{name}:2380", "learner": False} for name in ("cp4", "cp5")]
     five = {**ALONE, "members": CAPTURED["healthy"]["cp1"]["members"] + more}
     (found,) = causes("healthy", {**CONSENT, "repair_gone": "cp4,cp5"}, cp1=DEAD, cp2={**five, "revision": 9000}, cp3=five)
-    assert found.step is None and found.remedy.endswith("-e repair_survivor=cp2 instead of cp3")
-    assert found.cost.startswith("any write after revision 9000")
+    assert found.step is None and "(with cp2, not cp3), run" in found.remedy and found.remedy.endswith("-e repair_survivor=cp2 -e repair_gone=cp4,cp5`")
+    assert found.cost.startswith("cp2 has data up to revision 9000")
 
 
 def test_the_api_servers_of_a_dedicated_etcd_restart_only_after_wrong_data():
@@ -128,6 +128,12 @@ RESTORED = {"members": [FIRST], "empty": False, "revision": 100}
 )
 def test_intact_data_that_is_newer_or_may_be_a_majority_is_never_replaced(changes):
     assert outcome(causes("healthy", **changes)) == ["etcd_two_clusters"]
+
+
+def test_each_host_with_intact_data_has_its_own_restore_command():
+    (found,) = causes("healthy", cp1=RESTORED, cp2=ALONE, cp3=DEAD)
+    offered = [host for host in ("cp1", "cp2", "cp3") if f"If it is {host}, run `ansible-playbook quorum.kubeadm.restore -e restore={host}:/" in found.remedy]
+    assert offered == ["cp1", "cp2"]
 
 
 def test_a_member_that_was_restored_by_hand_is_the_cluster():

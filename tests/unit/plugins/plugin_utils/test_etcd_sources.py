@@ -130,7 +130,7 @@ def test_what_is_not_offered_is_named_if_it_is_newer():
     found = cause([snapshot("a", 300, 90, damaged=True), snapshot("b", 200, members=["1"], cas=[OTHER]), snapshot("old", -200, -90, damaged=True)])
     assert [line.replace(f"{DIRECTORY}/", "") for line in found.evidence[3:]] == [
         "the snapshot cp1:a.db is damaged",
-        "the snapshot cp1:b.db is of another cluster",
+        "the snapshot cp1:b.db belongs to another cluster",
     ]
 
 
@@ -240,4 +240,4 @@ def test_restore_warns_of_what_cannot_be_compared():
     url, more = uploaded("010000")
     named = {"host": "cp3", "path": "/var/lib/etcd/member/snap/db", "taken": NOW.isoformat(), "revision": None}
     (warning,) = newer_data.warnings(facts(more=more, cp3=ALONE), named)
-    assert warning.startswith(f"Newer data may be left: the uploaded archive {url} could not be compared")
+    assert warning.startswith(f"Newer data may exist: the uploaded archive {url} could not be compared")

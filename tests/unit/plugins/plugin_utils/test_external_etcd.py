@@ -150,7 +150,7 @@ def test_a_learner_is_promoted_by_the_next_run():
 
 def test_a_dead_member_with_another_name_is_removed_first():
     there, hosts = dedicated(sick=["etcd3"]), ("etcd1", "etcd2", "etcd4")
-    with pytest.raises(Refused, match="etcd member etcd3: does not answer, and meanwhile etcd cannot add etcd4; .*remove=etcd3"):
+    with pytest.raises(Refused, match="etcd member etcd3: does not answer, and until it does, etcd cannot add etcd4; .*remove=etcd3"):
         plan(**there, etcd=hosts)
     made = plan(**{**there, "found": {**there["found"], "etcd3": None}}, etcd=hosts, procedure="remove_node", words={"remove": "etcd3"})
     assert (made["todo"], made["order"]["etcd"][0], made["visits"]["etcd3"]["control_plane"]) == (["etcd3"], "etcd3", False)
@@ -181,11 +181,11 @@ def silent(there):
         (dedicated(etcd3=etcd_host("etcd3", etcd=facts(ca_hash=OTHERS, dedicated=True))), "etcd3: has the etcd of another cluster"),
         ({**dedicated(etcd4=etcd_host("etcd4")), "etcd": tuple(ETCD)}, "etcd4: has a member that etcd no longer lists"),
         (dedicated(**{host: machine(host, condition=with_data(host)) for host in THREE}), "no host of the group etcd has a member of this collection"),
-        (silent(dedicated(etcd1=machine("etcd1"), etcd2=machine("etcd2"))), r"etcd: has lost its quorum \(etcd1 and etcd2 are gone, of 3 members\)"),
+        (silent(dedicated(etcd1=machine("etcd1"), etcd2=machine("etcd2"))), r"etcd: has lost its quorum \(2 of 3 members are gone: etcd1 and etcd2\)"),
         (dedicated(etcd3=machine("etcd3", etcd=facts(dedicated=True), condition=with_data("etcd3"))), "etcd3: has the data of an etcd member, and no manifest"),
         (at("1.37.2"), "cluster_etcd_topology: is dedicated, but the cluster's etcd is stacked"),
-        ({**dedicated(sick=["etcd2", "etcd3"]), "procedure": "reboot", "words": {"reboot_all": "yes"}}, "etcd2 and etcd3: is not a healthy voter"),
-        ({**dedicated(), "procedure": "reset", "words": {"reset": "kubernetes"}, "run": THREE}, "cp1, cp2 and cp3: belongs to the cluster, but this run"),
+        ({**dedicated(sick=["etcd2", "etcd3"]), "procedure": "reboot", "words": {"reboot_all": "yes"}}, "etcd2 and etcd3: are not healthy voters"),
+        ({**dedicated(), "procedure": "reset", "words": {"reset": "kubernetes"}, "run": THREE}, "cp1, cp2 and cp3: belong to the cluster, but this run"),
         ({**dedicated(), "procedure": "remove_node", "words": {"remove": ",".join(THREE)}}, "would leave etcd without a member"),
     ],
 )

@@ -76,7 +76,7 @@ def test_a_node_with_a_local_volume_leaves_only_with_consent(state):
 def test_a_volume_that_another_node_has_too_is_no_obstacle():
     shared = cluster(local_volumes=[{**LEDGER, "nodes": ["w2", "w3"]}])
     assert removing("w3", cluster=shared)["todo"] == ["w3"]
-    assert refused("w2,w3", cluster=shared)[0].startswith("w2 and w3: has local volumes")
+    assert refused("w2,w3", cluster=shared)[0].startswith("w2 and w3: local volumes there")
 
 
 def test_a_new_machine_takes_the_volumes_of_a_node_only_with_consent():

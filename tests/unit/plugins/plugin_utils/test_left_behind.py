@@ -53,7 +53,7 @@ def test_an_excluded_worker_is_left_behind(procedure: str, version: str, todo: l
 
 @pytest.mark.parametrize("procedure", WORDS)
 def test_a_worker_that_is_down_and_in_the_run_gets_the_advice_to_exclude_it(procedure: str) -> None:
-    with pytest.raises(Refused, match="w2: is not Ready; .*; to go on without w2, use --limit 'all:!w2'"):
+    with pytest.raises(Refused, match="w2: is not Ready; .*; to continue without w2, use --limit 'all:!w2'"):
         plan(**without("w2", procedure, run=SIX))
 
 

@@ -54,10 +54,10 @@ def moved(known: str, **taken_by: str) -> dict[str, Any]:
 
 
 REFUSED = [
-    ("one processor", {"found": having("cp1", "cp2", processors=1)}, "cp1 and cp2: has 1 processor, and kubeadm requires 2 of a control plane; add"),
+    ("one processor", {"found": having("cp1", "cp2", processors=1)}, "cp1 and cp2: each has 1 processor, and kubeadm requires 2 of a control plane; add"),
     ("half a gigabyte", {"found": {"cp1": node("cp1", memory_mb=481)}}, "cp1: has 481 MiB of memory, and kubeadm requires 1700 of a control plane; add"),
     ("no systemd", {"found": having("w1", systemd=False)}, "w1: does not run systemd, which is required for containerd and the kubelet; use a system"),
-    ("control groups of version 1", {"found": having(*SIX, cgroup_v2=False)}, "cp1, cp2, cp3, w1, w2 and w3: uses cgroup v1, on which"),
+    ("control groups of version 1", {"found": having(*SIX, cgroup_v2=False)}, "cp1, cp2, cp3, w1, w2 and w3: each uses cgroup v1, on which"),
     (
         "a container that may do little",
         {"found": having("w1", barred=["/dev/kmsg", "/proc/sys/kernel/panic"])},
@@ -98,15 +98,20 @@ REFUSED = [
         "a full disk",
         {"found": disk("w1", 300)},
         (
-            "w1: /var/lib/containerd, /var/lib/kubelet, /usr/bin, /var/lib/etcd and /etc/kubernetes has 300 MB left; a node takes 650 MB, and runs no pods with"
+            "w1: /var/lib/containerd, /var/lib/kubelet, /usr/bin, /var/lib/etcd and /etc/kubernetes have 300 MB left; a node takes 650 MB, "
+            "and runs no pods with"
             " less than 6000 MB free; make room there, or lower evictionHard in cluster_kubelet_config"
         ),
     ),
-    ("a disk that the kubelet finds full", {"found": disk("w1", 5000, kubelet={"version": "1.37.2"})}, "has 5000 MB left; a node takes 0 MB, and runs no pods"),
+    (
+        "a disk that the kubelet finds full",
+        {"found": disk("w1", 5000, kubelet={"version": "1.37.2"})},
+        "have 5000 MB left; a node takes 0 MB, and runs no pods",
+    ),
     (
         "a disk that is smaller than what is to stay free",
         {"hosts": {"w1": {"cluster_kubelet_config": {"evictionHard": {"nodefs.available": "64Gi"}}}}},
-        "has 30000 MB left; a node takes 650 MB, and runs no pods with less than 65536 MB free",
+        "have 30000 MB left; a node takes 650 MB, and runs no pods with less than 65536 MB free",
     ),
     (
         "the pod network of an earlier cluster",
@@ -132,7 +137,7 @@ REFUSED = [
     (
         "a static pod of another cluster",
         {"found": {**left("cp2", static_pods=["etcd.yaml"]), **left("w1", static_pods=["etcd.yaml"])}},
-        "cp2 and w1: has /etc/kubernetes/manifests/etcd.yaml of an earlier cluster",
+        "cp2 and w1: each has /etc/kubernetes/manifests/etcd.yaml of an earlier cluster",
     ),
     (
         "another kubelet",
@@ -181,8 +186,8 @@ REFUSED = [
         "no default route",
         isolated("w1", "w2"),
         (
-            "w1 and w2: has no default route, and none to the Services' network 10.96.0.0/12; give it a default route, or one for them: "
-            "`ip route add 10.96.0.0/12 dev eth0`, also at boot"
+            "w1 and w2: have no default route, and none to the Services' network 10.96.0.0/12; add a default route, or run "
+            "`ip route add 10.96.0.0/12 dev eth0` there and make that route permanent"
         ),
     ),
     (

@@ -75,7 +75,7 @@ def test_only_a_certain_address_is_taken(has, variables, new):
 @pytest.mark.parametrize(
     ("addresses", "options", "advice"),
     [
-        ({"cp1": CP1, "cp2": CP2, "cp3": CP3}, {}, "Give 1 of cp1, cp2 and cp3"),
+        ({"cp1": CP1, "cp2": CP2, "cp3": CP3}, {}, "On 1 of cp1, cp2 and cp3"),
         ({"cp1": ADDRESSES["cp2"], "cp2": ADDRESSES["cp1"]}, {}, "is the former address of cp"),
         ({"cp1": "192.0.2.5"}, {"hosts": {"cp1": {"cluster_node_address": "192.0.2.5"}}}, "in the network of the virtual IP"),
         ({"cp1": CP1}, {"limit": ["cp1"]}, "without --limit"),
@@ -133,7 +133,7 @@ def test_a_sole_control_plane_takes_its_endpoint_along(kind, name, stored):
 
 def test_a_load_balancer_is_left_to_its_owner():
     (cause,) = causes(moved(cp1=CP1), inputs={"cluster_endpoint_type": "load_balancer", "cluster_endpoint_port": 16443})
-    assert f"replace {ADDRESSES['cp1']} by {CP1} yourself" in cause.remedy
+    assert f"replace {ADDRESSES['cp1']} with {CP1} yourself" in cause.remedy
 
 
 @pytest.mark.parametrize("begun", [False, True])

@@ -101,7 +101,7 @@ def test_a_new_ca_has_to_allow_names_that_only_the_certificates_have():
 def test_a_name_that_was_added_between_the_stages_is_refused():
     state = cluster("issue", {**RECORD, "new": {"cluster": excluding("other.test").certificate}})
     assert not said(state, "rotate_ca", words=FINISH)
-    assert "do not allow api.other.test; remove that from the inventory, or take" in said(state, "rotate_ca", OTHER, FINISH)
+    assert "do not allow api.other.test; remove that name from the inventory, or revert" in said(state, "rotate_ca", OTHER, FINISH)
 
 
 @pytest.mark.parametrize("name", ["cluster", "etcd"])

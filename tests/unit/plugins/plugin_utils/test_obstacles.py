@@ -213,8 +213,8 @@ def ailing(procedure: str, ahead: float = 0, free_mb: int = 30000, **condition: 
     [
         ({"ahead": 90}, "cp2: its clock is 89 s ahead", ["upgrade"]),
         ({"ahead": 900}, "cp2: its clock is 899 s ahead", ["upgrade", "renew_certificates"]),
-        ({"free_mb": 5000}, "has 5000 MB left; .*the kubelet evicts pods with less than 6000 MB free", ["upgrade"]),
-        ({"few_inodes": ["/var/lib/kubelet"]}, "cp2: /var/lib/kubelet has less than 5% of its inodes left", ["upgrade"]),
+        ({"free_mb": 5000}, "have 5000 MB left; .*the kubelet evicts pods with less than 6000 MB free", ["upgrade"]),
+        ({"few_inodes": ["/var/lib/kubelet"]}, "cp2: /var/lib/kubelet has less than 5% free inodes", ["upgrade"]),
         ({"read_only": ["/etc", "/opt"]}, "cp2: /etc cannot be written", ["upgrade", "renew_certificates", "reconfigure"]),
     ],
 )

@@ -99,7 +99,7 @@ def test_a_bundle_of_an_earlier_release_leaves_the_rest_to_the_network(tmp_path)
         made = planned(path, charts=[{**CHART, "version": "2.0.0"}], image_repository="r.io")
         assert (made["nodes"]["w1"]["bundle_path"], made["inputs"]["pod_network_manifests"]) == (str(old), [URL])
     assert not chart_source.wanted(CHART, str(old)).archive
-    assert "- w1 and w2: has the architecture arm64, and bin/kubelet of B is for amd64;" in refusal(old, arm=["w1", "w2"])
+    assert "- w1 and w2: each has the architecture arm64, and bin/kubelet of B is for amd64;" in refusal(old, arm=["w1", "w2"])
 
 
 def test_all_that_is_lacking_is_named_at_once(whole):

@@ -44,7 +44,7 @@ def test_verify_warns_of_outdated_daemons():
         world.found[host]["outdated_daemons"] = {"haproxy.service": ["libssl.so.3"]}
     assert warning(world)[1:] == [
         "cp1, lb1: haproxy.service runs with an old libssl.so.3",
-        "run quorum.kubeadm.reboot, which drains and reboots cp1 in turn",
+        "run `ansible-playbook quorum.kubeadm.reboot`, which drains and reboots cp1 in turn",
         "reboot lb1 yourself, one at a time: quorum.kubeadm.reboot visits only nodes of the cluster",
     ]
 
@@ -56,10 +56,10 @@ def test_verify_warns_of_pending_updates():
     world.found["cp1"]["pending_updates"] = {"haproxy": "2.6.12-1+deb12u3", "containerd.io": "2.9.1-1~debian.12~bookworm"}
     assert warning(world)[1:] == [
         "cp1, lb1: haproxy 2.6.12-1+deb12u3 is available",
-        "run quorum.kubeadm.reboot -e reboot_update=yes, which drains and updates the nodes in turn",
+        "run `ansible-playbook quorum.kubeadm.reboot -e reboot_update=yes`, which drains and updates the nodes in turn",
         "update lb1 yourself, one at a time: quorum.kubeadm.reboot visits only nodes of the cluster",
         "cp1: containerd.io 2.9.1-1~debian.12~bookworm is available",
-        "write 2.9.1 into cluster_containerd_version and run quorum.kubeadm.upgrade, which drains one node at a time",
+        "write 2.9.1 into cluster_containerd_version and run `ansible-playbook quorum.kubeadm.upgrade`, which drains one node at a time",
     ]
 
 

@@ -332,9 +332,9 @@ def test_without_quorum_it_is_a_restore(name: str | None, procedure: str) -> Non
     problems = refused(name, procedure=procedure, found={**living(), "cp1": silent, "cp2": None, "cp3": None}, cluster=None)
     assert (
         problems[-1]
-        == "etcd: has lost its quorum (cp2 and cp3 are gone, of 3 members), and without it no member can be removed or added; start one of these machines"
+        == "etcd: has lost its quorum (2 of 3 members are gone: cp2 and cp3), and without it no member can be removed or added; start one of these machines"
         " again; "
-        "if their disks are lost, run `ansible-playbook quorum.kubeadm.repair`, which can continue from the data of a member that is left, "
+        "if their disks are lost, run `ansible-playbook quorum.kubeadm.repair`, which can restart etcd from a remaining member, "
         "or restore the cluster from a snapshot with `ansible-playbook quorum.kubeadm.restore`"
     )
 
@@ -358,8 +358,8 @@ def test_a_dead_member_that_nobody_replaces_lets_no_control_plane_join(name: str
     known = name or "198.18.64.19"
     assert (
         only
-        == f"etcd member {known}: does not answer, and meanwhile etcd cannot add cp4; if its machine is gone, run "
-        f"`ansible-playbook quorum.kubeadm.remove_node -e remove={known}`; else run `ansible-playbook quorum.kubeadm.repair`"
+        == f"etcd member {known}: does not answer, and until it does, etcd cannot add cp4; if its machine is gone, run "
+        f"`ansible-playbook quorum.kubeadm.remove_node -e remove={known}`; otherwise run `ansible-playbook quorum.kubeadm.repair`"
     )
     # Others are not kept away; it is a warning for them.
     there["etcd_members"].append(member("cp3"))
@@ -381,8 +381,8 @@ def test_a_control_plane_that_comes_back_to_an_etcd_without_its_member_does_not_
     }
     for procedure in ("site", "reboot", "restore"):
         assert refused(None, procedure=procedure, **returned) == [
-            "cp3: etcd on cp1 has no member for this host: the cluster was restored, or the member was removed, while the machine was down; if its remaining "
-            "data is not needed, run `ansible-playbook quorum.kubeadm.remove_node -e remove=cp3`, and then `ansible-playbook quorum.kubeadm.site`, which "
+            "cp3: etcd on cp1 has no member for this host: the cluster was restored, or the member was removed, while the machine was down; if the data "
+            "there is not needed, run `ansible-playbook quorum.kubeadm.remove_node -e remove=cp3`, and then `ansible-playbook quorum.kubeadm.site`, which "
             "joins it again"
         ]
     assert removing("cp3", **returned)["todo"] == ["cp3"]
@@ -463,7 +463,7 @@ RESET_REFUSED: list[tuple[str, Any, dict[str, Any], str]] = [
             " sha256:bbbbbbbbbbbbbbbb…); choose those of one by --limit"
         ),
     ),
-    ("a part of it", "kubernetes", {"run": ("w1", "w2")}, "cp1, cp2, cp3 and w3: belongs to the cluster, but this run excludes it; run without --limit"),
+    ("a part of it", "kubernetes", {"run": ("w1", "w2")}, "cp1, cp2, cp3 and w3: belong to the cluster, but this run excludes them; run without --limit"),
     ("a silent host", "kubernetes", {"found": {**living(), "w3": None}}, "w3: could not be reached or read"),
     ("a living run", "kubernetes", {"cluster": cluster(lease=LEASE), "lease_verdict": "alive"}, "this cluster: reboot is running"),
 ]

@@ -88,12 +88,12 @@ def test_the_preview():
         "  Remedy: rebuild it",
         "  Cost: a restart",
         "Nothing was changed. To apply the remedies, run `ansible-playbook quorum.kubeadm.repair -e repair=lab -e repair_gone=cp1,cp2`."
-        " Add your inventory and vault options.",
+        "",
     ]
 
 
 def test_the_preview_keeps_the_limit():
-    assert rounds.preview(facts(excluded="cp2"), [TORN]).lines[-1].endswith("-e repair=lab` with the same --limit. Add your inventory and vault options.")
+    assert rounds.preview(facts(excluded="cp2"), [TORN]).lines[-1].endswith("-e repair=lab` with the same --limit.")
 
 
 def test_a_node_that_was_to_leave_is_not_sent_to_site():
@@ -179,7 +179,7 @@ def test_a_killed_procedure_is_one_cause_with_its_command():
     [
         ("site", "run `ansible-playbook quorum.kubeadm.site`, which releases the Lease"),
         ("drill", "run `ansible-playbook quorum.kubeadm.site`, which releases the Lease"),
-        ("reset", "repeat quorum.kubeadm.reset, or run `ansible-playbook quorum.kubeadm.site` to keep the cluster"),
+        ("reset", "run `ansible-playbook quorum.kubeadm.site` to keep the cluster, or repeat your reset command to finish the reset"),
     ],
 )
 def test_the_remedy_for_a_killed_borrower_says_what_site_does(name, remedy):

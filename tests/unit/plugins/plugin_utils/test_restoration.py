@@ -50,7 +50,9 @@ def restored(found: dict[str, Any], snapshot: Snapshot | None = SNAPSHOT, proble
 def refused(*arguments: Any, **differs: Any) -> list[str]:
     with pytest.raises(Refused) as error:
         restored(*arguments, **differs)
-    return str(error.value).splitlines()[1:]
+    heading, *problems = str(error.value).splitlines()
+    assert heading == "quorum.kubeadm.restore cannot begin; nothing on any host was changed."
+    return problems
 
 
 def test_new_machines_in_the_place_of_all_control_planes() -> None:
@@ -61,7 +63,7 @@ def test_new_machines_in_the_place_of_all_control_planes() -> None:
     assert plan["ca_certificate"] == "the CA"
     assert plan["summary"][0] == "Plan: restore the cluster kubernetes (Kubernetes 1.37.2) from /srv/kubernetes-20261128T170000Z.tar."
     assert "  cp1            restores the snapshot" in plan["summary"]
-    assert "  lost           what was written since 2026-11-28 17:00 UTC, 43 minutes ago" in plan["summary"]
+    assert "  lost           everything written since 2026-11-28 17:00 UTC, 43 minutes ago" in plan["summary"]
 
 
 def test_control_planes_that_have_lost_their_majority_join_anew() -> None:
@@ -69,7 +71,7 @@ def test_control_planes_that_have_lost_their_majority_join_anew() -> None:
     plan = restored({**DEAD, **WORKING, "cp2": alone})
     assert steps(plan)["cp1"] == "init" and steps(plan)["cp2"] == "join" and plan["reset"] == []
     assert plan["restore"] == {"path": SNAPSHOT["path"], "host": "", "replaced": ["cp2"], "bump": 1_025_800_000}
-    assert any("stops first; what it has is kept in /var/lib/quorum.kubeadm/replaced" in line for line in plan["summary"])
+    assert any("stops first; its current data is kept in /var/lib/quorum.kubeadm/replaced" in line for line in plan["summary"])
 
 
 def test_a_snapshot_of_a_cluster_with_a_dead_member_is_as_good() -> None:
@@ -92,8 +94,8 @@ def test_other_addresses_are_no_obstacle_to_control_planes() -> None:
 
 def test_a_cluster_that_lives_is_replaced_only_by_its_name() -> None:
     problem = (
-        "- this cluster: is running: the API server on cp1, cp2 and cp3 is ready, and the snapshot would replace it; add -e "
-        "restore_over=kubernetes if you want that; to replace a lost control plane, run `ansible-playbook quorum.kubeadm.site`"
+        "- this cluster: is running (an API server is ready on cp1, cp2 and cp3), and a restore would discard everything written since the snapshot; "
+        "to confirm that, add -e restore_over=kubernetes; to replace only a lost control plane, run `ansible-playbook quorum.kubeadm.site` instead"
     )
     assert refused(living(), cluster=CLUSTER) == [problem]
     assert refused(living(), cluster=CLUSTER, words={"restore_over": "yes"}) == [problem]
@@ -131,7 +133,7 @@ def test_what_a_killed_run_has_restored_is_gone_on_with() -> None:
     plan = make_plan(request(found=found, cluster=cluster, procedure="restore", lease_verdict="dead"))
     assert plan["restore"] is None and plan["joining"] == ["cp2", "cp3"] and plan["lease"]["takes_over"] == "controller/1/2/3/4"
     # Another snapshot may have been named this time.
-    assert any("goes on with its work, whatever -e restore names" in warning and "restore_over=kubernetes" in warning for warning in plan["warnings"])
+    assert any("finishes that restore, and ignores -e restore" in warning and "restore_over=kubernetes" in warning for warning in plan["warnings"])
     with pytest.raises(Refused, match="restore is running"):
         make_plan(request(found=found, cluster=cluster, procedure="restore", lease_verdict="alive"))
 
@@ -178,9 +180,11 @@ def test_what_was_written_since_a_restore_is_not_replaced_while_nobody_serves(re
     for cluster in (None, {**CLUSTER, "reachable": False}):
         (problem,) = refused({**DEAD, **WORKING, "cp1": begun}, **asked, cluster=cluster)
         assert problem == (
-            "- cp1: has what an earlier run has restored from this snapshot, and what was written since, but no API server tells of it (etcd failed); "
-            "run again when one is ready; if none can be, restore what is there, by -e restore=cp1:/var/lib/etcd/member/snap/db; "
-            "to discard it and begin with the snapshot again, add -e restore_again=yes"
+            "- cp1: an earlier run has already restored this snapshot there, and restoring it again would discard everything written since. "
+            "That run cannot be continued now, because no API server answers (etcd failed); "
+            "wait until an API server is ready, and run the same command again. If none becomes ready, keep the current data with "
+            "`ansible-playbook quorum.kubeadm.restore -e restore=cp1:/var/lib/etcd/member/snap/db`, "
+            "or add -e restore_again=yes to discard it and start from the snapshot"
         )
     # A cluster that tells of itself was restored to the end, once.
     assert restored({**DEAD, **WORKING, "cp1": begun}, **asked, cluster=CLUSTER)["restore"]
@@ -203,10 +207,10 @@ def test_a_clock_that_is_behind_takes_nothing_from_the_bump() -> None:
 def test_a_snapshot_of_another_cluster_is_refused() -> None:
     other = Snapshot(**{**SNAPSHOT, "ca_hash": OTHERS})
     problems = refused({**DEAD, **WORKING}, other)
-    assert len(problems) == 1 and "w1, w2 and w3: belongs to another cluster (CA sha256:aaaa" in problems[0]
+    assert len(problems) == 1 and "w1, w2 and w3: each belongs to another cluster (CA sha256:aaaa" in problems[0]
     assert "); name a snapshot of that cluster in -e restore" in problems[0]
     problems = refused({**living(), **{host: node(host) for host in WORKERS}}, other, cluster=CLUSTER)
-    assert problems[0].startswith("- cp1, cp2 and cp3: belongs to another cluster (CA sha256:aaaa")
+    assert problems[0].startswith("- cp1, cp2 and cp3: belong to another cluster (CA sha256:aaaa")
 
 
 def test_what_is_no_snapshot_is_refused() -> None:
@@ -224,22 +228,22 @@ def test_secrets_that_are_encrypted_need_their_keys() -> None:
     assert lacking_keys(SNAPSHOT, {}) is None
     assert lacking_keys(snapshot, {path: encryption("new", "old")}) is None
     unlisted, dropped = lacking_keys(snapshot, {}), lacking_keys(snapshot, {path: encryption("new")})
-    assert unlisted and unlisted.wrong == f"lacks {path}, by which Secrets in the snapshot are encrypted"
+    assert unlisted and unlisted.wrong == f"lacks {path}, which is needed to decrypt the snapshot's Secrets"
     assert dropped and "lacks the key old" in dropped.wrong and "old==" not in str(dropped) and f"ansible-vault view files{path}" in dropped.write
 
 
 def test_a_majority_that_nobody_has_seen_may_still_serve() -> None:
     found = {**DEAD, **WORKING, "cp2": None, "cp3": None}
     run = ("cp1", *WORKERS)
-    assert "- cp2 and cp3: cannot be seen, and may go on as the old cluster, of which they are a majority" in refused(found, run=run)[0]
+    assert "- cp2 and cp3: a majority of the control planes could not be inspected" in refused(found, run=run)[0]
     assert steps(restored({**DEAD, **WORKING, "cp3": None}, run=("cp1", "cp2", *WORKERS)))["cp2"] == "join"
 
 
 def test_a_limit_leaves_out_no_control_plane_that_has_something() -> None:
     run = ("cp1", *WORKERS)
     assert steps(restored({**DEAD, **WORKING}, run=run))["cp1"] == "init"
-    assert "- cp2 and cp3: has the snapshot, or would go on as" in refused(living(), cluster=CLUSTER, words={"restore_over": "kubernetes"}, run=run)[0]
-    assert "- cp2: has the snapshot" in refused({**DEAD, **WORKING}, Snapshot(**{**SNAPSHOT, "host": "cp2"}), run=run)[0]
+    assert "- cp2 and cp3: are excluded by --limit, but a restore" in refused(living(), cluster=CLUSTER, words={"restore_over": "kubernetes"}, run=run)[0]
+    assert "- cp2: is excluded by --limit, but a restore" in refused({**DEAD, **WORKING}, Snapshot(**{**SNAPSHOT, "host": "cp2"}), run=run)[0]
 
 
 def test_the_snapshots_version_is_the_one_to_restore() -> None:
@@ -308,7 +312,7 @@ def test_the_control_plane_that_has_the_data_begins() -> None:
     there["problem"] = "it is cut off"
     with pytest.raises(ArchiveError, match="cp2: it is cut off"):
         from_host("cp2", there)
-    with pytest.raises(ArchiveError, match="cp9 is no control plane of this run"):
+    with pytest.raises(ArchiveError, match="cp9 is not a control plane of this run"):
         from_host("cp9", None)
 
 

@@ -79,7 +79,7 @@ def hosts(files):
 
 
 def advice(plan):
-    return [warning.rpartition("rotate=")[2].rstrip("`.") for warning in plan["warnings"] if "brings back" in warning]
+    return [warning.rpartition("rotate=")[2].rstrip("`.") for warning in plan["warnings"] if "undoes the rotation" in warning]
 
 
 @pytest.mark.parametrize(("archived", "present"), [(OLD, ROTATED), (ROTATED, OLD)])

@@ -46,7 +46,7 @@ def on_cp1(path="/root/etcd.db", **encrypted):
 def test_data_with_a_later_revision_is_replaced_with_a_warning(record):
     plan = restored(down(unfinished_restore=record))
     assert plan["restore"]["replaced"] == list(CONTROL_PLANES)
-    assert f"To continue with them instead, use -e restore=cp1:{MOVED}." in " ".join(plan["warnings"])
+    assert f"To restore that data instead, use -e restore=cp1:{MOVED}." in " ".join(plan["warnings"])
 
 
 def test_a_killed_restore_begins_again_only_on_request():
@@ -75,7 +75,7 @@ def test_a_restore_that_serves_and_cannot_end_can_be_replaced(monkeypatch):
 
 def test_the_usual_database_is_not_taken_silently_for_that_of_a_moved_etcd():
     warnings = restored(down(), on_cp1("/var/lib/etcd/member/snap/db"))["warnings"]
-    assert f"etcd on cp1 does not use /var/lib/etcd/member/snap/db. For its present data, use -e restore=cp1:{MOVED}." in warnings
+    assert f"etcd on cp1 does not use /var/lib/etcd/member/snap/db. To restore its current data, use -e restore=cp1:{MOVED}." in warnings
 
 
 def test_the_plan_names_the_static_pods_that_stay():

@@ -116,14 +116,14 @@ def test_a_patch_release_is_taken_back_where_it_is(state, todo, applies):
         ("upgrade", NEW, cluster(), {"upgrade_trial": "perhaps"}, "write yes or no"),
         ("upgrade", "1.36.6", cluster(tried=["cp2"]), {}, "but 1.37.2 is on trial"),
         ("upgrade", OLD, cluster(), TRIAL, "write the release of the next minor version"),
-        ("upgrade", NEW, cluster(tried=["cp2"]), {}, "has an incomplete trial"),
-        ("rollback", NEW, cluster(tried=["cp1", "cp2"], cp3=f"{NEW}@sha256:0"), {}, "cp3: the manifest of its API server names no release"),
+        ("upgrade", NEW, cluster(tried=["cp2"]), {}, "has a trial upgrade that did not reach every control plane"),
+        ("rollback", NEW, cluster(tried=["cp1", "cp2"], cp3=f"{NEW}@sha256:0"), {}, "cp3: the image tag in kube-apiserver.yaml is not a Kubernetes version"),
         ("upgrade", EARLIER, cluster(), {}, "quorum.kubeadm.rollback"),
-        ("rollback", OLD, cluster(previous={OLD: EARLIER}), {}, "the one before was 1.36.4"),
-        ("rollback", NEW, cluster(NEW, previous={NEW: OLD}), {}, f"write 1.36.5 into .* restore=cp2:{SNAPSHOT}"),
+        ("rollback", OLD, cluster(previous={OLD: EARLIER}), {}, "the previous version was 1.36.4"),
+        ("rollback", NEW, cluster(NEW, previous={NEW: OLD}), {}, f"to 1.36.5, and run .* restore=cp2:{SNAPSHOT}"),
         ("rollback", OLD, cluster(NEW, previous={NEW: OLD}), {}, f"restore=cp2:{SNAPSHOT}"),
         ("rollback", OLD, cluster("1.37.3", previous={NEW: OLD, "1.37.3": NEW}), {}, f"restore=cp2:{SNAPSHOT}"),
-        ("rollback", NEW, cluster(tried=["cp1", "cp3"], cp2=NEW), {}, "without emulation.*to finish the upgrade"),
+        ("rollback", NEW, cluster(tried=["cp1", "cp3"], cp2=NEW), {}, "only while it is on trial.*to finish the upgrade"),
     ],
 )
 def test_refusals(procedure, version, state, words, why):
@@ -142,7 +142,7 @@ def test_a_trial_that_was_killed_before_its_first_node_is_not_finished_by_accide
     state = cluster(previous={OLD: "1.35.8"})
     options = options_of(request(procedure="upgrade", words=TRIAL, said=TRIAL), "")
     state["cluster"]["lease"] = {**LEASE, "procedure": "upgrade", "options": options}
-    with pytest.raises(RefusedPlan, match="has an incomplete trial"):
+    with pytest.raises(RefusedPlan, match="has a trial upgrade that did not reach every control plane"):
         plan("upgrade", NEW, state, lease_verdict="dead")
     assert plan("upgrade", NEW, state, lease_verdict="dead", words={"upgrade_trial": False})["todo"] == list(SIX)
     assert plan("rollback", OLD, state, lease_verdict="dead")["lease"]["left"]

@@ -84,12 +84,12 @@ def test_the_next_step_follows_from_the_hosts(state, words, step, todo):
 @pytest.mark.parametrize(
     ("state", "words", "run", "message"),
     [
-        (cluster(), {"rotate": "ectd"}, SIX, "has ectd; write all, or"),
+        (cluster(), {"rotate": "ectd"}, SIX, "has the unknown name ectd; use -e rotate=all, or"),
         (cluster(), {"rotate": "all", **FINISH}, SIX, "there is none"),
-        (cluster("issue"), {"rotate": "etcd"}, SIX, "waits for stage 3 of 3"),
-        (cluster("issue", w2="trust"), FINISH, SIX, "comes too early"),
+        (cluster("issue"), {"rotate": "etcd"}, SIX, "is waiting for stage 3 of 3"),
+        (cluster("issue", w2="trust"), FINISH, SIX, "is not possible yet"),
         (cluster("issue"), {**FINISH, **REVERT}, SIX, "contradicts"),
-        (cluster("serve", cp1="distrust"), REVERT, SIX, "comes too late"),
+        (cluster("serve", cp1="distrust"), REVERT, SIX, "is no longer possible, because a host"),
         (cluster(), {"rotate": "all"}, SIX[:-1], "w3: is excluded by --limit"),
         (cluster("issue"), FINISH, SIX[3:], "cp1, cp2 and cp3: are excluded"),
         (cluster("ended", w2="none"), {"rotate": "all"}, SIX, "w2: has missed an earlier rotation"),
@@ -105,7 +105,7 @@ def test_refusals(state, words, run, message):
         plan(state, words, run=run)
 
 
-@pytest.mark.parametrize(("facts", "message"), [({"keyless": ["etcd"]}, "external CA"), ({"own_flags": {"etcd": ["--cert-file=/x"]}}, "would not follow")])
+@pytest.mark.parametrize(("facts", "message"), [({"keyless": ["etcd"]}, "external CA"), ({"own_flags": {"etcd": ["--cert-file=/x"]}}, "would not update")])
 def test_unusual_files_keep_only_their_authority_from_a_rotation(facts, message):
     state = cluster()
     state["found"]["cp2"]["rotation"].update(facts)
@@ -187,7 +187,7 @@ def test_a_worker_that_returns_before_the_last_stage_makes_the_others():
 
 @pytest.mark.parametrize("procedure", ["site", "upgrade", "reconfigure", "renew_certificates", "change_endpoint"])
 def test_what_runs_kubeadm_waits_for_the_end(procedure):
-    with pytest.raises(RefusedPlan, match="waits for stage 3 of 3; first finish it with"):
+    with pytest.raises(RefusedPlan, match="is waiting for stage 3 of 3; first finish it with"):
         plan(cluster("issue"), procedure=procedure)
 
 
@@ -219,7 +219,7 @@ def test_a_worker_that_is_down_gets_advice_that_has_an_effect(names, commands):
 @pytest.mark.parametrize(("names", "options"), [("cluster", " -e restart_pods=yes"), ("service_account", " -e restart_pods=yes"), ("etcd", "")])
 def test_the_command_for_the_last_stage_restarts_pods_that_need_it(names, options):
     closing = plan(cluster(), {"rotate": names})["closing"]
-    assert f"To distrust the old ones: ansible-playbook quorum.kubeadm.rotate_ca -e rotate_finish=yes{options}" in closing
+    assert f"To finish the rotation, run `ansible-playbook quorum.kubeadm.rotate_ca -e rotate_finish=yes{options}`." in closing
 
 
 def test_the_plan_says_what_each_new_authority_is():

@@ -173,7 +173,7 @@ def outcome(world, command):
 
 def printed(world, command):
     """The commands that a run advises. Giving up an unfinished procedure, or the cluster's data, is no way out."""
-    text = re.sub(r"or add -e \S+ to leave it as it is", "", outcome(world, command)[1])
+    text = re.sub(r"or add -e \S+ to leave it unfinished|if you want to discard the cluster's data.*", "", outcome(world, command)[1])
     for advice in re.findall(r"ansible-playbook quorum\.kubeadm\.([^`\n]+)`?( again[^;\n]*same options)?", text):
         yield f"{advice[0]} {NEEDED.get(advice[0], '') * bool(advice[1])}".strip()
     for option in re.findall(r"(?:add|use) (-e \w+=\w+|--limit '[^']+')", text):
@@ -272,7 +272,7 @@ def test_a_run_on_another_controller_keeps_out_all_that_change_something(name):
 def test_site_builds_no_new_cluster_where_a_restore_has_stopped_the_old_one(mark, words):
     with pytest.raises(RefusedPlan) as refused:
         make_plan(request(found={"cp1": node("cp1", **mark)}, words=words, said=words))
-    advice = "run `ansible-playbook quorum.kubeadm.restore` again with the same options, or quorum.kubeadm.reset to give up the cluster's data"
+    advice = "run `ansible-playbook quorum.kubeadm.restore` again with the same options; if you want to discard the cluster's data instead"
     assert f"cp1: restore did not finish; {advice}" in str(refused.value)
 
 

@@ -209,7 +209,7 @@ def no_connection_to_w3(world: World) -> None:
         (
             lambda w: w.cluster["nodes"].remove(w.node("w2")),
             NAMES[2],
-            "the cluster has lost w2, on which the kubelet goes on: run quorum.kubeadm.site, which lets it register again",
+            "no Node exists for w2 any more: run `ansible-playbook quorum.kubeadm.site`, which registers it again",
         ),
         (lambda w: w.node("w2").update(ready=False), NAMES[2], "w2 is not Ready: see `kubectl describe node w2`, and `journalctl -u kubelet` there"),
         (lambda w: w.node("w1").update(control_plane=True), NAMES[3], "w1 has the label node-role.kubernetes.io/control-plane"),
@@ -217,13 +217,13 @@ def no_connection_to_w3(world: World) -> None:
         (
             lambda w: w.found["w3"]["listening"].append({"port": 2379, "address": "198.18.64.23", "process": "etcd"}),
             NAMES[3],
-            "etcd run on w3: see /etc/kubernetes/manifests there",
+            "etcd runs on w3: see /etc/kubernetes/manifests there",
         ),
         (lambda w: w.found["w3"].update(state="half_joined"), NAMES[3], "w3 is an unfinished join according to its files"),
         (
             lambda w: w.node("cp2").update(control_plane=False),
             NAMES[4],
-            "cp2 lacks the label node-role.kubernetes.io/control-plane: run quorum.kubeadm.site, which gives it back",
+            "cp2 lacks the label node-role.kubernetes.io/control-plane: run `ansible-playbook quorum.kubeadm.site`, which adds it",
         ),
         (lambda w: w.found["cp2"].update(state="worker"), NAMES[4], "cp2 is a worker according to its files"),
         (
@@ -250,7 +250,7 @@ def no_connection_to_w3(world: World) -> None:
         (
             lambda w: w.cluster["etcd_members"][1].update(alarms=["NOSPACE"]),
             NAMES[6],
-            "cp2: NOSPACE, its database reached its quota, and etcd takes no more writes: run quorum.kubeadm.repair",
+            "cp2: NOSPACE, its database has reached its quota, and etcd refuses writes: run `ansible-playbook quorum.kubeadm.repair`",
         ),
         (lambda w: w.proxies["cp3"]["haproxy"].update(active=False), NAMES[7], "haproxy does not run on cp3: see `journalctl -u haproxy` there"),
         (lambda w: w.proxies["cp3"]["keepalived"].update(active=False), NAMES[7], "keepalived does not run on cp3: see `journalctl -u keepalived` there"),
@@ -258,7 +258,7 @@ def no_connection_to_w3(world: World) -> None:
             lambda w: [w.proxies[host]["heard"].update(priority=200) for host in ("cp2", "cp3")],
             NAMES[7],
             (
-                "keepalived on cp1 does not read what HAProxy says there (its priority is 200 and not 254): see `journalctl -u keepalived`, and with SELinux "
+                "keepalived on cp1 does not track HAProxy's state (its priority is 200 instead of 254): see `journalctl -u keepalived`, and with SELinux "
                 "`ausearch -m avc -c keepalived`"
             ),
         ),
@@ -272,13 +272,13 @@ def no_connection_to_w3(world: World) -> None:
         (
             lambda w: w.found["w2"]["resolved"].update(hosts_file=[]),
             NAMES[10],
-            "api.lab.test: /etc/hosts on w2 has no address for it and not 198.18.64.10: run quorum.kubeadm.site",
+            "api.lab.test: /etc/hosts on w2 has no address for it and not 198.18.64.10: run `ansible-playbook quorum.kubeadm.site`",
         ),
         (lambda w: w.found["w2"]["resolved"].update(addresses=[]), NAMES[10], "api.lab.test: w2 cannot resolve it: see /etc/resolv.conf there"),
         (
             lambda w: w.found["cp2"]["resolved"].update(stale_copies=["kube-system/kube-proxy-x7k2p"]),
             NAMES[10],
-            "api.lab.test: cp2 has outdated copies of /etc/hosts (kube-system/kube-proxy-x7k2p): run quorum.kubeadm.site",
+            "api.lab.test: cp2 has outdated copies of /etc/hosts (kube-system/kube-proxy-x7k2p): run `ansible-playbook quorum.kubeadm.site`",
         ),
         (lambda w: w.proxies["cp2"]["haproxy"]["backends"].pop(), NAMES[9], "HAProxy on cp2 does not have cp3"),
         (
@@ -337,14 +337,14 @@ def no_connection_to_w3(world: World) -> None:
         (
             lambda w: w.cluster["bootstrap_tokens"].append({"id": "012345", "description": "", "expires": None, "ours": True}),
             NAMES[16],
-            "012345: left by an interrupted run; the next run of quorum.kubeadm.site deletes it",
+            "012345: left by an interrupted run; to delete it, run `ansible-playbook quorum.kubeadm.site`",
         ),
         (
             lambda w: w.found["cp2"].update(certificates=[certificate("etcd-server", 6.9), certificate("apiserver", 12)]),
             NAMES[18],
             (
-                "\n    6 days left: etcd-server on cp2 (run quorum.kubeadm.renew_certificates)"
-                "\n    12 days left: apiserver on cp2 (run quorum.kubeadm.renew_certificates)"
+                "\n    6 days left: etcd-server on cp2 (run `ansible-playbook quorum.kubeadm.renew_certificates`)"
+                "\n    12 days left: apiserver on cp2 (run `ansible-playbook quorum.kubeadm.renew_certificates`)"
                 "\n    300 days left: kubelet-client on cp1, cp3, w1, w2, w3"
                 "\n    364 days left: apiserver, etcd-server on cp1, cp3"
                 "\n    3649 days left: ca on cp1, cp3, w1, w2, w3"
@@ -373,9 +373,9 @@ def test_a_certificate_that_has_expired_or_cannot_be_read() -> None:
     assert world.verdict()[-1] == Check(
         NAMES[18],
         False,
-        "\n    cannot be read: etcd-server on cp1 (run quorum.kubeadm.renew_certificates)"
-        "\n    expired: apiserver on cp1; ca on w1 (run quorum.kubeadm.renew_certificates; run quorum.kubeadm.rotate_ca)"
-        "\n    1 day left: etcd-peer on cp1 (run quorum.kubeadm.renew_certificates)",
+        "\n    cannot be read: etcd-server on cp1 (run `ansible-playbook quorum.kubeadm.renew_certificates`)"
+        "\n    expired: apiserver on cp1; ca on w1 (run `ansible-playbook quorum.kubeadm.renew_certificates`; run `ansible-playbook quorum.kubeadm.rotate_ca -e rotate=cluster`)"
+        "\n    1 day left: etcd-peer on cp1 (run `ansible-playbook quorum.kubeadm.renew_certificates`)",
     )
 
 
@@ -410,7 +410,7 @@ def test_kubelets_with_certificates_of_the_cluster() -> None:
     world.found["cp2"]["kubelet_serving"]["approver"] = "failed"
     assert kubelets_line(world).startswith(
         f"✗ {title}\n    w1: certificate: self-signed certificate\n    {see} on control planes, where requests are approved"
-        "\n    no request is approved on cp2: run quorum.kubeadm.site\n"
+        "\n    no request is approved on cp2: run `ansible-playbook quorum.kubeadm.site`\n"
     )
 
 
@@ -427,7 +427,7 @@ def test_a_certificate_that_expires_within_a_month_is_a_warning() -> None:
     verdict = world.verdict()
     assert all(check.passed for check in verdict)
     assert [check.name for check in verdict if check.warning] == [NAMES[18]]
-    said = "! No certificate expires within 7 days: but some are due for renewal\n    29 days left: apiserver on cp2 (run quorum.kubeadm.renew_certificates)\n"
+    said = "! No certificate expires within 7 days: but some are due for renewal\n    29 days left: apiserver on cp2 (run `ansible-playbook quorum.kubeadm.renew_certificates`)\n"
     assert lines(verdict)[-1].startswith(said)
 
 
@@ -436,7 +436,7 @@ def test_a_certificate_that_expires_within_a_month_is_a_warning() -> None:
     [
         (
             {"db_size": 1717986919, "db_in_use": 1048576000},
-            "! etcd has room, and has raised no alarm: cp2 has 1638 MiB of 2048 MiB, of which quorum.kubeadm.etcd_defragment would free 638 MiB",
+            "! etcd has room, and has raised no alarm: cp2 has 1638 MiB of 2048 MiB, of which `ansible-playbook quorum.kubeadm.etcd_defragment` would free 638 MiB",
         ),
         ({"db_size": 1717986918}, "✓ etcd has room, and has raised no alarm: the largest database has 1638 MiB of 2048 MiB, 2 MiB in use"),
         ({"db_size": 1717986919, "quota": None}, "✓ etcd has room, and has raised no alarm: the largest database has 1638 MiB, 2 MiB in use"),
@@ -548,7 +548,7 @@ def test_api_servers_that_encrypt_have_a_line() -> None:
     assert line(used) == f"✓ {name}: secrets by secretbox new"
     assert line({}).startswith(f"– {name}: not checked")
     other = {"in_force": False, "problem": "it has other keys"}
-    advice = "run quorum.kubeadm.reconfigure, and then quorum.kubeadm.rotate_encryption_key"
+    advice = "run `ansible-playbook quorum.kubeadm.reconfigure`, and then `ansible-playbook quorum.kubeadm.rotate_encryption_key`"
     assert line({**used, "cp2": other, "cp3": other}) == f"✗ {name}: cp2, cp3: it has other keys: {advice}"
 
 
@@ -585,7 +585,7 @@ def test_a_node_that_never_joined_is_told_once() -> None:
     for host in ("cp3", "w3"):
         world.cluster["nodes"].remove(world.node(host))
         world.found[host].update(state="clean", api_ready=False)
-    assert [check.detail for check in world.verdict() if not check.passed] == ["cp3, w3 did not join: run quorum.kubeadm.site"]
+    assert [check.detail for check in world.verdict() if not check.passed] == ["cp3, w3 did not join: run `ansible-playbook quorum.kubeadm.site`"]
 
 
 def test_names_in_the_cluster_may_differ_from_the_inventory() -> None:
