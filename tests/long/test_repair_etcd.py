@@ -134,7 +134,11 @@ def test_a_survivor_continues_after_its_own_consent(cluster):
         crash(CP2, TEAR)
         last = revision(CP3)
         wait_for("etcd's complaint", lambda: CP1.shell("grep -l 'crc mismatch' /var/log/pods/kube-system_etcd-*/etcd/*.log"), seconds=90)
-        refused = repair.start(cluster).fails().says("etcd has permanently lost its quorum", "repair_survivor=cp3", "cp3 has data up to revision .*any later write is lost")
+        refused = (
+            repair.start(cluster)
+            .fails()
+            .says("etcd has permanently lost its quorum", "repair_survivor=cp3", "cp3 has data up to revision .*any later write is lost")
+        )
         assert_changed_nothing(refused)
         kill_when_changed(repair.start(cluster, repair_survivor="cp3"), CP3, f"echo {DATA}/before-repair-*")
         repair.repaired(cluster, "^Cause: cp3: a repair was interrupted", f"^Repaired.* cp1: {DAMAGED}", f"^Repaired.* cp2: {DAMAGED}", repair_survivor="cp3")

@@ -87,8 +87,7 @@ def test_the_preview():
         "  Evidence: short",
         "  Remedy: rebuild it",
         "  Cost: a restart",
-        "Nothing was changed. To apply the remedies, run `ansible-playbook quorum.kubeadm.repair -e repair=lab -e repair_gone=cp1,cp2`."
-        "",
+        "Nothing was changed. To apply the remedies, run `ansible-playbook quorum.kubeadm.repair -e repair=lab -e repair_gone=cp1,cp2`.",
     ]
 
 
