@@ -107,7 +107,7 @@ def test_a_dead_member_is_replaced_under_another_name_and_certificates_are_renew
     machines.destroy(ETCD3)
     machines.create(etcd4)
     cluster.inventory.replace_host("etcd3", "etcd4", ansible_host=etcd4.address)
-    cluster.refuses("site").says("etcd member etcd3: .*remove_node -e remove=etcd3")
+    cluster.refuses("site").says("etcd member etcd3: .*remove_node [^`]*-e remove=etcd3")
     cluster.run("remove_node", remove="etcd3")
     cluster.run("site").says("do not use etcd4 until")
     cluster.inventory.update(cluster_etcd_election_timeout=600)

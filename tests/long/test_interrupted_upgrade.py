@@ -162,7 +162,7 @@ def test_after_a_loss_of_power_it_is_completed_and_a_snapshot_from_before_takes_
     assert client.serving()
     client.wait_for_readiness(node, "Unknown")
     # Should it never come back, this is the command to go on without it.
-    cluster.refuses("upgrade").says(f"remove_node -e remove={node}")
+    cluster.refuses("upgrade").says(f"remove_node [^`]*-e remove={node}")
     machines.power_on(node)
     cluster.run("upgrade")
     assert_upgraded(cluster)

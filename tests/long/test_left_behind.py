@@ -41,7 +41,7 @@ def test_procedures_go_on_without_a_worker_that_is_off(cluster, tidied):
 
     client.wait_for_readiness(W2, "Unknown")
     cluster.refuses("renew_certificates", renew_all="yes").says("w2: .*not Ready.*--limit 'all:!w2'")
-    cluster.run("renew_certificates", "--limit=all:!w2", renew_all="yes").says("w2 is left behind.*renew_certificates -e renew_all=yes --limit w2")
+    cluster.run("renew_certificates", "--limit=all:!w2", renew_all="yes").says("w2 is left behind.*renew_certificates [^`]*-e renew_all=yes --limit w2")
     assert CP1.checksum(OF_API_SERVER) != of_api_server
 
     cluster.run("reboot", "--limit=w1", reboot_all="yes", evict_unmanaged_pods="yes").says("w2 is left behind")

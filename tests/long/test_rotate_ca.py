@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import base64
 import json
+import re
 import shutil
 import urllib.request
 
@@ -164,7 +165,7 @@ def test_the_old_archive_is_restored(cluster, vault):
     # Ansible wraps warnings.
     output = " ".join(run.output.split())
     assert "Restoring this archive undoes the rotation" in output
-    assert "rotate_ca -e rotate=cluster,etcd,front_proxy,service_account" in output
+    assert re.search("rotate_ca [^`]*-e rotate=cluster,etcd,front_proxy,service_account`", output)
 
 
 def test_the_old_authorities_are_back(cluster):

@@ -193,5 +193,11 @@ def restore_advice(facts: Facts, one: Source) -> str:
     if silent := [host for host in facts.silent if facts.hosts[host].etcd or facts.hosts[host].control_plane]:
         first.append(f"replace {listed(silent)} or delete {verb(silent, 'it', 'them')} from the inventory")
     identity = " -e restore_identity=KEY_FILE" if one.kind == UPLOAD else ""
-    needs = ", where KEY_FILE is the file with your age secret key" if identity else " with the archive's vault password" if one.encrypted else ""
+    needs = (
+        ", where KEY_FILE is the file with your age secret key"
+        if identity
+        else " with the archive's vault password (--ask-vault-pass)"
+        if one.encrypted
+        else ""
+    )
     return f"{''.join(f'{step}, ' for step in first)}{'then ' if first else ''}run `{restore_command(facts, place)}{identity}`{needs}"

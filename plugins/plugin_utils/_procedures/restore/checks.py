@@ -75,7 +75,8 @@ def check_restoration(situation: Situation) -> Iterator[Problem]:
         yield Problem(
             "this cluster",
             f"is running (an API server is ready on {listed(restoration.serving)}), and a restore would discard everything written since the snapshot",
-            f"to confirm that, add -e restore_over={name}; to replace only a lost control plane, run `ansible-playbook quorum.kubeadm.site` instead",
+            f"to confirm that, run `ansible-playbook quorum.kubeadm.restore -e restore_over={name}` with the same options; "
+            "to replace only a lost control plane, run `ansible-playbook quorum.kubeadm.site` instead",
         )
     excluded = [host.host for host in situation.control_planes if not host.in_run and host.host in (*restoration.replaced, snapshot["host"])]
     if excluded:

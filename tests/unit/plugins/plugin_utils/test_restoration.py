@@ -95,7 +95,8 @@ def test_other_addresses_are_no_obstacle_to_control_planes() -> None:
 def test_a_cluster_that_lives_is_replaced_only_by_its_name() -> None:
     problem = (
         "- this cluster: is running (an API server is ready on cp1, cp2 and cp3), and a restore would discard everything written since the snapshot; "
-        "to confirm that, add -e restore_over=kubernetes; to replace only a lost control plane, run `ansible-playbook quorum.kubeadm.site` instead"
+        "to confirm that, run `ansible-playbook quorum.kubeadm.restore -e restore_over=kubernetes` with the same options; "
+        "to replace only a lost control plane, run `ansible-playbook quorum.kubeadm.site` instead"
     )
     assert refused(living(), cluster=CLUSTER) == [problem]
     assert refused(living(), cluster=CLUSTER, words={"restore_over": "yes"}) == [problem]

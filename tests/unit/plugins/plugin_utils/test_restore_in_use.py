@@ -67,7 +67,7 @@ def test_a_restore_that_serves_and_cannot_end_can_be_replaced(monkeypatch):
 
     assert planned(**OVER) is None
     assert planned(**OVER, restore_again="yes")["path"] == SNAPSHOT["path"]
-    with pytest.raises(Refused, match="add -e restore_over=kubernetes"):
+    with pytest.raises(Refused, match="-e restore_over=kubernetes` with the same options"):
         planned(restore_again="yes")
     with pytest.raises(Refused, match="restore is running"):
         planned("alive", **OVER, restore_again="yes")
