@@ -19,7 +19,7 @@ import time
 
 import pytest
 import yaml
-from harness import client, machines
+from harness import client, machines, renewal
 from harness.checks import assert_idle, assert_no_request_lost, assert_version
 from harness.commands import AS_ROOT, command, report
 from harness.inventory import PREVIOUS, VERSION
@@ -65,7 +65,8 @@ def cloud(request, lab, bare_cluster):
 
 def unused_backends():
     rules = BALANCER.run("iptables", "-t", "nat", "-S", "LAB-BALANCER-IN").splitlines()
-    pairs = [(one["port"], node.address) for one in PORTS.values() for node in CONTROL_PLANES]
+    members = [node for node in CONTROL_PLANES if node.exists("/etc/kubernetes/admin.conf")]
+    pairs = [(one["port"], node.address) for one in PORTS.values() for node in members]
     return [(port, address) for port, address in pairs if not any(f"--dport {port} " in rule and f" {address}:" in rule for rule in rules)]
 
 
@@ -206,3 +207,17 @@ def test_remove_node(cloud, context):
         run = cloud.run("remove_node", remove="cp3")
     assert_no_request_lost(run)
     assert client.names("nodes") == ["cp1", "cp2", "w1"]
+
+
+def test_a_control_plane_joins_again_and_its_timer_renews(cloud, context):
+    cloud.inventory.describe({**INPUTS, "cluster_renewal_schedule": "daily"})
+    cloud.run("site")
+    began = time.time()
+    renewal.issue(CP3, 240)
+    # Certificates are due after half of their lifetime.
+    time.sleep(120)
+    with losing_no_request_on_open_connections(context), losing_requests_only_with_readyz(context):
+        CP3.run("systemctl", "start", "--no-block", "quorum-renewal.service")
+        wait_for("the renewal", lambda: "The renewal is complete" in renewal.journal(CP3, began), seconds=400, pause=3)
+    report(journal := renewal.journal(CP3, began))
+    assert "The load balancer has left this host" in journal and "Restarted: etcd" in journal and "The load balancer uses this host" in journal

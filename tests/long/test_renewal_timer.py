@@ -15,6 +15,7 @@ from harness.checks import assert_healthy, assert_no_request_lost
 from harness.commands import report
 from harness.lab import Needs
 from harness.machines import CONTROL_PLANES, CP1, CP2, CP3, ETCD1, W1
+from harness.renewal import issue, journal
 from harness.waiting import wait_for
 
 NODES = (*CONTROL_PLANES, W1)
@@ -36,19 +37,9 @@ LEASE = {
 }
 
 
-def journal(node, since):
-    return node.run("journalctl", "--quiet", "--identifier=quorum-renewal", f"--since=@{since:.0f}")
-
-
 def etcd_process(node):
     (pid,) = (one.pid for one in node.processes() if one.program == "etcd")
     return pid
-
-
-def issue(node, seconds):
-    version = node.run("kubeadm", "version", "--output=short").strip()
-    given = {"apiVersion": "kubeadm.k8s.io/v1beta4", "kind": "ClusterConfiguration", "kubernetesVersion": version, "certificateValidityPeriod": f"{seconds}s"}
-    node.run("kubeadm", "certs", "renew", "all", "--config=/dev/stdin", stdin=json.dumps(given))
 
 
 def measure(cluster, step, **variables):
