@@ -94,7 +94,7 @@ import time
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._maintenance.balancer import IGNORED, NEEDED, Balancer, describe, watch
+from ansible_collections.quorum.kubeadm.plugins.module_utils._maintenance.balancer import IGNORED, NEEDED, UNSEEN, Balancer, describe, watch
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ApiServer
 
 
@@ -123,6 +123,8 @@ def main() -> None:
     # By another host's clock, which may be wrong.
     late = min(max(0.0, time.time() - given["since"]), given["wait"] / 4) if given["since"] else 0.0
     result = watch(balancer, ApiServer(given["address"], given["backend_port"]), own, leaving, late)
+    if result.outcome == UNSEEN:
+        module.warn(describe(result, given["name"], leaving))
     end = module.fail_json if result.outcome in (IGNORED, NEEDED) else module.exit_json
     end(changed=False, msg=describe(result, given["name"], leaving), **result._asdict())
 

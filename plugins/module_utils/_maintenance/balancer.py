@@ -65,9 +65,9 @@ class Result(NamedTuple):
 class Sightings:
     """What the connections of one host tell about one server. Times are seconds since its health check changed."""
 
-    def __init__(self, target: Shown, own: Shown, began: float = 0.0) -> None:
-        """`own` is the certificate of the watching host, if that is a backend."""
-        self._target, self._own, self._began = target, own, began
+    def __init__(self, target: Shown, own: Shown, began: float = 0.0, end: float = 0.0) -> None:
+        """`own` is the certificate of the watching host, if that is a backend. `end` is when the load balancer must have followed."""
+        self._target, self._own, self._began, self._end = target, own, began, end
         self._servers: dict[str, set[bytes]] = {}
         self._answering: set[str] = set()
         self._met: dict[str, float] = {}
@@ -102,7 +102,10 @@ class Sightings:
             return NEEDED
         if self.is_telling and now - last >= (QUIET if is_over else max(QUIET, last)):
             return FOLLOWED
-        return "" if not is_over else IGNORED if self.is_telling and self.last_met is not None else UNSEEN
+        if self.is_telling and self.last_met is not None:
+            # It may have followed just in time, which shows only after some quiet seconds.
+            return IGNORED if is_over and last >= self._end else ""
+        return UNSEEN if is_over else ""
 
     def returning(self, _now: float, is_over: bool) -> str:
         """The same for the way back. That a backend meets only itself proves nothing."""
@@ -136,8 +139,8 @@ def watch(balancer: Balancer, target: ApiServer, own: ApiServer | None, leaving:
 
     `own` is the server on this host, if there is one. `late`: the seconds since the health check has changed; they do not shorten the wait.
     """
-    deadline, context = Deadline(balancer.wait), unverified()
-    sightings = Sightings(_certificate(target, context), _certificate(own, context), late)
+    deadline, context = Deadline(balancer.wait + (QUIET if leaving else 0)), unverified()
+    sightings = Sightings(_certificate(target, context), _certificate(own, context), late, end := late + balancer.wait)
     judge = sightings.leaving if leaving else sightings.returning
     each = list(balancer.addresses or _addresses(balancer)) * CONNECTIONS
     with ThreadPoolExecutor(len(each) or 1) as side_by_side:
@@ -145,7 +148,7 @@ def watch(balancer: Balancer, target: ApiServer, own: ApiServer | None, leaving:
             shown = list(side_by_side.map(lambda address: _shown(address, balancer.port, context), each))
             now = late + deadline.seconds - deadline.left
             sightings.note(zip(each, shown), now)
-            if outcome := NEEDED if number % ASKING == 0 and is_needed() else judge(now, not deadline.left):
+            if outcome := NEEDED if number % ASKING == 0 and is_needed() else judge(now, now >= end or not deadline.left):
                 break
     return Result(outcome or judge(now, True), round((sightings.last_met or late) if outcome == FOLLOWED else now, 1))
 
@@ -153,11 +156,11 @@ def watch(balancer: Balancer, target: ApiServer, own: ApiServer | None, leaving:
 def describe(result: Result, name: str, leaving: bool) -> str:
     """Say how a watch has ended, and what to do."""
     seconds = f"{result.seconds:.0f} s"
-    check = f"Its health check must reach port {API_HEALTH} by HTTP, with the path /. If it is only slow, raise cluster_balancer_wait"
+    check, slow = f"Its health check must reach port {API_HEALTH} by HTTP, with the path /", "If it is only slow, raise cluster_balancer_wait"
     return {
         FOLLOWED: f"The load balancer {'has left' if leaving else 'uses'} {name} after {seconds}",
-        IGNORED: f"The load balancer {'still sends' if leaving else 'sends no'} connections to {name} after {seconds}. {check}",
-        UNSEEN: f"Waited {seconds} for the load balancer, because this host cannot see where it sends connections",
+        IGNORED: f"The load balancer {'still sends' if leaving else 'sends no'} connections to {name} after {seconds}. {check}. {slow}",
+        UNSEEN: f"Waited {seconds} for the load balancer, because this host cannot see where it sends connections. {check}",
         NEEDED: f"The load balancer has no healthy control plane besides {name}. Check its targets",
     }[result.outcome]
 

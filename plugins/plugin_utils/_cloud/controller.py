@@ -44,7 +44,7 @@ def _check_release(situation: Situation, name: str) -> Iterator[Problem]:
         yield Problem(f"{name} in cluster_charts", wrong, "add before_pod_network: true")
     elif name not in early:
         write = f"write the name of the controller's release ({listed([*early, *late])})" if early or late else "add the controller's chart there"
-        yield Problem(INPUT, f"is {name}, but cluster_charts installs no such release", f"{write}; {OTHERWISE}")
+        yield Problem(INPUT, f"is {name}, but cluster_charts installs no such release", f"{write}; {OTHERWISE}; without a controller, leave it out")
 
 
 def _check_own_flag(situation: Situation) -> Iterator[Problem]:
@@ -70,6 +70,13 @@ def check_controller(situation: Situation) -> Iterator[Problem]:
         yield from _check_release(situation, name)
     elif not name and situation.is_new:
         yield from _check_own_flag(situation)
+
+
+def warn_of_controller(situation: Situation) -> Iterator[str]:
+    inputs = situation.inputs
+    if situation.is_new and not any(is_external(inputs, host.inputs) for host in situation.nodes):
+        for name in filter(CONTROLLER.search, [*_releases(situation, early=True), *_releases(situation, early=False)]):
+            yield f"{name} in cluster_charts seems to be a cloud controller manager. It initialises no node unless you write {INPUT}: {name}."
 
 
 def planned(situation: Situation) -> dict[str, Any]:

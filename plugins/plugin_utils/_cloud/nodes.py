@@ -5,12 +5,14 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator, Mapping
 from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cloud_nodes import EXTERNAL, TAINT, Cloud, findings
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed, remove_command
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._cloud.controller import warn_of_controller
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._cloud.kubelets import INSTANCE_TYPE, is_external, provider_id, users_flag, users_provider_id
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import Host, grouped
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
@@ -82,8 +84,14 @@ def check_nodes(situation: Situation) -> Iterator[Problem]:
 
 
 def warn_of_nodes(situation: Situation) -> Iterator[str]:
-    cloud = _cloud(situation)
-    if cloud is None or "building" not in situation.request.procedure.aspects:
+    if "building" not in situation.request.procedure.aspects:
+        return
+    yield from warn_of_controller(situation)
+    members = {host.host for host in situation.members}
+    new = [host for host in situation.nodes if host.inputs.provider_id and host.host not in members]
+    if odd := [host.host for host in new if not re.fullmatch(r"[\w.-]+://.*[^/]", host.inputs.provider_id)]:
+        yield f"cluster_provider_id of {listed(odd)} does not have the usual form, PROVIDER://INSTANCE. A Node's ID cannot be changed after it has joined."
+    if (cloud := _cloud(situation)) is None:
         return
     passed_over = {host.host: host for host in _passed_over(situation, cloud)}
     yield from (f"{_never_initialised(host, cloud)}." for host in passed_over.values())

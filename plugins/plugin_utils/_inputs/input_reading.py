@@ -229,6 +229,7 @@ OTHER_WORDS = {
     "vrrp_interface": "interface vip_interface keepalived_interface",
     "statistics_password": "stats_password haproxy_password",
     "fetch_kubeconfig_to": "kubeconfig kubeconfig_path",
+    "cloud_controller": "cloud_provider cloud_controller_manager",
     "registry_mirrors": "containerd_registry_mirrors registry_mirror registries mirrors private_registry insecure_registries",
 }
 

@@ -51,6 +51,7 @@ def forwards(monkeypatch, clock):
         pytest.param(None, {999: "ac"}, 0, "followed", 10, id="left already"),
         pytest.param(None, {15: "abc", 25: "ac", 25.1: "abc", 999: "ac"}, 0, "followed", 50, id="a straggler"),
         pytest.param(None, {80: "abc", 999: "ac"}, 0, "followed", 100, id="late"),
+        pytest.param(None, {95.1: "abc", 999: "ac"}, 0, "followed", 105, id="just in time"),
         pytest.param(None, {999: "abc"}, 0, "ignored", 100, id="another check"),
         pytest.param(None, {999: "a"}, 0, "unseen", 100, id="affinity"),
         pytest.param(None, {10.1: "b", 999: "x"}, 0, "needed", 15, id="the only target"),

@@ -115,6 +115,18 @@ def test_when_site_waits_in_a_cluster_that_works(inputs, after):
     assert plan(inputs=inputs, **cloud())["cloud_controller"] == {"after": after}
 
 
+@pytest.mark.parametrize(
+    ("arguments", "text"),
+    [
+        ({"inputs": {"cluster_charts": [EARLY]}}, "unless you write cluster_cloud_controller: ccm"),
+        ({"hosts": {**IDS, "w1": {"cluster_provider_id": "i-0123"}, "w2": {"cluster_provider_id": "aws:///a/"}}}, "of w1 and w2 does not have the usual form"),
+    ],
+)
+def test_warned_of_for_a_new_cluster(arguments, text):
+    assert text in "".join(plan(**arguments)["warnings"])
+    assert plan(inputs=NAMED, hosts=IDS)["warnings"] == plan()["warnings"]
+
+
 def test_a_healthy_cluster_has_no_warning():
     assert plan(inputs=NAMED, hosts=IDS, **cloud())["warnings"] == plan(**at("1.37.2"))["warnings"]
 
