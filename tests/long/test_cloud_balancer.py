@@ -213,9 +213,7 @@ def test_a_control_plane_joins_again_and_its_timer_renews(cloud, context):
     cloud.inventory.describe({**INPUTS, "cluster_renewal_schedule": "daily"})
     cloud.run("site")
     began = time.time()
-    renewal.issue(CP3, 240)
-    # Certificates are due after half of their lifetime.
-    time.sleep(120)
+    renewal.age(CP3, days_left=25)
     with losing_no_request_on_open_connections(context), losing_requests_only_with_readyz(context):
         CP3.run("systemctl", "start", "--no-block", "quorum-renewal.service")
         wait_for("the renewal", lambda: "The renewal is complete" in renewal.journal(CP3, began), seconds=400, pause=3)

@@ -6,6 +6,10 @@
 from __future__ import annotations
 
 import json
+from datetime import datetime, timedelta, timezone
+
+from cryptography import x509
+from cryptography.hazmat.primitives import hashes, serialization
 
 
 def journal(node, since):
@@ -16,3 +20,12 @@ def issue(node, seconds):
     version = node.run("kubeadm", "version", "--output=short").strip()
     given = {"apiVersion": "kubeadm.k8s.io/v1beta4", "kind": "ClusterConfiguration", "kubernetesVersion": version, "certificateValidityPeriod": f"{seconds}s"}
     node.run("kubeadm", "certs", "renew", "all", "--config=/dev/stdin", stdin=json.dumps(given))
+
+
+def age(node, days_left):
+    """Sign one of a control plane's certificates again, as if it had been issued almost a year ago."""
+    path, end = "/etc/kubernetes/pki/front-proxy-client.crt", datetime.now(timezone.utc) + timedelta(days=days_left)
+    old = x509.load_pem_x509_certificate(node.read(path).encode())
+    key = serialization.load_pem_private_key(node.read("/etc/kubernetes/pki/front-proxy-ca.key").encode(), None)
+    aged = x509.CertificateBuilder(old.issuer, old.subject, old.public_key(), old.serial_number, end - timedelta(days=365), end, list(old.extensions))
+    node.write(path, aged.sign(key, hashes.SHA256()).public_bytes(serialization.Encoding.PEM).decode())
