@@ -5,7 +5,7 @@
   vars:
     procedure: rotate_ca
 
-- name: Check for expired CAs and for dependents of the old CAs
+- name: Check the old CAs and what depends on them
   hosts: "{{ hostvars | default({}) | quorum.kubeadm.with_etcd_hosts }}"
   gather_facts: false
   any_errors_fatal: true

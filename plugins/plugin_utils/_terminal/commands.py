@@ -5,7 +5,7 @@
 
 A message names a playbook and the options that are its point: "run `ansible-playbook quorum.kubeadm.repair -e repair=lab`", or just "run quorum.kubeadm.site".
 After the running playbook, "with the same options" stands for all options of this run, and may go on with ", but without stop_after".
-`-e name=...` stands for a value that is not known. A text that is complete stays as it is.
+In an option -e, three dots stand for a value that is not known. A text that is complete stays as it is.
 """
 
 from __future__ import annotations
