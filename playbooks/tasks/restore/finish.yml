@@ -39,7 +39,7 @@
 
 - name: Report the API servers that serve the snapshot's data
   ansible.builtin.debug:
-    msg: "The snapshot's data is served by {{ __restore_serving | join(', ') }}."
+    msg: "Done: the snapshot's data is served by {{ __restore_serving | join(', ') }}."
   vars:
     __restore_serving: >-
       {{ ansible_play_hosts | map('extract', hostvars) | selectattr('__restore_verified.revision') | map(attribute='inventory_hostname') | list }}

@@ -30,13 +30,15 @@ DIAGNOSES: tuple[Callable[[Facts], Iterable[Cause]], ...] = (
     authorities.diagnose,
     files.diagnose,
     etcd.diagnose,
-    dead_workers.diagnose,
-    cloud_controller.diagnose,
-    objects.diagnose,
-    dns_and_api.diagnose,
 )
+FROM_THE_API = (dead_workers.diagnose, cloud_controller.diagnose, objects.diagnose, dns_and_api.diagnose)
+# With these causes, and with a member of another cluster, an API server that answers may have an etcd that has started empty, or that is about to be discarded.
+API_IN_DOUBT = {"etcd_quorum_lost", "etcd_no_quorum", "etcd_no_survivor", "etcd_empty", "etcd_two_clusters", "etcd_unfinished"}
 
 
 def diagnose(facts: Facts) -> list[Cause]:
     """All causes, the most urgent first."""
-    return sorted((cause for diagnosis in DIAGNOSES for cause in diagnosis(facts)), key=lambda cause: cause.rank)
+    causes = [cause for diagnosis in DIAGNOSES for cause in diagnosis(facts)]
+    if not any(cause.kind in API_IN_DOUBT or cause.title == etcd.FOREIGN for cause in causes):
+        causes += [cause for diagnosis in FROM_THE_API for cause in diagnosis(facts)]
+    return sorted(causes, key=lambda cause: cause.rank)

@@ -59,7 +59,7 @@ def what_is_lost(host: Host, cluster: Cluster | None) -> str:
 def what_is_left(host: Host, cluster: Cluster | None, restored: bool = False) -> str:
     """What is left to do on a host that belongs to the cluster, and why; nothing where all is done."""
     if restored and host.state in MEMBER_STATES:
-        return "kept with its pods; registered again if it joined after the snapshot"
+        return "pods keep running; a node that joined after the snapshot registers again"
     lost = what_is_lost(host, cluster)
     if lost:
         return f"registered again: {lost}"

@@ -38,7 +38,7 @@ def summary(plan: Mapping[str, Any], check_mode: bool, verify: str, is_as_descri
         ([plan["primary"]] if plan["initialise"] else [], "restored the snapshot" if plan["restore"] else "initialised the cluster"),
         (control_planes, "joined as a control plane" if len(control_planes) == 1 else "joined as control planes"),
         (workers, "joined as a worker" if len(workers) == 1 else "joined as workers"),
-        (plan["registering"], "registered again"),
+        (plan["registering"], "connected to the restored cluster" if plan["restore"] else "registered again"),
     ]
     # A control plane that others have built need not have root's copy.
     new = [*([plan["primary"]] if plan["initialise"] else []), *control_planes]
@@ -48,11 +48,12 @@ def summary(plan: Mapping[str, Any], check_mode: bool, verify: str, is_as_descri
         fetched = os.path.realpath(fetched)
     kubeconfig = fetched or f"{place}; set cluster_fetch_kubeconfig_to for a copy here"
     done = "is built" if plan["initialise"] else "has grown" if plan["joining"] else "is complete again"
-    heading = f"{cluster} {'is restored' if plan['restore'] else done}"
+    # A restore is done only after its last check.
+    heading = f"The{cluster.removeprefix('the')} runs again" if plan["restore"] else f"Done: {cluster} {done}"
     waiting = "; its nodes are NotReady until you bring up a pod network" if plan["initialise"] else "; new nodes are Ready once your pod network runs there"
     ready = waiting if inputs["pod_network"] == "none" else ", and every node of this run is Ready"
     return [
-        f"Done: {heading}{ready}.",
+        f"{heading}{ready}.",
         *aligned([*rows, (["kubeconfig"], kubeconfig), (["to verify it"], verify)]),
         *corrections,
     ]

@@ -19,7 +19,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_st
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import KubectlError
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair import activity as reader
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair import lock
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes import activity, diagnoses
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes import activity, diagnoses, dns_and_api
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.cause import ETCD_LINES, Cause, Rank, Step
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import Facts, Machine
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure_run import this_run
@@ -30,6 +30,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.verify.
 
 from ..action.conftest import run_action
 from .test_cluster_plan import LEASE, at, plan, request
+from .test_etcd_causes import CAPTURED, DEAD
 
 NOW = datetime(2026, 1, 1, tzinfo=timezone.utc)
 TORN = Cause("torn", ["cp3"], "it is torn", ["short"], "rebuild it", "a restart", explains=ETCD_LINES, refuses=True, step=Step("etcd.yml", ["cp3"]))
@@ -306,3 +307,23 @@ def test_a_removal_is_advised_only_while_the_cluster_can_do_it():
 def test_verify_shows_a_check_below_the_cause_on_its_host(first, second):
     check = Check("etcd has a voter", False, f"{second} is not healthy")
     assert list(arranged([replace(TORN, hosts=[first]), replace(TORN, hosts=[second])], [check], ""))[2] == check
+
+
+@pytest.mark.parametrize(
+    ("capture", "changes", "kinds"),
+    [
+        ("lost", {}, ["etcd_quorum_lost"]),
+        ("lost", {"cp3": DEAD}, ["etcd_no_survivor"]),
+        ("healthy", {"cp3": CAPTURED["continued"]["cp3"]}, ["etcd_two_clusters"]),
+        ("foreign", {}, ["etcd_member"]),
+        ("torn", {}, ["api_service", "etcd_member"]),
+    ],
+)
+def test_what_an_api_server_lacks_is_no_cause_while_its_etcd_may_not_be_the_cluster(capture, changes, kinds):
+    """In the capture `lost`, cp1 has started a new cluster, in which its API server finds no objects."""
+    etcd = {host: {**one, **changes.get(host, {})} for host, one in CAPTURED[capture].items()}
+    found = {host: {"state": "control_plane", "api_ready": True, "damage": {"etcd": one}} for host, one in etcd.items()}
+    hosts = {host: Machine(host, host, f"198.18.64.1{host[-1]}", control_plane=True, etcd=True) for host in etcd}
+    api = {"dns_and_api": {"api": dict.fromkeys(map(str, (dns_and_api.known.OWN_SLICE, dns_and_api.known.SLICE)), ())}, "lease": None, "nodes": []}
+    made = Facts(hosts, found, cluster=api, inputs=plan(inputs={"cluster_pods_use_endpoint": True})["inputs"])
+    assert [cause.kind for cause in diagnoses.diagnose(made)] == kinds

@@ -58,7 +58,7 @@ def refused(*arguments: Any, **differs: Any) -> list[str]:
 def test_new_machines_in_the_place_of_all_control_planes() -> None:
     plan = restored({**DEAD, **WORKING})
     assert steps(plan) == {"cp1": "init", "cp2": "join", "cp3": "join", "w1": "register", "w2": "register", "w3": "register"}
-    assert "  w1, w2, w3     kept with its pods; registered again if it joined after the snapshot" in plan["summary"]
+    assert "  w1, w2, w3     pods keep running; a node that joined after the snapshot registers again" in plan["summary"]
     assert plan["restore"] == {"path": SNAPSHOT["path"], "host": "", "replaced": [], "bump": 1_025_800_000}
     assert plan["ca_certificate"] == "the CA"
     assert plan["summary"][0] == "Plan: restore the cluster kubernetes (Kubernetes 1.37.2) from /srv/kubernetes-20261128T170000Z.tar."
