@@ -21,6 +21,7 @@ DEFAULT_WAIT = 180
 # Seconds for which a cause may outlast its remedy, and for which a host counts as starting.
 GRACE, STARTING = 30, 600
 SUPPORT = "collect the logs with `ansible-playbook quorum.kubeadm.support_archive`"
+FOLLOW = "Follow the remedies above. If they name no other command, run the same command again."
 
 
 @dataclass
@@ -101,7 +102,7 @@ def preview(facts: Facts, causes: Sequence[Cause]) -> Decision:
     can_apply = any(cause.step and not obstacle(cause, causes, facts) for cause in causes)
     limit = "" if all(machine.in_run for machine in facts.hosts.values()) else " with the same --limit"
     confirm = f"To apply the remedies, run `{facts.command}{consents}`{limit}."
-    advice = confirm if can_apply else "Follow the remedies above, and run the same command again."
+    advice = confirm if can_apply else FOLLOW
     return Decision("fail", [*(line for cause in causes for line in _text(cause, causes, facts)), f"Nothing was changed. {advice}"])
 
 
@@ -117,7 +118,7 @@ def _without_step(facts: Facts, causes: Sequence[Cause], history: History, now: 
     lines = [line for cause in causes for line in _text(cause, causes, facts)]
     if ours:
         done = "These causes are left." if history.applied else "Nothing was changed."
-        return Decision("fail", [*lines, f"{done} Follow the remedies above, and run the same command again."])
+        return Decision("fail", [*lines, f"{done} {FOLLOW}"])
     lines += [] if history.applied or causes else history.once(["Found nothing to repair."])
     if not all(machine.in_run for machine in facts.hosts.values()):
         return Decision("end", [*lines, "The cluster was not verified because of --limit: run `ansible-playbook quorum.kubeadm.verify`."])
