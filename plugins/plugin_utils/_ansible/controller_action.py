@@ -80,7 +80,7 @@ def with_commands(text: str) -> str:
 def complete_all_commands() -> None:
     """From now on, complete the commands in whatever Ansible prints, such as warnings and the errors of modules. Works with every callback."""
     # The type tells the callbacks what a task has printed.
-    write = intercept(lambda msg, *arguments, **options: write(type(msg)(with_commands(msg)), *arguments, **options))
+    write = intercept(lambda msg, *arguments, **options: write(type(msg)(with_commands(msg)) if commands.is_ours(msg) else msg, *arguments, **options))
 
 
 def print_lines(lines: Iterable[str], color: str | None = None) -> None:

@@ -98,13 +98,13 @@ def _undecided(phase: str) -> Cause:
 
 def _denied(facts: Facts, read: Mapping[str, Any]) -> Cause:
     able = [host for host, one in read.items() if one["has_key"]]
-    by_hand = "kubectl create clusterrolebinding kubeadm:cluster-admins --clusterrole=cluster-admin --group=kubeadm:cluster-admins"
+    by_hand = "kubectl --kubeconfig FILE create clusterrolebinding kubeadm:cluster-admins --clusterrole=cluster-admin --group=kubeadm:cluster-admins"
     return Cause(
         kind="admin_binding",
         hosts=[],
         title="admin.conf has lost its permissions",
         evidence=[next(iter(read.values()))["denied"], *([] if able else ["no control plane has the CA's key or super-admin.conf"])],
-        remedy=f"create the {known.ADMINISTRATORS} again" if able else f"as another administrator, run `{by_hand}`",
+        remedy=f"create the {known.ADMINISTRATORS} again" if able else f"run `{by_hand}`, where FILE is another administrator's kubeconfig",
         cost="every copy of admin.conf works again",
         # Remedies on nodes need kubectl.
         rank=Rank.WRITES,

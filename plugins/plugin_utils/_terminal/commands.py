@@ -26,7 +26,7 @@ SETTINGS = {"reboot_boot_id_command", "reboot_command", "reboot_timeout", "repai
 ADD = "add your "
 
 _PLAYBOOK = rf"quorum\.kubeadm\.(?P<playbook>{'|'.join(PROCEDURES)})\b"
-NAMED = re.compile(rf"(?<=\b[Rr]un ){_PLAYBOOK}(?: -e \w+=\w+)*")
+NAMED = re.compile(rf"(?<=\b[Rr]un ){_PLAYBOOK}(?!\.\w)(?: -e \w+=\w+)*")
 QUOTED = re.compile(
     rf"`ansible-playbook {_PLAYBOOK}(?P<own>[^`\n]*)`(?P<noted> \({ADD})?"
     r"(?P<same>(?P<again> again)? with the same (?P<what>options|--limit)(?:, but without (?P<without>\w+(?: and \w+)?))?)?"
@@ -35,7 +35,7 @@ QUOTED = re.compile(
 UNQUOTED = re.compile(rf"(?:^|(?<=  )|(?<=: ))ansible-playbook {_PLAYBOOK}(?P<own>(?: -[^`#\n]*?)?)(?P<noted> # {ADD}.*)?$", re.MULTILINE)
 AD_HOC = re.compile(r"`ansible (?P<hosts>\S+)(?P<own> [^`\n]*-m quorum\.kubeadm\.[^`\n]*)`")
 # Advice, as opposed to the name of a subcommand or to a call that has failed.
-ADVISED_KUBECTL = re.compile(r"`kubectl (?!--kubeconfig|rollout restart`)\S+ [^`\n]+`(?! failed| did not finish)")
+ADVISED_KUBECTL = re.compile(r"`kubectl (?!--kubeconfig|rollout restart`)[^\s`]+ [^`\n]+`(?! failed| did not finish)")
 UNKNOWN = re.compile(r" (-e \w+)=\.\.\.(?!\S)")
 # A line in which Ansible shows a result.
 IN_JSON = re.compile(r'=> \{"|^\{"|^\s+".*",?$')
@@ -67,6 +67,9 @@ def _options(run: Invocation, playbook: str, own: str, repeats: Collection[str] 
 
 def _quoted(found: re.Match[str], run: Invocation) -> str:
     playbook, same, without = found["playbook"], found["same"] or "", (found["without"] or "").replace(" and ", " ").split()
+    # The user's own playbook may have imported any of ours, and a command without this run's options must not look complete.
+    if same and not run.playbook:
+        return found[0]
     names, repeats = [one.name for one in run.options], []
     if same and playbook == run.playbook:
         repeats = names if found["what"] == "options" else ["--limit"]
@@ -87,7 +90,14 @@ def _ad_hoc(found: re.Match[str], run: Invocation) -> str:
     return f"`{run.environment}ansible {found['hosts']}{_options(run, '', found['own'])[0]}`"
 
 
+def _without_named_inputs(line: str, run: Invocation) -> Invocation:
+    """A message that names an input asks for another value, which this run's -e would override."""
+    named = {f"-e {name}" for name in re.findall(r"\bcluster_\w+", re.sub(r"`[^`]*`|ansible-playbook .*", "", line))}
+    return run._replace(options=[one._replace(words=()) if one.name in named else one for one in run.options])
+
+
 def _line(line: str, run: Invocation) -> str:
+    run = _without_named_inputs(line, run)
     line = NAMED.sub(r"`ansible-playbook \g<0>`", line)
     line = ADVISED_KUBECTL.sub(lambda found: re.sub(r"(?:(?<=`)|(?<=\| )|(?<=&& ))kubectl ", KUBECTL, found[0]), line)
     line = QUOTED.sub(lambda found: _quoted(found, run), line)
@@ -98,6 +108,11 @@ def _line(line: str, run: Invocation) -> str:
 def has_command(text: str) -> bool:
     """A quick test of whether there may be something to complete."""
     return NAMESPACE in text or "`kubectl " in text
+
+
+def is_ours(text: str) -> bool:
+    """Of all that Ansible prints, whether this may be a message of the collection. A banner or a diff has to stay as it is."""
+    return NAMESPACE in text and not re.match(r"\s*(TASK|PLAY|RUNNING HANDLER) \[|(\x1b\[[\d;]*m)?--- before", text)
 
 
 def completed(text: str, run: Invocation) -> str:

@@ -54,8 +54,8 @@ CONNECTION = re.compile(
     r"|connection|python_interpreter|remote_tmp|become(_user|_method|_exe)?)"
 )
 WORDS = frozenset({"adopt_to", *(word for row in PROCEDURES.values() for word in row.words)})
-# A URL with a login or a query, or a command such as sshpass.
-CREDENTIALS = re.compile(r"://\S*[@?]|sshpass|(?i:password|token|secret)[= ]")
+# A URL with a login or a query, a command that may have a password, or a key in the place of its file.
+CREDENTIALS = re.compile(r"://\S*[@?]|sshpass|AGE-SECRET-KEY|(?i:ProxyCommand|password|token|secret)[= ]")
 PIPE = re.compile(r"(^|@)(-$|/dev/(fd/|stdin)|/proc/)")
 
 
@@ -117,8 +117,8 @@ def _flag(flag: str, value: Any) -> Option:
 
 
 def _is_public(name: str, value: Any) -> bool:
-    """Only what is known to be no secret. A mapping may have environment variables, and a command its password."""
-    is_input = name in DEFINITIONS and name.removeprefix(PREFIX) not in SECRETS
+    """Only what is known to be no secret. A mapping may have environment variables, a command its password, and a URL a token."""
+    is_input = name in DEFINITIONS and name.removeprefix(PREFIX) not in SECRETS and not name.endswith("_url")
     is_known = is_input or CONNECTION.fullmatch(name) or (name in WORDS and not name.endswith("_command"))
     items = value if isinstance(value, list) else [value]
     return bool(is_known) and all(isinstance(item, (str, int, float)) and not CREDENTIALS.search(str(item)) for item in items)
@@ -152,7 +152,7 @@ def _extra(text: str) -> list[Option]:
     try:
         if text.startswith(("{", "[")):
             return [_variable(str(name), value) for name, value in yaml.safe_load(text).items()]
-        if "\\" not in text:
+        if "\\" not in text and "{{" not in text:
             return [_variable(name, value) for name, value in (word.split("=", 1) for word in shlex.split(text))]
     except (AttributeError, ValueError, yaml.YAMLError):
         pass

@@ -22,7 +22,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render.kubeadm_doc
 
 TOPOLOGY = "cluster_etcd_topology"
 PAGE = "docs/configuration/external-etcd.md"
-RESTORE = "`ansible-playbook quorum.kubeadm.restore`"
+RESTORE = "`ansible-playbook quorum.kubeadm.restore -e restore=ARCHIVE`"
 
 
 def _check_inputs(situation: Situation) -> Iterator[Problem]:
@@ -78,7 +78,7 @@ def check_hosts(situation: Situation) -> Iterator[Problem]:
         own.update(*(rotating(host.found) for host in situation.control_planes if own and host.found))
     others = [host.host for host in dedicated.hosts(situation) if own and host.etcd["ca_hash"] not in (None, *own) and not has_damaged_ca(host, "etcd/ca")]
     if others:
-        lost = f"if all control planes of that cluster are lost, run {RESTORE} with an archive; " if situation.course.initialise and not restoration else ""
+        lost = f"if all control planes of that cluster are lost, run {RESTORE}; " if situation.course.initialise and not restoration else ""
         write = f"{lost}if nobody needs its data, run `ansible-playbook quorum.kubeadm.reset --limit {','.join(others)}`"
         yield Problem(
             listed(others), f"{verb(others, 'has', 'have')} the etcd of another cluster than the {'snapshot' if restoration else 'control planes'}", write

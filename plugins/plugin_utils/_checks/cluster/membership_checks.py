@@ -160,7 +160,7 @@ def check_serving(situation: Situation) -> Iterator[Problem]:
             "etcd",
             f"has lost its quorum ({lost}), and without it no member can be removed or added",
             f"start one of these machines again; if their disks are lost, {RUN_REPAIR}, which can restart etcd from a remaining member, "
-            "or restore the cluster from a snapshot with `ansible-playbook quorum.kubeadm.restore`",
+            "or restore the cluster with `ansible-playbook quorum.kubeadm.restore -e restore=ARCHIVE`, where ARCHIVE is the path of a backup",
         )
     elif silent and not situation.course.serving:
         why = "; ".join(f"{host.host}: {host.found['api_problem']}" for host in silent if host.found and host.found["api_problem"])

@@ -126,7 +126,7 @@ def check_upgrade_settings(situation: Situation) -> Iterator[Problem]:
             yield Problem(
                 f"kubeadm-config in kube-system: the feature gate {gate}",
                 f"kubeadm 1.{target} no longer has it",
-                "take it out of cluster_kubeadm_config, and run `ansible-playbook quorum.kubeadm.reconfigure` with the version that the cluster has",
+                "take it out of cluster_kubeadm_config, and run `ansible-playbook quorum.kubeadm.reconfigure` with the old cluster_kubernetes_version",
             )
 
 
@@ -192,7 +192,7 @@ def check_upgrade_cgroups(situation: Situation) -> Iterator[Problem]:
             f"{verb(hosts, 'uses', 'use')} cgroup v1, on which the kubelet of Kubernetes {following['version']} does not start",
             f"boot {verb(hosts, 'it', 'them')} with systemd.unified_cgroup_hierarchy=1; or write failCgroupV1: "
             "false into cluster_kubelet_config and SystemVerification into "
-            "cluster_ignore_preflight_errors, and first run `ansible-playbook quorum.kubeadm.reconfigure` with the version that the cluster has",
+            "cluster_ignore_preflight_errors, and first run `ansible-playbook quorum.kubeadm.reconfigure` with the old cluster_kubernetes_version",
         )
 
 
@@ -227,7 +227,7 @@ def calico_problem(situation: Situation, version: str) -> Problem | None:
     if not (there and oldest and there[:2] < oldest):
         return None
     is_ours = situation.inputs.pod_network == "calico"
-    how = "by `ansible-playbook quorum.kubeadm.site` with the version of Kubernetes that the cluster has" if is_ours else "in the way that you installed it"
+    how = "by `ansible-playbook quorum.kubeadm.site` with the old cluster_kubernetes_version" if is_ours else "in the way that you installed it"
     return Problem(
         "cluster_calico_version" if is_ours else "the pod network",
         f"the cluster has Calico {'.'.join(map(str, there))}, which is not tested with Kubernetes {version}",

@@ -141,6 +141,6 @@ def _too_old(hosts: Mapping[str, str], version: str, floor: str, by_tag: bool) -
     return Problem(
         ", ".join(hosts),
         f"etcd {', '.join(dict.fromkeys(hosts.values()))} is too old for Kubernetes {version}, whose etcd requires every member to be {floor} or later",
-        f"{instead}raise etcd first: write cluster_kubeadm_config: {{etcd: {{local: {{imageTag: {tag}}}}}}}, or a later tag, with the version that the "
-        "cluster has, run `ansible-playbook quorum.kubeadm.reconfigure`, and take the tag out again when you raise the version",
+        f"{instead}raise etcd first: write cluster_kubeadm_config: {{etcd: {{local: {{imageTag: {tag}}}}}}}, or a later tag, keep the old "
+        "cluster_kubernetes_version, run `ansible-playbook quorum.kubeadm.reconfigure`, and take the tag out again when you raise the version",
     )

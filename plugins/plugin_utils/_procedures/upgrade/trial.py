@@ -67,7 +67,7 @@ def check_start(situation: Situation) -> Iterator[Problem]:
         write = f"upgrade to {version} without it; `ansible-playbook quorum.kubeadm.rollback` can take a patch release back"
         yield Problem(f"-e {WORD}", f"is for a minor version, and the next step is from {there} to {version}", write)
     for flag in (flag for flag in CONFLICTING_FLAGS if flag.lstrip("-") in (living["documents"]["cluster"] or "")):
-        write = "take it out of cluster_kubeadm_config, and run `ansible-playbook quorum.kubeadm.reconfigure` with the version that the cluster has"
+        write = "take it out of cluster_kubeadm_config, and run `ansible-playbook quorum.kubeadm.reconfigure` with the old cluster_kubernetes_version"
         yield Problem(f"-e {WORD}", f"the cluster sets {flag} itself", write)
 
 

@@ -17,7 +17,7 @@ import pytest
 from ansible.parsing.vault import VaultLib, VaultSecret
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.registry import PROCEDURES, refused_words
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._terminal.commands import completed
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._terminal.commands import completed, is_ours
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._terminal.invocation import invocation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._terminal.layout import fitted
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._terminal.progress import Text
@@ -65,6 +65,9 @@ def test_another_playbook_gets_the_options_that_it_needs(arguments, options):
         (f"ansible_ssh_common_args='-o ProxyCommand=\"sshpass -p {SECRET}\"'", "-e ansible_ssh_common_args"),
         (f"ansible_user={{{{ {SECRET} }}}}", "other -e options"),
         ("@/dev/fd/63", "-e @FILE"),
+        (f"cluster_repository_url=https://mirror/{SECRET}/", "-e cluster_repository_url"),
+        (f"ansible_ssh_common_args='-o ProxyCommand=\"ncat --proxy-auth me:{SECRET}\"'", "-e ansible_ssh_common_args"),
+        ("ansible_user={{lookup('env','USER')}}", "other -e options"),
     ],
 )
 def test_what_may_be_a_secret_is_only_named(given, name):
@@ -94,10 +97,31 @@ def test_a_file_is_passed_on_unless_it_chooses_what_a_run_does(tmp_path):
         ("`ansible cp1 --become -m quorum.kubeadm.proxy_server`", "`ansible cp1 -i /mine --become -m quorum.kubeadm.proxy_server`"),
         ("see `kubectl get csr`", "see `kubectl --kubeconfig /etc/kubernetes/admin.conf get csr`"),
         ("`kubectl get csr` failed, so `kubectl exec` fails", "`kubectl get csr` failed, so `kubectl exec` fails"),
+        ("`kubectl logs` and `kubectl exec` fail", "`kubectl logs` and `kubectl exec` fail"),
+        ("run quorum.kubeadm.site.yml", "run quorum.kubeadm.site.yml"),
     ],
 )
 def test_what_a_message_asks_for(text, whole):
     assert printed(text, subset="all:!w2", extra_vars=("reboot_all=yes reboot_timeout=9 stop_after=1 procedure_takeover=yes",)) == whole
+
+
+def test_a_key_in_the_place_of_its_file_is_not_shown():
+    printed("`ansible-playbook quorum.kubeadm.restore`", extra_vars=(f"restore_identity=AGE-SECRET-KEY-{SECRET}",))
+
+
+def test_an_input_that_is_to_change_is_not_passed_on():
+    whole = printed(f"set cluster_kubernetes_version to 1.36.5, and run `{SITE}`", extra_vars=("cluster_kubernetes_version=1.37.2 cluster_name=a",))
+    assert whole.endswith(f"`{SITE} -i /mine -e cluster_name=a` (add your -e cluster_kubernetes_version)")
+
+
+def test_the_users_own_playbook_gets_no_command_that_lacks_its_limit():
+    text = f"run `{REBOOT}` again with the same options"
+    assert printed(text, args=("own.yml",), subset="w1") == text
+
+
+@pytest.mark.parametrize("text", ["\nTASK [Run quorum.kubeadm.site] ***", "\x1b[0;31m--- before\n+run quorum.kubeadm.site", '"cmd": "`kubectl get pods`"'])
+def test_the_users_own_output_is_not_completed(text):
+    assert not is_ours(text) and is_ours(f"[WARNING]: run `{SITE}`")
 
 
 def test_after_adopt_commands_take_the_new_inventory():

@@ -335,7 +335,7 @@ def test_without_quorum_it_is_a_restore(name: str | None, procedure: str) -> Non
         == "etcd: has lost its quorum (2 of 3 members are gone: cp2 and cp3), and without it no member can be removed or added; start one of these machines"
         " again; "
         "if their disks are lost, run `ansible-playbook quorum.kubeadm.repair`, which can restart etcd from a remaining member, "
-        "or restore the cluster from a snapshot with `ansible-playbook quorum.kubeadm.restore`"
+        "or restore the cluster with `ansible-playbook quorum.kubeadm.restore -e restore=ARCHIVE`, where ARCHIVE is the path of a backup"
     )
 
 

@@ -327,3 +327,12 @@ def test_what_an_api_server_lacks_is_no_cause_while_its_etcd_may_not_be_the_clus
     api = {"dns_and_api": {"api": dict.fromkeys(map(str, (dns_and_api.known.OWN_SLICE, dns_and_api.known.SLICE)), ())}, "lease": None, "nodes": []}
     made = Facts(hosts, found, cluster=api, inputs=plan(inputs={"cluster_pods_use_endpoint": True})["inputs"])
     assert [cause.kind for cause in diagnoses.diagnose(made)] == kinds
+
+
+def test_a_foreign_member_outside_the_limit_hides_nothing_and_a_hidden_cause_still_refuses(monkeypatch):
+    deleted = replace(TORN, kind="deleted", refuses=True, handled_by=("restore",))
+    foreign = replace(TORN, hosts=["cp1"], title=diagnoses.etcd.FOREIGN, refuses=False)
+    monkeypatch.setattr(diagnoses, "DIAGNOSES", (lambda _facts: [foreign],))
+    monkeypatch.setattr(diagnoses, "FROM_THE_API", (lambda _facts: [deleted],))
+    assert diagnoses.diagnose(facts(excluded="cp1")) == [foreign, deleted]
+    assert diagnoses.diagnose(facts()) == [replace(foreign, refuses=True, handled_by=("restore",))]
