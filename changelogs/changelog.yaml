@@ -1461,6 +1461,51 @@ releases:
       name: wait_for_cloud_controller
       namespace: ''
     release_date: '2027-01-01'
+  0.23.0:
+    changes:
+      bugfixes:
+      - A load balancer that follows in the last ten seconds of ``cluster_balancer_wait``
+        no longer stops the run.
+      - A refusal after the first stage of ``rotate_ca``, or after a part of ``rollback``,
+        ``upgrade`` or ``reconfigure``, no longer says that nothing was changed.
+      - A refusal of ``site`` or ``restore`` no longer blames the inventory when the
+        cause is something else.
+      - The callback ``terminal`` shows an error of ``kubectl`` once, and not for
+        each attempt, host and task.
+      - 'With ``cluster_balancer_check: reporter``, a control plane now resets the
+        connections that the load balancer has left open. Their requests waited or
+        failed while its etcd member restarted.'
+      - repair, verify - no longer take the answers of an API server whose etcd member
+        has started a new cluster for the cluster's. After the loss of a quorum, ``repair``
+        reported deleted objects, and created them in that empty cluster.
+      minor_changes:
+      - A command in a message has the inventory and the connection and vault options
+        of the run, so it can be pasted. Values that may be secrets are named, and
+        not shown. Advice to run ``kubectl`` names the kubeconfig.
+      - A run warns if it cannot see where the load balancer sends connections.
+      - The downtime report leaves out figures of zero, tells reads from writes, and
+        explains its marks. After a run without trouble, the callback ``terminal``
+        shows only its totals. The keys of the JSON result are unchanged; a script
+        that reads the text has to be adapted.
+      - The plan warns of a cloud controller manager's chart without ``cluster_cloud_controller``,
+        and of a provider ID that lacks its provider or its instance.
+      - The plans, refusals and summaries of ``repair``, ``restore``, ``rotate_ca``
+        and ``rollback`` are reworded. More of them, and of the lines of ``verify``,
+        name the complete command to run next. Scripts that match this text need to
+        be adapted. The keys of the JSON result and the ``kind`` of a cause are unchanged.
+      - manual - new pages explain how to shut down and start a cluster, give a colleague
+        a kubeconfig, and run the playbooks from AWX or ansible-runner.
+      - manual - the site shows whole commands and readable tables on a phone.
+      release_summary: Maintenance behind slow load balancers, the cloud controller
+        manager and the example for AWS have run on clusters in the lab. Messages
+        print commands that can be pasted, and the manual is shorter.
+    fragments:
+    - clouds.yml
+    - manual-how-tos.yml
+    - plain-messages.yml
+    - printed-commands.yml
+    - release.yml
+    release_date: '2027-01-01'
   0.3.0:
     changes:
       bugfixes:
