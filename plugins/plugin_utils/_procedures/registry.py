@@ -97,5 +97,5 @@ def refused_words(procedure: Procedure, said: Iterable[str]) -> Iterator[Problem
             yield Problem(
                 f"-e {word}",
                 f"is a variable of {owners[0].name}, not of {procedure.name}",
-                f"leave it out, or write {owners[0].playbook} as the playbook of this command",
+                f"leave it out, or run `ansible-playbook {owners[0].playbook}` instead with the same options",
             )

@@ -4,7 +4,7 @@
 """Completes the commands in a message when it is printed, so that they can be pasted.
 
 A message names a playbook and the options that are its point: "run `ansible-playbook quorum.kubeadm.repair -e repair=lab`", or just "run quorum.kubeadm.site".
-After the running playbook, "with the same options" stands for all options of this run, and may go on with ", but without stop_after".
+After the running playbook or after "instead", "with the same options" stands for all options of this run, and may go on with ", but without stop_after".
 In an option -e, three dots stand for a value that is not known. A text that is complete stays as it is.
 """
 
@@ -29,7 +29,7 @@ _PLAYBOOK = rf"quorum\.kubeadm\.(?P<playbook>{'|'.join(PROCEDURES)})\b"
 NAMED = re.compile(rf"(?<=\b[Rr]un ){_PLAYBOOK}(?!\.\w)(?: -e \w+=\w+)*")
 QUOTED = re.compile(
     rf"`ansible-playbook {_PLAYBOOK}(?P<own>[^`\n]*)`(?P<noted> \({ADD})?"
-    r"(?P<same>(?P<again> again)? with the same (?P<what>options|--limit)(?:, but without (?P<without>\w+(?: and \w+)?))?)?"
+    r"(?P<same>(?P<again> again| instead)? with the same (?P<what>options|--limit)(?:, but without (?P<without>\w+(?: and \w+)?))?)?"
 )
 # In a summary, a command ends its line.
 UNQUOTED = re.compile(rf"(?:^|(?<=  )|(?<=: ))ansible-playbook {_PLAYBOOK}(?P<own>(?: -[^`#\n]*?)?)(?P<noted> # {ADD}.*)?$", re.MULTILINE)
@@ -71,7 +71,7 @@ def _quoted(found: re.Match[str], run: Invocation) -> str:
     if same and not run.playbook:
         return found[0]
     names, repeats = [one.name for one in run.options], []
-    if same and playbook == run.playbook:
+    if same and (playbook == run.playbook or found["again"] == " instead"):
         repeats = names if found["what"] == "options" else ["--limit"]
         # The inventory or a file may have set what is to be left out.
         left = [word for word in without if f"-e {word}" not in names]

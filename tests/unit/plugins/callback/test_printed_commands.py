@@ -189,7 +189,8 @@ def test_the_command_of_a_refusal_runs_in_a_shell(tmp_path, playbook, callback):
     assert SECRET not in first + result and command in json.loads(result)["errors"][0]["message"]
     second = shell(command)
     assert "cluster_kubernets_version" in second and "cluster_pod_netwrok" in second, second
-    assert [json.loads((directory / "result.json").read_text())[key] for key in ("playbook", "check_mode")] == ["quorum.kubeadm.reboot", False]
+    assert [json.loads((directory / "result.json").read_text())[key] for key in ("playbook", "check_mode")] == ["quorum.kubeadm.reboot", True]
+    assert "--limit cp1" in command and "reboot_all=yes" in command
 
 
 @pytest.mark.interfaces

@@ -112,14 +112,30 @@ def test_ones_own_words_and_the_users_are_nobodys_business(procedure: Any) -> No
 @pytest.mark.parametrize(
     ("procedure", "word", "refusal"),
     [
-        (SITE, "drill_confirm", "is a variable of drill, not of site; leave it out, or write quorum.kubeadm.drill as the playbook of this command"),
-        (GUIDE, "verify_image", "is a variable of verify, not of guide; leave it out, or write quorum.kubeadm.verify as the playbook of this command"),
-        (VERIFY, "drill_repeat", "is a variable of drill, not of verify; leave it out, or write quorum.kubeadm.drill as the playbook of this command"),
+        (
+            SITE,
+            "drill_confirm",
+            "is a variable of drill, not of site; leave it out, or run `ansible-playbook quorum.kubeadm.drill` instead with the same options",
+        ),
+        (
+            GUIDE,
+            "verify_image",
+            "is a variable of verify, not of guide; leave it out, or run `ansible-playbook quorum.kubeadm.verify` instead with the same options",
+        ),
+        (
+            VERIFY,
+            "drill_repeat",
+            "is a variable of drill, not of verify; leave it out, or run `ansible-playbook quorum.kubeadm.drill` instead with the same options",
+        ),
         (DRILL, "drill_repeat", "drill has no such variable; did you mean drill_repeats?"),
         (VERIFY, "verify_harder", "verify has no such variable; write one of verify_image"),
         (RESET, "remove_package", "reset has no such variable; did you mean remove_packages?"),
         (RENEW_CERTIFICATES, "renew_al", "renew_certificates has no such variable; did you mean renew_all?"),
-        (SITE, "remov", "is a variable of remove_node, not of site; leave it out, or write quorum.kubeadm.remove_node as the playbook of this command"),
+        (
+            SITE,
+            "remov",
+            "is a variable of remove_node, not of site; leave it out, or run `ansible-playbook quorum.kubeadm.remove_node` instead with the same options",
+        ),
         (SITE, "procedure", "is set by each playbook; start the playbook of the one that you want"),
     ],
 )
