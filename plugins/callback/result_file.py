@@ -77,15 +77,16 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # the base class is u
         return True
 
     def _printed(self, msg: str, color: str | None = None, *arguments: Any, **options: Any) -> None:
+        text = clean(events.masked(msg))
         if isinstance(msg, events.TaskText):
             if self._is_our_task:
-                self._result.output += clean(msg).split("\n")
+                self._result.output += text.split("\n")
                 if color == constants.COLOR_ERROR:
-                    self._result.journal.refuse(clean(msg))
+                    self._result.journal.refuse(text)
         elif msg.startswith(WARNING):
-            self._result.warnings.append(outcomes.without_excerpts(clean(msg), "").removeprefix(WARNING))
+            self._result.warnings.append(outcomes.without_excerpts(text, "").removeprefix(WARNING))
         elif color == constants.COLOR_ERROR and not POINTS_UP.search(msg):
-            self._errors.append(outcomes.without_excerpts(clean(msg), "").removeprefix(ERROR))
+            self._errors.append(outcomes.without_excerpts(text, "").removeprefix(ERROR))
         self._write(msg, color, *arguments, **options)
 
     def _exit(self) -> None:
