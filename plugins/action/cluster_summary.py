@@ -11,8 +11,16 @@ from ansible import constants
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import drift_action
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction, print_lines, registered, with_commands
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_summary import VERIFY, summary
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_summary import PLAYBOOK, summary
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.site import corrections
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._terminal import invocation
+
+COLLECTION = str(invocation.COLLECTION)
+
+
+def verify_as_this_run_was_started() -> str:
+    """The command that verifies the cluster, with the inventory and the options of this run."""
+    return with_commands(f"ansible-playbook {PLAYBOOK}")
 
 
 class ActionModule(ControllerAction):
@@ -28,7 +36,7 @@ class ActionModule(ControllerAction):
         # What has left the cluster is compared with nothing.
         differing = drift_action.compared(arguments, task_vars).lines if not plan["closing"] else []
         corrected = [] if arguments["corrections"] is None else corrections.completed(arguments["corrections"], plan, has_changed)
-        done = summary(plan, check_mode, with_commands(VERIFY), is_as_described=not differing, corrected=corrections.rows(corrected))
+        done = summary(plan, check_mode, verify_as_this_run_was_started(), is_as_described=not differing, corrected=corrections.rows(corrected))
         print_lines(done, constants.COLOR_OK)
         print_lines(differing, constants.COLOR_WARN)
         return {"changed": False, "summary": [*done, *differing], "corrections": corrected}

@@ -55,8 +55,9 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.encodings imp
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import Groups
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import PREFIX
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._terminal.invocation import playbook_name
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._terminal import invocation
 
+NAMESPACE, COLLECTION = invocation.NAMESPACE, invocation.COLLECTION
 # As in meta/runtime.yml.
 OLDEST_CORE = (2, 19)
 # Options that only show what a playbook has.
@@ -65,7 +66,7 @@ SHOWING = ("syntax", "listhosts", "listtasks", "listtags")
 
 def is_ours(playbook: str) -> bool:
     """Whether a playbook of the command line is one of this collection, by its name or by its path; others in a clone are the user's own."""
-    return bool(playbook_name(playbook))
+    return bool(invocation.playbook_name(playbook))
 
 
 def version_problems(version: str) -> Iterator[Problem]:

@@ -6,12 +6,25 @@
 from __future__ import annotations
 
 import os
+import shlex
 from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import aligned
 
-VERIFY = "ansible-playbook quorum.kubeadm.verify"
+PLAYBOOK = "quorum.kubeadm.verify"
+
+
+def verify_command(typed: str, inventories: Sequence[str], collection: str, here: str, options: Sequence[str] = ()) -> str:
+    """For callers outside the collection: the command that verifies what a run has built.
+
+    typed: the playbook as the user wrote it, a file or the name of one in a collection. inventories: those that the user gave, absolute or not paths at
+    all (`cp1,`). collection: where this collection lies. here: the working directory. options: further words of the command.
+    """
+    is_ours = os.path.isfile(os.path.join(here, typed)) and os.path.realpath(os.path.join(here, typed)).startswith(os.path.join(collection, ""))
+    playbook = os.path.relpath(os.path.join(collection, "playbooks", "verify.yml"), here) if is_ours else PLAYBOOK
+    near = [path if not os.path.isabs(path) else min(path, os.path.relpath(path, here), key=len) for path in inventories]
+    return shlex.join(["ansible-playbook", playbook, *(word for path in near for word in ("-i", path)), *options])
 
 
 def summary(plan: Mapping[str, Any], check_mode: bool, verify: str, is_as_described: bool = True, corrected: Sequence[str] = ()) -> list[str]:
@@ -21,16 +34,16 @@ def summary(plan: Mapping[str, Any], check_mode: bool, verify: str, is_as_descri
     corrected: the rows that say what the run has corrected.
     """
     inputs = plan["inputs"]
-    cluster = f"the cluster {inputs['name']} (Kubernetes {inputs['kubernetes_version']})"
+    cluster = f"cluster {inputs['name']} (Kubernetes {inputs['kubernetes_version']})"
     corrections = [f"{'Would correct' if check_mode else 'Corrected'}:", *corrected] if corrected else []
     if check_mode:
-        return ["Checked: nothing was changed. A run would do what the plan says, and make the changes shown above.", *corrections]
+        return ["Checked: nothing was changed. The same command without --check does what the plan says, and makes the changes shown above.", *corrections]
     if plan["closing"]:
         return list(plan["closing"])
     members = [member["host"] for member in plan.get("etcd", {}).get("joining", [])]
     if not plan["initialise"] and not plan["joining"] and not plan["registering"] and not members:
         matches = f"{'now ' if corrected else ''}matches the inventory"
-        return [f"Done: {cluster} {matches}; no host had to join." if is_as_described else f"Done: no host had to join {cluster}.", *corrections]
+        return [f"Done: the {cluster} {matches}; no host had to join." if is_as_described else f"Done: no host had to join the {cluster}.", *corrections]
     control_planes, workers = plan["joining_control_planes"], plan["joining_workers"]
     serving = [host for host, node in plan["nodes"].items() if node["control_plane"]]
     rows = [
@@ -49,7 +62,7 @@ def summary(plan: Mapping[str, Any], check_mode: bool, verify: str, is_as_descri
     kubeconfig = fetched or f"{place}; set cluster_fetch_kubeconfig_to for a copy here"
     done = "is built" if plan["initialise"] else "has grown" if plan["joining"] else "is complete again"
     # A restore is done only after its last check.
-    heading = f"The{cluster.removeprefix('the')} runs again" if plan["restore"] else f"Done: {cluster} {done}"
+    heading = f"The {cluster} runs again" if plan["restore"] else f"Done: the {cluster} {done}"
     waiting = "; its nodes are NotReady until you bring up a pod network" if plan["initialise"] else "; new nodes are Ready once your pod network runs there"
     ready = waiting if inputs["pod_network"] == "none" else ", and every node of this run is Ready"
     return [

@@ -23,6 +23,7 @@ HOLD, HOLD_AT_MOST = 3.0, 30.0
 WAITS, SILENCE = (20.0, 60.0, 180.0), 300.0
 # A phase with more changes only counts them, except in check mode.
 LISTED_CHANGES = 3
+AGAIN = "Correct this, and run the same command again."
 SAYS_AGAIN = re.compile(r"same command again|again with the same options")
 HAS_ADVICE = re.compile(r" -e \w|(?:[Rr]un |ansible-playbook )quorum\.kubeadm\.")
 WHERE_KUBECTL = "Run kubectl as root on a control plane."
@@ -63,7 +64,7 @@ class Progress:
         self.running: dict[str, Running] = {}
         self._show, self._width, self._check_mode = show, width, check_mode
         self._complete = complete
-        self._again = f"`ansible-playbook quorum.kubeadm.{playbook}` again with the same options" if playbook in PROCEDURES else "the same command again"
+        self._again = f"Correct this, and run `ansible-playbook quorum.kubeadm.{playbook}` again with the same options." if playbook in PROCEDURES else AGAIN
         self._phase: Phase | None = None
         self._held: list[Text | Note] = []
         self._held_since = self._last_held = self._last_shown = 0.0
@@ -157,7 +158,7 @@ class Progress:
             # A host that is lost, or a task that fails outside a visit, ends the run before any task can say this. A refusal has its own advice.
             has_begun = journal.changed or journal.unreachable
             if not any(note.is_printed or SAYS_AGAIN.search(note.text) or (HAS_ADVICE.search(note.text) and not has_begun) for note in journal.errors):
-                self._print([Text(""), Text(f"Correct this, and run {self._again}.")], now, is_text=True)
+                self._print([Text(""), Text(self._again)], now, is_text=True)
         if self._names_kubectl:
             self._print([Text(""), Text(WHERE_KUBECTL)], now, is_text=True)
         ending = Text(f"{'Failed after' if failed else 'Finished in'} {clock(now)}: {'; '.join(parts)}.", "error" if failed else "plain")

@@ -36,7 +36,7 @@ PLAN: dict[str, Any] = {
         (["-i", "hosts", "--vault-pass-file=hosts"], "  to verify it  ansible-playbook quorum.kubeadm.verify -i hosts --vault-password-file hosts"),
         (
             ["-i", "hosts", "--check"],
-            "Checked: nothing was changed. A run would do what the plan says, and make the changes shown above.",
+            "Checked: nothing was changed. The same command without --check does what the plan says, and makes the changes shown above.",
         ),
     ],
     ids=["a host", "a file", "a vault", "check mode"],
