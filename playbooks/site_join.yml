@@ -46,7 +46,7 @@
           ansible.builtin.fail:
             msg: "{{ ansible_failed_result.msg }}"
 
-- name: Join the workers and one control plane
+- name: Join nodes that are not in the cluster
   # With the primary: Ansible would end the run before the credentials are revoked if all hosts of a play became unreachable.
   hosts: "{{ hostvars | default({}) | quorum.kubeadm.planned_hosts('joining', 'registering', 'primary') }}"
   gather_facts: false

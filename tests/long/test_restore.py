@@ -149,7 +149,7 @@ def assert_bad_restores_are_refused(cluster, vault, work):
     content[len(content) * 3 // 4] ^= 1
     (work / "flipped.tar").write_bytes(content)
     (work / "wrong").write_text("another one\n")
-    cluster.refuses("restore", vault, restore=good).says("cluster.* is running")
+    cluster.refuses("restore", vault, restore=good).says("restore_over: is needed")
     # The old majority would go on running.
     cluster.refuses("restore", vault, "--limit=cp1", restore=good, **over).says("excluded by --limit, but a restore needs")
     cluster.refuses("restore", vault, restore=work / "short.tar", **over).says("not a complete archive")

@@ -15,7 +15,7 @@ SHOWN = 20
 _USES = {
     "token": (
         "Tokens signed by the old key",
-        """Renew a token Secret: kubectl -n NAMESPACE patch secret NAME -p '{"data":{"token":null}}'""",
+        """Renew a token Secret: `kubectl -n NAMESPACE patch secret NAME -p '{"data":{"token":null}}'`""",
         "Then replace every copy of the token, and restart the pods that use it.",
     ),
     "kubeconfig": ("Kubeconfigs that need an old CA", "Give them both CAs, and a client certificate of the new one."),

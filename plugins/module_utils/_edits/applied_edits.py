@@ -20,7 +20,7 @@ UNKNOWN_KIND = re.compile(r'no matches for kind "(\w+)" in version "([^"]+)"')
 # Fields that must fit the version of a program: its image, its permissions, the schemas of its resources.
 VERSIONED = ("f:image", "f:rules", "f:versions")
 MANAGER = "quorum.kubeadm"
-ADVICE = "Write the same into the manifest, or run site with -e discard_settings=yes to overwrite them."
+ADVICE = "Write the same into the manifest, or run quorum.kubeadm.site -e discard_settings=yes to overwrite them."
 
 
 class MixedVersions(ManifestError):

@@ -45,7 +45,8 @@ def lost(report: Report, addons: Iterable[str] = tuple(OBJECTS), images: bool = 
         if one["image"] and images:
             registry = split_image(one["image"])[0].rpartition("/")[0]
             line = f"dns: {{imageRepository: {registry}}} into cluster_kubeadm_config" if name == DEPLOYMENT else f"cluster_image_repository: {registry}"
-            yield f"{name} has the image {one['image']}, and kubeadm would use another repository; write {line}, and run reconfigure before an upgrade"
+            advice = f"write {line}, and run quorum.kubeadm.reconfigure before an upgrade"
+            yield f"{name} has the image {one['image']}, and kubeadm would use another repository; {advice}"
 
 
 def patch_name(name: str, taken: Iterable[str]) -> str:
@@ -69,7 +70,7 @@ def check(plan: Mapping[str, Any], report: Report, addons: list[str], discards: 
             findings.add(
                 CLUSTER,
                 f"{name} has {', '.join(one['scheduling'])}, and this kubeadm would start it on every node for a moment, where its rules would stay; "
-                "write proxy: {disabled: true} into cluster_kubeadm_config and run reconfigure first, which leaves kube-proxy to you",
+                "write proxy: {disabled: true} into cluster_kubeadm_config and run quorum.kubeadm.reconfigure first, which leaves kube-proxy to you",
             )
         if one["overridden"]:
             if not directory:

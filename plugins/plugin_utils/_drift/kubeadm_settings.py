@@ -85,13 +85,14 @@ def why_not_kept(plan: Mapping[str, Any], edit: Edit, found: Sequence[HostEdit])
     name, inputs = edit.path[0], plan["inputs"]
     if edit[:2] == ("kube-apiserver", "extraArgs"):
         if _is_replaced_by_input(plan, edit):
-            return f"write what {edit.value[-1]['value']} has into cluster_{name.replace('-', '_')}, and run reconfigure with -e {DISCARD_SETTINGS}=yes"
+            variable = f"cluster_{name.replace('-', '_')}"
+            return f"write what {edit.value[-1]['value']} has into {variable}, and run quorum.kubeadm.reconfigure -e {DISCARD_SETTINGS}=yes"
         if name == "anonymous-auth" and (edit.value[-1]["value"] == "false" or inputs["authentication_config"]):
-            return "write anonymous into cluster_authentication_config, and run reconfigure"
+            return "write anonymous into cluster_authentication_config, and run quorum.kubeadm.reconfigure"
         if name.startswith("oidc-") and inputs["authentication_config"]:
-            return "write jwt into cluster_authentication_config, and run reconfigure"
+            return "write jwt into cluster_authentication_config, and run quorum.kubeadm.reconfigure"
         if re.fullmatch("authorization-(mode|webhook-.*)", name) and inputs["authorization_config"]:
-            return "write authorizers into cluster_authorization_config, and run reconfigure"
+            return "write authorizers into cluster_authorization_config, and run quorum.kubeadm.reconfigure"
     of_kubelet = KUBELET_CONFIGURATION if edit.kind == "field" else kubeadm_fields.NODE_CONFIGURATION
     shape = of_kubelet if edit.component == KUBELET else kubeadm_fields.CLUSTER_CONFIGURATION
     fault = next(kubeadm_fields.faults(with_edit({}, edit, edit.value), shape), None)

@@ -4,6 +4,7 @@
 """Completes the commands in a message when it is printed, so that they can be pasted.
 
 A message names a playbook and the options that are its point: "run `ansible-playbook quorum.kubeadm.repair -e repair=lab`", or just "run quorum.kubeadm.site".
+"Check it with quorum.kubeadm.verify" names one too.
 After the running playbook or after "instead", "with the same options" stands for all options of this run, and may go on with ", but without stop_after".
 In an option -e, three dots stand for a value that is not known. A text that is complete stays as it is.
 """
@@ -26,7 +27,7 @@ SETTINGS = {"reboot_boot_id_command", "reboot_command", "reboot_timeout", "repai
 ADD = "add your "
 
 _PLAYBOOK = rf"quorum\.kubeadm\.(?P<playbook>{'|'.join(PROCEDURES)})\b"
-NAMED = re.compile(rf"(?<=\b[Rr]un ){_PLAYBOOK}(?!\.\w)(?: -e \w+=\w+)*")
+NAMED = re.compile(rf"(?:(?<=\b[Rr]un )|(?<= with )){_PLAYBOOK}(?!\.\w)(?: -e \w+=\w+)*")
 QUOTED = re.compile(
     rf"`ansible-playbook {_PLAYBOOK}(?P<own>[^`\n]*)`(?P<noted> \({ADD})?"
     r"(?P<same>(?P<again> again| instead)? with the same (?P<what>options|--limit)(?:, but without (?P<without>\w+(?: and \w+)?))?)?"
@@ -67,11 +68,12 @@ def _options(run: Invocation, playbook: str, own: str, repeats: Collection[str] 
 
 def _quoted(found: re.Match[str], run: Invocation) -> str:
     playbook, same, without = found["playbook"], found["same"] or "", (found["without"] or "").replace(" and ", " ").split()
-    # The user's own playbook may have imported any of ours, and a command without this run's options must not look complete.
-    if same and not run.playbook:
-        return found[0]
     names, repeats = [one.name for one in run.options], []
-    if same and (playbook == run.playbook or found["again"] == " instead"):
+    if same and not run.playbook:
+        # The user's own playbook may have imported any of ours, and may set variables. So the words "with the same options" stay.
+        accepted = [one.name for one in run.options if one.procedure_words <= set(PROCEDURES[playbook].words)]
+        repeats = accepted if found["what"] == "options" else ["--limit"]
+    elif same and (playbook == run.playbook or found["again"] == " instead"):
         repeats = names if found["what"] == "options" else ["--limit"]
         # The inventory or a file may have set what is to be left out.
         left = [word for word in without if f"-e {word}" not in names]

@@ -102,7 +102,8 @@ def _require_agreement(ask: etcd.Ask, peers: Sequence[str], members: Sequence[et
     if None in sums.values() or len(set(sums.values())) > 1:
         raise Refused(
             f"this member's data differs from a peer's, but the peers do not agree either (hashes at revision {revision}: {sums}), so nothing was changed. "
-            "If a second run says the same, run `ansible-playbook quorum.kubeadm.restore` with a snapshot, or with the database that you trust"
+            "If a second run says the same, restore a snapshot or the database that you trust: "
+            "run `ansible-playbook quorum.kubeadm.restore -e restore=...`"
         )
 
 

@@ -188,7 +188,8 @@ def describe_files(facts: Facts, description: Description) -> None:
             continue
         files.append(file)
         if flag == FILE_FLAG:
-            description.note("described", "encryption at rest", f"by {path}, in cluster_files: from now on, change its keys in the vault and run reconfigure")
+            advice = "from now on, change its keys in the vault and run quorum.kubeadm.reconfigure"
+            description.note("described", "encryption at rest", f"by {path}, in cluster_files: {advice}")
     description.set(files=files)
     components = [description.get("kubeadm_config").get(name, {}) for name in COMPONENTS]
     directories = (f"/{PKI}/", f"{description.situation(facts).certificates_dir}/")

@@ -73,10 +73,10 @@ def check_restoration(situation: Situation) -> Iterator[Problem]:
         )
     elif restoration.serving and not others and situation.request.words.get("restore_over") != name:
         yield Problem(
-            "this cluster",
-            f"is running (an API server is ready on {listed(restoration.serving)}), and a restore would discard everything written since the snapshot",
-            f"to confirm that, run `ansible-playbook quorum.kubeadm.restore -e restore_over={name}` with the same options; "
-            "to replace only a lost control plane, run `ansible-playbook quorum.kubeadm.site` instead",
+            "-e restore_over",
+            f"is needed, because an API server is ready on {listed(restoration.serving)}. A restore would discard everything written since the snapshot",
+            f"to confirm that, run `ansible-playbook quorum.kubeadm.restore -e restore_over={name}` with the same options.\n"
+            "  To replace only a lost control plane, run `ansible-playbook quorum.kubeadm.site` instead",
         )
     excluded = [host.host for host in situation.control_planes if not host.in_run and host.host in (*restoration.replaced, snapshot["host"])]
     if excluded:

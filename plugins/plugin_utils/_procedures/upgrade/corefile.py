@@ -78,7 +78,7 @@ def obstacles(seen: Seen, report: Report) -> Iterator[str]:
         if there and not dns.get("disabled"):
             # Its phase addon/coredns fails too, whatever is ignored.
             yield (
-                f"{problem}; run reconfigure without dns.imageTag in cluster_kubeadm_config, which returns to kubeadm's CoreDNS, "
+                f"{problem}; remove dns.imageTag from cluster_kubeadm_config and run quorum.kubeadm.reconfigure, which returns to kubeadm's CoreDNS, "
                 "or with dns: {disabled: true}, which leaves CoreDNS to you"
             )
         elif checks:

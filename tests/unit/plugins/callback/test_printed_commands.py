@@ -92,6 +92,7 @@ def test_a_file_is_passed_on_unless_it_chooses_what_a_run_does(tmp_path):
         (f"`{REBOOT} -e reboot_command=...`", f"`{REBOOT} -i /mine -e reboot_timeout=9` (add your -e reboot_command)"),
         (f"`{SITE}` again with the same options", f"`{SITE} -i /mine` again with the same options"),
         ("Run quorum.kubeadm.repair -e repair=lab, or wait", f"Run `{REPAIR} -i /mine -e repair=lab`, or wait"),
+        ("finish that with quorum.kubeadm.site", f"finish that with `{SITE} -i /mine`"),
         (f"Next: {SITE} -i other", f"Next: {SITE} -i other"),
         (f"# To add a machine, run `{SITE}`.", f"# To add a machine, run `{SITE}`."),
         ("`ansible cp1 --become -m quorum.kubeadm.proxy_server`", "`ansible cp1 -i /mine --become -m quorum.kubeadm.proxy_server`"),
@@ -114,9 +115,10 @@ def test_an_input_that_is_to_change_is_not_passed_on():
     assert whole.endswith(f"`{SITE} -i /mine -e cluster_name=a` (add your -e cluster_kubernetes_version)")
 
 
-def test_the_users_own_playbook_gets_no_command_that_lacks_its_limit():
-    text = f"run `{REBOOT}` again with the same options"
-    assert printed(text, args=("own.yml",), subset="w1") == text
+def test_in_the_users_own_playbook_a_command_has_the_options_that_it_accepts():
+    given = {"args": ("own.yml",), "subset": "w1", "extra_vars": ("reboot_all=yes restore_over=lab",)}
+    whole = f"run `{REBOOT} -i /mine --limit w1 -e reboot_all=yes` again with the same options"
+    assert printed(f"run `{REBOOT}` again with the same options", **given) == whole
 
 
 @pytest.mark.parametrize("text", ["\nTASK [Run quorum.kubeadm.site] ***", "\x1b[0;31m--- before\n+run quorum.kubeadm.site", '"cmd": "`kubectl get pods`"'])
@@ -149,6 +151,8 @@ def test_every_command_in_the_source_is_one_that_its_playbook_accepts():
     texts += [path.read_text(encoding="utf-8") for path in (*ROOT.glob("playbooks/**/*.yml"), *ROOT.glob("roles/*/tasks/*.yml"))]
     found = {one for text in texts for one in re.findall(r"(?:ansible-playbook|\b[Rr]un) quorum\.kubeadm\.([a-z_]+)((?: --?[a-z]+(?: [^\s`]+)?)*)", text)}
     assert len(found) > 20
+    # Such a name would not be completed.
+    assert not [text for text in texts if re.search(rf"(?<!Before you )\b[Rr]un ({'|'.join(PROCEDURES)})\b(?!\.)", text) and "\n" not in text]
     for playbook, options in found:
         assert (ROOT / f"playbooks/{playbook}.yml").exists() and playbook in PROCEDURES, playbook
         words = [word for word in re.findall(r"-e ([a-z_]+)=", options) if not word.startswith("cluster_")]
@@ -164,7 +168,7 @@ def test_the_command_of_a_refusal_runs_in_a_shell(tmp_path, playbook, callback):
     (directory / "it's mine/group_vars").mkdir(parents=True)
     (directory / "it's mine/hosts").write_text("[control_planes]\ncp1\n")
     vault = VaultLib([("default", VaultSecret(SECRET.encode()))])
-    (directory / "it's mine/group_vars/all.yml").write_bytes(vault.encrypt("cluster_kubernets_version: 1\n"))
+    (directory / "it's mine/group_vars/all.yml").write_bytes(vault.encrypt("cluster_kubernets_version: vaulted\n"))
     (directory / "vault password").write_text(SECRET)
     (directory / "local.yml").write_text("ansible_connection: local\nansible_python_interpreter: /nonexistent\ncluster_pod_netwrok: none\n")
     # The hosts are never reached, even if an option is lost.
@@ -200,3 +204,14 @@ def test_the_failure_of_any_task_is_completed(tmp_path, callback):
     status, output, result = run(tmp_path, [{"hosts": "{{ lookup('quorum.kubeadm.cluster_hosts') }}", "tasks": [task]}], ANSIBLE_STDOUT_CALLBACK=callback)
     whole = f"it is broken: run `{REPAIR} -i hosts.yml`"
     assert (status, whole in output, result["errors"][0]["message"]) == (2, True, whole)
+
+
+@pytest.mark.interfaces
+def test_the_result_file_hides_what_the_terminal_hides(tmp_path):
+    """From ansible-core 2.22 on, these are the values of a vault."""
+    vault = VaultLib([("default", VaultSecret(b"password"))])
+    (tmp_path / "vault.yml").write_bytes(vault.encrypt(f"cluster_pod_network: {SECRET}\n"))
+    (tmp_path / "password").write_text("password")
+    play = {"hosts": "all", "vars_files": ["vault.yml"], "tasks": [{"quorum.kubeadm.cluster_plan": {"procedure": "site"}, "run_once": True}]}
+    _status, output, result = run(tmp_path, [play], ANSIBLE_VAULT_PASSWORD_FILE="password")
+    assert "cluster_pod_network" in json.dumps(result["output"]) and (SECRET in json.dumps(result)) == (SECRET in output)

@@ -94,12 +94,12 @@ def test_other_addresses_are_no_obstacle_to_control_planes() -> None:
 
 def test_a_cluster_that_lives_is_replaced_only_by_its_name() -> None:
     problem = (
-        "- this cluster: is running (an API server is ready on cp1, cp2 and cp3), and a restore would discard everything written since the snapshot; "
-        "to confirm that, run `ansible-playbook quorum.kubeadm.restore -e restore_over=kubernetes` with the same options; "
-        "to replace only a lost control plane, run `ansible-playbook quorum.kubeadm.site` instead"
+        "- -e restore_over: is needed, because an API server is ready on cp1, cp2 and cp3. A restore would discard everything written since the snapshot; "
+        "to confirm that, run `ansible-playbook quorum.kubeadm.restore -e restore_over=kubernetes` with the same options.\n"
+        "  To replace only a lost control plane, run `ansible-playbook quorum.kubeadm.site` instead"
     )
-    assert refused(living(), cluster=CLUSTER) == [problem]
-    assert refused(living(), cluster=CLUSTER, words={"restore_over": "yes"}) == [problem]
+    assert refused(living(), cluster=CLUSTER) == problem.splitlines()
+    assert refused(living(), cluster=CLUSTER, words={"restore_over": "yes"}) == problem.splitlines()
     plan = restored(living(), cluster=CLUSTER, words={"restore_over": "kubernetes"})
     assert plan["restore"] and plan["restore"]["replaced"] == list(CONTROL_PLANES)
 
