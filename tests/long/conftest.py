@@ -13,6 +13,7 @@ import shutil
 import time
 
 import pytest
+from ansible.release import __version__ as CORE
 from harness import applications, machines
 from harness.cluster import Cluster
 from harness.commands import STATE, CommandFailed, command, report
@@ -119,4 +120,4 @@ def record(item, reports):
     report(f"{outcome} in {seconds:.0f} s" + (f", which is more than the {LIMIT} s that a test should take" if seconds > LIMIT else ""))
     LOGS.mkdir(parents=True, exist_ok=True)
     with (LOGS / "results.tsv").open("a") as file:
-        print(item.nodeid, item.config.stash[COMMIT], outcome, f"{seconds:.0f}", time.strftime("%FT%T"), sep="\t", file=file)
+        print(item.nodeid, item.config.stash[COMMIT], outcome, f"{seconds:.0f}", time.strftime("%FT%T"), CORE, sep="\t", file=file)

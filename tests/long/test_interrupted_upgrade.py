@@ -65,12 +65,6 @@ def kill(run):
     assert client.serving()
 
 
-def process_ids(node):
-    """What a restart changes. That of a daemon is its first process, which a reload leaves."""
-    daemons = node.run("systemctl", "show", "--property=Id,MainPID", "kubelet", "containerd", "haproxy", "keepalived")
-    return (daemons + node.run("pgrep", "--list-name", "^(etcd|kube-)")).split()
-
-
 def set_budget(available):
     patch = json.dumps({"spec": {"minAvailable": available}})
     client.kubectl("patch", "poddisruptionbudget", "served", "--namespace=served-pods", "--type=merge", f"--patch={patch}")
@@ -89,11 +83,11 @@ def test_a_cluster_of_release_0_1_0_is_taken_over_without_a_restart(cluster, tmp
     # It ends before the last kube-proxy has begun.
     client.wait_for_pods()
 
-    before = {node: process_ids(node) for node in NODES}
+    before = {node: node.process_ids() for node in NODES}
     cluster.use(ROOT)
     changed = changed_tasks(cluster.run("site", "--diff").output)
     report(*(f"{task}: {' '.join(hosts)}" for task, hosts in changed.items()))
-    assert {node: process_ids(node) for node in NODES} == before
+    assert {node: node.process_ids() for node in NODES} == before
 
     cluster.inventory.reset()
     cluster.run("upgrade", "--check").says(r"etcd is first updated to 3\.6\.")

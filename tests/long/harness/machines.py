@@ -108,6 +108,11 @@ class Machine:
             raise CommandFailed(f"pgrep on {self} has exit status {status}")
         return status == 0
 
+    def process_ids(self):
+        """What a restart changes. That of a daemon is its first process, which a reload leaves."""
+        daemons = self.run("systemctl", "show", "--property=Id,MainPID", "kubelet", "containerd", "haproxy", "keepalived")
+        return (daemons + self.run("pgrep", "--list-name", "^(etcd|kube-)")).split()
+
     def booted_at(self):
         return int(self.run("systemctl", "show", "--property=UserspaceTimestampMonotonic", "--value"))
 

@@ -1,0 +1,45 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A cluster and an archive of release 0.19.0 are taken over, upgraded and restored."""
+
+from __future__ import annotations
+
+import pytest
+from harness import checks, client
+from harness.commands import ROOT, export
+from harness.inventory import PREVIOUS, PREVIOUS_VERSION
+from harness.machines import CONTROL_PLANES, W1
+
+RELEASE = "c8901692"
+NODES = (*CONTROL_PLANES, W1)
+
+
+@pytest.mark.needs(nodes=NODES, built=False)
+def test_it_is_taken_over_without_a_change_then_upgraded_and_restored(cluster, vault, tmp_path):
+    release = export(RELEASE, tmp_path / "release")
+    cluster.use(release)
+    cluster.inventory.reset(PREVIOUS, NODES, source=release / "inventories/lab")
+    cluster.run("site")
+    client.wait_for_pods()
+    client.kubectl("create", "configmap", "before", "--from-literal=word=kept")
+    cluster.run("snapshot", vault, cluster_snapshot_directory=tmp_path / "archives")
+    (archive,) = tmp_path.glob("archives/*.tar")
+    client.kubectl("create", "configmap", "after")
+
+    before = {node: node.process_ids() for node in NODES}
+    cluster.use(ROOT)
+    checks.assert_changed_nothing(cluster.run("site", "--diff"))
+    checks.assert_healthy(cluster, NODES)
+    assert {node: node.process_ids() for node in NODES} == before
+
+    cluster.inventory.describe({})
+    checks.assert_no_request_lost(cluster.run("upgrade"))
+    checks.assert_upgraded(cluster, NODES)
+
+    cluster.inventory.describe(PREVIOUS)
+    cluster.run("restore", vault, restore=archive, restore_over="kubernetes")
+    checks.assert_version(PREVIOUS_VERSION, NODES)
+    assert client.get("configmap", "before")["data"] == {"word": "kept"}
+    assert "after" not in client.names("configmaps")
+    checks.assert_healthy(cluster, NODES)
