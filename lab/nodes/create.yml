@@ -29,13 +29,11 @@
     wait: "10"
   become: true
 
-- name: Let every node watch files
-  # All containers share the host's limit; at its default of 128 kube-proxy ends with "too many open files" on the sixth node.
-  ansible.posix.sysctl:
-    name: fs.inotify.max_user_instances
-    value: "8192"
-    sysctl_file: /etc/sysctl.d/quorum-lab.conf
-    sysctl_set: true
+- name: Save the host's kernel settings, and let every node watch files
+  ansible.builtin.command:
+    argv: ["{{ lookup('ansible.builtin.first_found', 'kernel_settings') }}", change]
+  register: lab_settings
+  changed_when: lab_settings.stdout != ''
   become: true
 
 - name: Create the network
