@@ -11,26 +11,25 @@ permissions:
 
 jobs:
   cluster:
-    name: ${{ matrix.name }}
+    name: ${{ matrix.image.name }}, ${{ matrix.source }}
     runs-on: ubuntu-24.04
     timeout-minutes: 120
     strategy:
       fail-fast: false
       matrix:
-        include:
+        # upstream: the example inventory, with upstream's repositories, registries and Calico.
+        source: [upstream, bundle]
+        image:
           - name: Ubuntu 24.04
             url: https://cloud-images.ubuntu.com/noble/current/noble-server-cloudimg-amd64.img
-            source: packages
           - name: Debian 13
             url: https://cloud.debian.org/images/cloud/trixie/latest/debian-13-generic-amd64.qcow2
-            source: packages
           - name: Rocky Linux 9
             url: https://dl.rockylinux.org/pub/rocky/9/images/x86_64/Rocky-9-GenericCloud-Base.latest.x86_64.qcow2
-            source: bundle
     env:
       ANSIBLE_INVENTORY: lab/.state/vm/inventory
       SOURCE: ${{ matrix.source }}
-      URL: ${{ matrix.url }}
+      URL: ${{ matrix.image.url }}
     steps:
       - name: Check out the repository
         uses: actions/checkout@v4

@@ -49,6 +49,8 @@ def up(name: str, source: str, guests: Sequence[Guest]) -> None:
         raise LabError(f"the lab's virtual machines need an x86_64 host, and this one is {platform.machine()}")
     if name not in FLAVOURS and not Path(name).is_file():
         raise LabError(f"{name} is neither a flavour ({', '.join(FLAVOURS)}) nor the path of a cloud image")
+    if name in FLAVOURS and source == "upstream":
+        raise LabError(f"{name} takes its packages from the lab, so it cannot test upstream's: name the path of a cloud image")
     wanted = {"image": name if name in FLAVOURS else str(Path(name).resolve()), "source": source, "guests": [guest.name for guest in guests]}
     if RECORD.exists() and json.loads(RECORD.read_text()) == wanted and sources.SERVER.pid and all(guest.qemu.pid for guest in guests):
         say("the guests are running already")
@@ -79,7 +81,7 @@ def parser() -> argparse.ArgumentParser:
     commands = found.add_subparsers(dest="command", required=True)
     start = commands.add_parser("up", help="boot guests, unless these are running; others are removed")
     start.add_argument("--image", default="plain", help=f"{', '.join(FLAVOURS)}, or the path of a cloud image")
-    start.add_argument("--source", choices=["packages", "bundle"], default="packages", help="what the inventory installs from")
+    start.add_argument("--source", choices=["packages", "bundle", "upstream"], default="packages", help="what the inventory installs from")
     start.add_argument("--guests", nargs="+", choices=list(GUESTS), default=list(GUESTS))
     commands.add_parser("down", help="remove the guests, their disks, their servers and their network")
     key = commands.add_parser("key", help="publish the key of the repositories with another expiry")

@@ -10,10 +10,13 @@ from pathlib import Path
 from typing import Any
 
 from .guests import Guest, has_kvm
-from .places import KEYS, ROOT, SERVER, VIP
+from .places import KEYS, PROXY, ROOT, SERVER, VIP
 
 
 def inputs(source: str, bundle: Path) -> dict[str, Any]:
+    if source == "upstream":
+        # The guests have no other way out.
+        return {"cluster_endpoint_address": VIP, "cluster_http_proxy": PROXY}
     found: dict[str, Any] = {"cluster_endpoint_name": "api.lab.test", "cluster_endpoint_address": VIP}
     if source == "bundle":
         found |= {"cluster_install_source": "bundle", "cluster_bundle_path": str(bundle)}

@@ -7,10 +7,8 @@ import tempfile
 from pathlib import Path
 from typing import Any
 
-from .places import GATEWAY, KEYS, PREFIX_LENGTH, PROXY_PORT
+from .places import GATEWAY, KEYS, PREFIX_LENGTH, PROXY
 from .processes import run
-
-PROXY = f"http://{GATEWAY}:{PROXY_PORT}"
 
 
 def user_data(proxied: bool) -> dict[str, Any]:

@@ -42,7 +42,7 @@ def start_server() -> None:
 
 
 def start_proxy() -> None:
-    """For the package manager of a cloud image, which needs its distribution's archive."""
+    """For the package manager of a cloud image, which needs its distribution's archive, and for upstream's repositories and registries."""
     configuration = STATE / "proxy.conf"
     network = f"{GATEWAY.rpartition('.')[0]}.0/{PREFIX_LENGTH}"
     configuration.write_text(f"User nobody\nGroup nogroup\nListen {GATEWAY}\nPort {PROXY_PORT}\nAllow {network}\nConnectPort 443\nLogLevel Connect\n")

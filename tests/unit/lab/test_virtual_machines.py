@@ -40,6 +40,12 @@ def test_another_process_with_the_id_of_a_daemon_is_not_taken_for_it(tmp_path):
     assert daemon.pid is None
 
 
+def test_the_inventory_for_upstream_keeps_every_source_of_the_example(tmp_path):
+    inventory.write(tmp_path / "inventory", GUESTS.values(), "upstream", tmp_path)
+    names = yaml.safe_load((tmp_path / "inventory/group_vars/all/lab.yml").read_text())
+    assert [name for name in names if name.startswith("cluster_")] == ["cluster_endpoint_address", "cluster_http_proxy"]
+
+
 @pytest.mark.parametrize("source", ["packages", "bundle"])
 def test_the_inventory_sets_only_addresses_and_sources(tmp_path, source):
     inventory.write(tmp_path / "inventory", GUESTS.values(), source, tmp_path)
