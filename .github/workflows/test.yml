@@ -29,3 +29,20 @@ jobs:
           persist-credentials: false
       - name: Run the tests
         run: make ${{ matrix.targets }}
+
+  molecule:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    strategy:
+      fail-fast: false
+      matrix:
+        role: [keepalived, haproxy, kubeadm_init, control_plane_join, worker_join, calico]
+    steps:
+      - name: Check out the repository
+        uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - name: Install the lab
+        run: make setup
+      - name: Test the role
+        run: . .venv/bin/activate && lab/as_root molecule test -s ${{ matrix.role }}
