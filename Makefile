@@ -15,7 +15,7 @@ help: ## List these commands
 demo: ## Build a highly available cluster in local containers
 	@lab/demo
 
-vm: ## Build a cluster on two virtual machines (IMAGE=plain|ubuntu-like|el-like|FILE, SOURCE=packages|bundle)
+vm: ## Build a cluster on two virtual machines (IMAGE=plain|ubuntu-like|el-like|FILE, SOURCE=packages|bundle|upstream)
 	@lab/vm/cluster --image "$(or $(IMAGE),plain)" --source "$(or $(SOURCE),packages)"
 
 drill: ## Inject faults into the demo's cluster, and measure each failover
@@ -70,8 +70,8 @@ beside-cluster:
 	    wait $$idle || status=1; \
 	} > lab/.state/test.log 2>&1; cat lab/.state/test.log; exit $$status
 
-test-long: history setup ## Run the long tests, which take hours (TESTS="restore owner" selects some)
-	tests/long/run $(TESTS)
+test-long: history setup ## Run the long tests, which take hours (TESTS="restore owner" selects some, SINCE=COMMIT those without a pass since then)
+	tests/long/run $(TESTS) $(if $(SINCE),--since="$(SINCE)")
 
 lint: linters sanity ## Run all linters, ansible-test sanity and Galaxy's importer
 

@@ -2,6 +2,7 @@
 # Create the network and the nodes of a lab. The demo and every Molecule scenario come through here.
 #   lab_network: {name, subnet, bridge}    the bridge's name begins with "qk", which the firewall below relies on
 #   lab_nodes:   [{name, address, families}]    families: ipv4 (the default), dual or ipv6; the IPv6 address of 198.18.64.11 is fd00:198:18:64::11
+#                A node with `saved` is created from that image, and is not started.
 
 - name: Keep what a broken cluster sends to private addresses inside the lab
   # A lab without kube-proxy, or with a broken one, sends Service and pod addresses untranslated to its default route.
@@ -84,7 +85,8 @@
   community.docker.docker_container:
     name: "{{ item.name }}"
     hostname: "{{ item.hostname | default(item.name) }}"
-    image: "quorum-lab-node:{{ lookup('ansible.builtin.env', 'LAB_SUITE') | default('bookworm', true) }}"
+    image: "{{ item.saved | default('quorum-lab-node:' ~ lookup('ansible.builtin.env', 'LAB_SUITE') | default('bookworm', true)) }}"
+    state: "{{ 'present' if item.saved is defined else 'started' }}"
     pull: never
     # A killed `make test` leaves the demo paused.
     paused: false
@@ -119,6 +121,7 @@
     search_regex: OpenSSH
     timeout: 60
     msg: "{{ item.name }} ({{ item.address }}) does not answer SSH within 60 s: look at `docker logs {{ item.name }}`."
+  when: item.saved is undefined
   loop: "{{ lab_nodes }}"
   loop_control:
     label: "{{ item.name }}"

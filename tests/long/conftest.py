@@ -8,16 +8,17 @@ A test takes over the cluster of the one before it if that fits. So the tests of
 
 from __future__ import annotations
 
+import random
 import re
 import shutil
 import time
 
 import pytest
 from ansible.release import __version__ as CORE
-from harness import applications, machines
+from harness import applications, machines, results, saved
 from harness.cluster import Cluster
 from harness.commands import STATE, CommandFailed, command, report
-from harness.lab import Lab, Needs
+from harness.lab import Lab, Needs, built_repeatedly
 from harness.rounds import VICTIMS
 from harness.runs import LIMIT, tail
 
@@ -28,11 +29,12 @@ COMMIT = pytest.StashKey[str]()
 
 def pytest_addoption(parser):
     group = parser.getgroup("long tests")
+    group.addoption("--since", metavar="COMMIT", help="run only the tests that have no pass on this commit or a later one, with this ansible-core")
     group.addoption("--running", action="store_true", help="use the lab's cluster that is up, and leave it there")
     group.addoption("--keep", action="store_true", help="leave the last cluster there at the end")
     group.addoption("--no-replace", action="store_true", help="skip the tests if the lab has machines, such as the demo's")
-    group.addoption("--rounds", type=int, help="kill_anywhere, faults: the number of rounds, each with the next seed; 20 and 12 by default")
-    group.addoption("--seed", type=int, help="kill_anywhere, faults: the first seed; a random one by default")
+    group.addoption("--rounds", type=int, help="kill_anywhere, faults: the number of rounds, each with the next seed; one for each procedure by default")
+    group.addoption("--seed", type=int, help="kill_anywhere, faults: the first seed; by default a random one, or one for the commit of --since")
     group.addoption("--kill", choices=list(VICTIMS), help="kill_anywhere: the run to kill, whatever the seed says")
     group.addoption("--pods", type=int, help="virtual_machines: the pods of a full node; 110 with KVM, 25 without")
 
@@ -42,6 +44,34 @@ def pytest_configure(config):
         config.stash[COMMIT] = command("git", "describe", "--always", "--dirty", "--exclude=*").strip()
     except CommandFailed:
         config.stash[COMMIT] = "no commit"
+    option = config.option
+    try:
+        option.since = option.since and command("git", "rev-parse", "--verify", "--end-of-options", f"{option.since}^{{commit}}").strip()
+    except CommandFailed:
+        raise pytest.UsageError(f"--since: {option.since} is not a commit of this repository") from None
+    if option.seed is None:
+        # A run that continues another has its rounds.
+        option.seed = random.Random(option.since).randrange(100_000)
+
+
+@pytest.hookimpl(trylast=True)
+def pytest_collection_modifyitems(config, items):
+    def unit(item):
+        """What is repeated as a whole. Tests that do not declare their cluster are stages of the life of one."""
+        if needs_of(item) or item.get_closest_marker("alone"):
+            return item
+        return item.parent, hasattr(item, "callspec") and item.callspec.params.get("combination")
+
+    if config.option.since:
+        passed = results.passed_since(results.read(results.KEPT, results.LOCAL), config.option.since, CORE)
+        due = {unit(item) for item in items if item.nodeid not in passed}
+        config.hook.pytest_deselected(items=[item for item in items if unit(item) not in due])
+        items[:] = [item for item in items if unit(item) in due]
+
+
+def pytest_sessionfinish(session, exitstatus):
+    if session.config.option.since and exitstatus == pytest.ExitCode.NO_TESTS_COLLECTED:
+        session.exitstatus = pytest.ExitCode.OK
 
 
 def needs_of(item):
@@ -50,14 +80,18 @@ def needs_of(item):
 
 
 @pytest.fixture(scope="session")
-def lab(pytestconfig):
+def lab(request, pytestconfig):
     if pytestconfig.option.no_replace and machines.existing():
         pytest.skip("the lab has machines, which this test would replace; `make clean` removes them")
-    lab = Lab(LOGS, pytestconfig.option.running)
+    to_save = built_repeatedly(list(map(needs_of, request.session.items)))
+    lab = Lab(LOGS, pytestconfig.option.running, to_save)
     with machines.demo_paused():
+        # Of a run that was killed.
+        saved.delete_all()
         yield lab
         if not (lab.running or pytestconfig.option.keep):
             lab.clear()
+        saved.delete_all()
 
 
 @pytest.fixture(scope="session")

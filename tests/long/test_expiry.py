@@ -10,15 +10,16 @@ import time
 
 import pytest
 from harness.commands import report
-from harness.machines import NODES
+from harness.machines import CONTROL_PLANES, W1
 
+NODES = (*CONTROL_PLANES, W1)
 # Less than the time after which pods leave a node that is silent.
 MINUTES = 5
 # Kubelets request their certificates of the cluster.
 SHORT_LIVED = {"cluster_kubeadm_config": {"controllerManager": {"extraArgs": [{"name": "cluster-signing-duration", "value": f"{MINUTES}m"}]}}}
 
 
-@pytest.mark.needs(SHORT_LIVED)
+@pytest.mark.needs(SHORT_LIVED, nodes=NODES)
 def test_expired_certificates_are_recognised_and_renewed(cluster):
     # A plan refuses an inventory that gives kubeadm's certificates this lifetime, since the cluster would end with them.
     arguments = json.dumps({"renew": "all", "cluster_configuration": {"certificateValidityPeriod": f"{MINUTES}m"}})

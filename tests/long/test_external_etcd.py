@@ -9,16 +9,14 @@ import json
 
 import pytest
 from harness import by_hand, client, machines
-from harness.checks import assert_converged, assert_healthy, assert_no_request_lost, assert_version
+from harness.checks import assert_converged, assert_healthy, assert_no_request_lost
 from harness.commands import report
 from harness.inventory import VERSION
 from harness.kills import kill_everything
 from harness.machines import CP1, CP2, ETCD1, ETCD2, ETCD3, ETCD_HOSTS, W1, Machine
 
 NODES = (CP1, CP2, W1)
-BEFORE = "1.36.5"
 DEDICATED = {"cluster_etcd_topology": "dedicated"}
-OLDER = {**DEDICATED, "cluster_kubernetes_version": BEFORE}
 CLIENT = "/etc/kubernetes/pki/apiserver-etcd-client.crt"
 
 
@@ -27,10 +25,6 @@ def members(machine=ETCD1):
     listed = client.etcd("cluster/member/list", {}, machine)["members"]
     assert not any(member.get("isLearner") for member in listed)
     return {member["name"]: member["ID"] for member in listed}
-
-
-def etcd_versions():
-    return {client.etcd("maintenance/status", {}, machine)["version"].rpartition(".")[0] for machine in ETCD_HOSTS}
 
 
 def certificates():
@@ -42,7 +36,7 @@ def etcd_servers(machine):
     return next(word for word in command.split() if word.startswith("--etcd-servers=")).partition("=")[2].split(",")
 
 
-@pytest.mark.needs(OLDER, nodes=(*NODES, *ETCD_HOSTS), built=False, reusable=True)
+@pytest.mark.needs(DEDICATED, nodes=(*NODES, *ETCD_HOSTS), built=False, reusable=True)
 def test_a_killed_build_is_completed_and_a_destroyed_member_replaced(cluster):
     run = cluster.start("site")
     run.wait_for("the second member has its manifest", lambda: ETCD2.exists("/etc/kubernetes/manifests/etcd.yaml"))
@@ -59,32 +53,6 @@ def test_a_killed_build_is_completed_and_a_destroyed_member_replaced(cluster):
     cluster.run("site").says("^  etcd2 +joined etcd$")
     assert {name for name, number in members(ETCD2).items() if before[name] != number} == {"etcd2"}
     assert_healthy(cluster, NODES)
-
-
-@pytest.mark.needs(OLDER, nodes=(*NODES, *ETCD_HOSTS), reusable=True)
-def test_it_is_upgraded_with_its_etcd(cluster):
-    before = certificates()
-    assert etcd_versions() == {"3.6"}
-    cluster.inventory.describe(DEDICATED)
-    assert_no_request_lost(cluster.run("upgrade"))
-    assert_version(VERSION, NODES)
-    assert etcd_versions() == {"3.7"}
-    assert {machine.run("kubelet", "--version").split()[-1] for machine in ETCD_HOSTS} == {f"v{VERSION}"}
-    assert certificates().isdisjoint(before)
-    assert_converged(cluster, NODES)
-
-
-@pytest.mark.needs(DEDICATED, nodes=(*NODES, *ETCD_HOSTS), reusable=True)
-def test_all_members_are_destroyed_and_restored(cluster, vault, tmp_path):
-    client.kubectl("create", "configmap", "before-the-snapshot")
-    cluster.run("snapshot", vault, cluster_snapshot_directory=tmp_path)
-    (archive,) = tmp_path.glob("*.tar")
-    client.kubectl("create", "configmap", "after-the-snapshot")
-    machines.replace(*ETCD_HOSTS)
-    cluster.run("restore", vault, restore=archive)
-    assert {"before-the-snapshot", "after-the-snapshot"} & set(client.names("configmaps")) == {"before-the-snapshot"}
-    assert sorted(members()) == ["etcd1", "etcd2", "etcd3"]
-    assert_converged(cluster, NODES)
 
 
 @pytest.mark.needs(DEDICATED, nodes=(*NODES, *ETCD_HOSTS), reusable=True)

@@ -17,7 +17,6 @@ from __future__ import annotations
 import base64
 import contextlib
 import hashlib
-import random
 import subprocess
 import time
 
@@ -54,7 +53,7 @@ def pytest_generate_tests(metafunc):
     if "drawn" not in metafunc.fixturenames:
         return
     option, inputs, cases = metafunc.config.option, {}, []
-    for one in rounds.dealt(random.randrange(100_000) if option.seed is None else option.seed, option.rounds or len(rounds.PROCEDURES)):
+    for one in rounds.dealt(option.seed, option.rounds or len(rounds.PROCEDURES)):
         # What the round before has left.
         needs = pytest.mark.needs(PREVIOUS if one.procedure == "upgrade" else inputs, NODES, reusable=True)
         cases.append(pytest.param(one, id=f"seed-{one.seed}-{one.procedure}-{one.fault}", marks=needs))

@@ -8,9 +8,10 @@ from __future__ import annotations
 import pytest
 from harness import machines
 from harness.checks import assert_converged, assert_drill_holds
-from harness.machines import CP1, CP2, NODES, W1, Machine
+from harness.machines import CONTROL_PLANES, CP1, CP2, W1, Machine
 from harness.waiting import in_parallel
 
+NODES = (*CONTROL_PLANES, W1)
 STRANGER = Machine("stranger", "198.18.64.99")
 ETCD, KUBELET, STATISTICS = (CP1, 2379), (W1, 10250), (CP1, 1080)
 
@@ -24,7 +25,7 @@ def reaches(source, address, port):
 
 def assert_built_and_guarded(cluster):
     cluster.run("site")
-    assert_converged(cluster)
+    assert_converged(cluster, NODES)
     # After the last fault a machine boots with its rules.
     assert_drill_holds(cluster, drill_faults=["haproxy_killed", "api_server_killed", "active_router_powered_off"], drill_repeats=1)
     machines.create(STRANGER)
@@ -34,7 +35,7 @@ def assert_built_and_guarded(cluster):
         assert not reaches(STRANGER, node.address, port)
 
 
-@pytest.mark.needs(built=False)
+@pytest.mark.needs(nodes=NODES, built=False)
 def test_a_port_that_is_closed_by_hand_is_named_and_nftables_lets_a_stranger_reach_only_the_api(cluster):
     rule = ("INPUT", "--protocol", "tcp", "--dport", "2380", "--jump", "DROP")
     CP2.install("iptables")
@@ -51,7 +52,7 @@ def test_a_port_that_is_closed_by_hand_is_named_and_nftables_lets_a_stranger_rea
     assert reaches(STRANGER, CP1.address, 2379)
 
 
-@pytest.mark.needs({"cluster_firewall": "firewalld"}, built=False)
+@pytest.mark.needs({"cluster_firewall": "firewalld"}, nodes=NODES, built=False)
 def test_firewalld_lets_a_stranger_reach_only_the_api(cluster):
     # It runs at once, and its zone lets SSH in.
     in_parallel(lambda node: node.install("firewalld", "netbase"), NODES)

@@ -14,13 +14,14 @@ from pathlib import Path
 
 import pytest
 from harness import client, machines, wording
-from harness.checks import assert_converged, assert_drill_holds, assert_finds_no_file, assert_no_request_lost
+from harness.checks import assert_converged, assert_finds_no_file, assert_no_request_lost
 from harness.commands import FILES, STATE, command, report
 from harness.kills import kill_everything
-from harness.machines import CONTROL_PLANES, CP1, CP3, NODES, W1, Machine
+from harness.machines import CONTROL_PLANES, CP1, CP3, W1, W2, Machine
 from harness.runs import LIMIT
 from harness.waiting import meanwhile, wait_for
 
+NODES = (*CONTROL_PLANES, W1, W2)
 FIRST, SECOND, NEW = ({"name": name, "secret": base64.b64encode(os.urandom(32)).decode()} for name in ("first", "second", "new"))
 HARDENED = {"cluster_security_profile": "hardened", "cluster_encryption_keys": [FIRST]}
 FROM_THE_START = {**HARDENED, "cluster_encryption_keys": [NEW], "cluster_statistics_password": "seen-by-nobody"}
@@ -115,7 +116,7 @@ def revealing(lines):
     return [line[:300] for line in lines if re.search(SECRET, line)]
 
 
-@pytest.mark.needs(reusable=True)
+@pytest.mark.needs(nodes=NODES, reusable=True)
 def test_a_cluster_in_use_gets_the_profile_and_encryption(cluster):
     write_early_secret()
     assert audit(cluster)
@@ -130,10 +131,10 @@ def test_a_cluster_in_use_gets_the_profile_and_encryption(cluster):
         node.run("test", "-s", "/var/log/kubernetes/audit/audit.log")
     client.kubectl("logs", "--namespace=kube-system", "--tail=1", "kube-apiserver-cp2")
     assert (status_of("/readyz"), status_of("/version")) == (200, 401)
-    assert_converged(cluster)
+    assert_converged(cluster, NODES)
 
 
-@pytest.mark.needs(HARDENED)
+@pytest.mark.needs(HARDENED, nodes=NODES)
 def test_users_log_in_and_then_all_is_switched_off(cluster):
     trust_an_issuer(cluster)
     client.kubectl("create", "clusterrolebinding", "readers", "--clusterrole=view", "--group=oidc:readers")
@@ -155,10 +156,10 @@ def test_users_log_in_and_then_all_is_switched_off(cluster):
     cluster.inventory.describe({})
     assert_no_request_lost(cluster.run("reconfigure"))
     assert [node for node in CONTROL_PLANES if node.exists("/etc/kubernetes/api-server/encryption.json")] == []
-    assert_converged(cluster)
+    assert_converged(cluster, NODES)
 
 
-@pytest.mark.needs(HARDENED, built=False)
+@pytest.mark.needs(HARDENED, nodes=NODES, built=False)
 def test_a_killed_change_of_the_key_is_completed_and_nodes_join_late(cluster):
     build_with_users(cluster)
     cluster.inventory.update(cluster_encryption_keys=[SECOND, FIRST])
@@ -172,17 +173,17 @@ def test_a_killed_change_of_the_key_is_completed_and_nodes_join_late(cluster):
     assert read_secrets() == WRITTEN
     assert keys_in_use() == {"second"}
     cluster.inventory.update(cluster_encryption_keys=[SECOND])
-    assert_converged(cluster)
+    assert_converged(cluster, NODES)
 
     assert CP3.exists("/etc/kubernetes/api-server")
-    cluster.run("remove_node", remove="cp3,w3")
+    cluster.run("remove_node", remove="cp3,w2")
     assert not CP3.exists("/etc/kubernetes/api-server")
     cluster.run("site")
     assert read_secrets() == WRITTEN
-    assert_converged(cluster)
+    assert_converged(cluster, NODES)
 
 
-@pytest.mark.needs(HARDENED, built=False)
+@pytest.mark.needs(HARDENED, nodes=NODES, built=False)
 def test_an_archive_needs_the_key_of_its_time(cluster, vault, tmp_path):
     build_with_users(cluster)
     cluster.run("snapshot", vault, cluster_snapshot_directory=tmp_path)
@@ -199,7 +200,7 @@ def test_an_archive_needs_the_key_of_its_time(cluster, vault, tmp_path):
     assert keys_in_use() == {"second"}
 
 
-@pytest.mark.needs(FROM_THE_START, built=False, reusable=True)
+@pytest.mark.needs(FROM_THE_START, nodes=NODES, built=False, reusable=True)
 def test_nothing_secret_can_be_seen_of_a_new_cluster(cluster):
     with meanwhile(watch_arguments) as watched:
         build = cluster.run("site", "-vvvv", "--diff")
@@ -213,8 +214,3 @@ def test_nothing_secret_can_be_seen_of_a_new_cluster(cluster):
         assert revealing(journal) == [], node
         assert_finds_no_file(node, [*readable, "-exec", "grep", "-lIE", "--", SECRET, "{}", "+"], sample=NEW["secret"])
     assert audit(cluster) == []
-
-
-@pytest.mark.needs(FROM_THE_START)
-def test_the_drill_holds_its_bounds(cluster):
-    assert_drill_holds(cluster, drill_repeats=2)

@@ -13,7 +13,10 @@ import pytest
 from harness.checks import assert_changed_nothing, assert_healthy, assert_version
 from harness.commands import ROOT, command, report
 from harness.inventory import VERSION, Inventory
+from harness.machines import CONTROL_PLANES, W1
 from harness.runs import tail
+
+NODES = (*CONTROL_PLANES, W1)
 
 
 def clone_with_a_vault(work):
@@ -56,15 +59,15 @@ def install(cluster, work, source):
     shutil.copy(clone / "ansible.cfg", directory)
     shutil.rmtree(clone)
     cluster.directory, cluster.inventory = directory, Inventory(directory / "inventories/mine")
-    cluster.inventory.reset()
+    cluster.inventory.reset(nodes=NODES)
 
 
-@pytest.mark.needs(built=False)
+@pytest.mark.needs(nodes=NODES, built=False)
 def test_from_the_tarball_it_builds_and_verifies_a_cluster(cluster, tmp_path):
     install(cluster, tmp_path, tarball)
     cluster.run("site", "--check", "--diff")
     cluster.run("site")
-    assert_version(VERSION)
+    assert_version(VERSION, NODES)
     assert_changed_nothing(cluster.run("site"))
     assert_changed_nothing(cluster.run("site", "--check", "--diff"))
     cluster.refuses("site", cluster_endpoint_address="198.18.64.300")
@@ -74,9 +77,9 @@ def test_from_the_tarball_it_builds_and_verifies_a_cluster(cluster, tmp_path):
         assert run.lines("lab-only|not-to-be-shipped") == []
 
 
-@pytest.mark.needs(built=False, reusable=True)
+@pytest.mark.needs(nodes=NODES, built=False, reusable=True)
 def test_from_a_git_url_it_builds_and_verifies_a_cluster(cluster, tmp_path):
     install(cluster, tmp_path, git_url)
     cluster.run("site")
-    assert_version(VERSION)
-    assert_healthy(cluster)
+    assert_version(VERSION, NODES)
+    assert_healthy(cluster, NODES)

@@ -10,8 +10,9 @@ from harness import client, machines
 from harness.checks import assert_healthy
 from harness.commands import report
 from harness.lab import BALANCED
-from harness.machines import CP3
+from harness.machines import CONTROL_PLANES, CP3, W1
 
+NODES = (*CONTROL_PLANES, W1)
 # Conditions for the node's shell, which sees a short moment sooner than a probe from outside.
 MOMENTS = {
     "kubeadm_has_begun": "pgrep --full '[k]ubeadm join'",
@@ -20,7 +21,7 @@ MOMENTS = {
 }
 
 
-@pytest.mark.needs(BALANCED, reusable=True)
+@pytest.mark.needs(BALANCED, nodes=NODES, reusable=True)
 @pytest.mark.parametrize("moment", MOMENTS)
 def test_etcd_ends_with_its_voters_and_no_learner(cluster, moment):
     machines.replace(CP3)
@@ -33,4 +34,4 @@ def test_etcd_ends_with_its_voters_and_no_learner(cluster, moment):
     cluster.run("site", "--limit=cp3")
     members = client.etcd("cluster/member/list", {})["members"]
     assert sorted((member.get("name", ""), member.get("isLearner", False)) for member in members) == [("cp1", False), ("cp2", False), ("cp3", False)]
-    assert_healthy(cluster)
+    assert_healthy(cluster, NODES)

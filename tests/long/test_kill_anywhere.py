@@ -27,8 +27,7 @@ def needs_of(drawn):
 
 def pytest_generate_tests(metafunc):
     option = metafunc.config.option
-    first = random.randrange(100_000) if option.seed is None else option.seed
-    rounds = [draw(seed, option.kill) for seed in range(first, first + (option.rounds or 20))]
+    rounds = [draw(seed, option.kill) for seed in range(option.seed, option.seed + (option.rounds or len(VICTIMS)))]
     metafunc.parametrize("drawn", [pytest.param(one, id=f"seed-{one.seed}", marks=pytest.mark.needs(**needs_of(one))) for one in rounds])
 
 
@@ -55,7 +54,7 @@ def prepare(cluster, drawn, chance, vault, archives):
 
 def test_the_next_run_completes_it(lab, cluster, vault, tmp_path, drawn):
     report(str(drawn), f"to repeat it: tests/long/run kill_anywhere --rounds=1 --seed={drawn.seed} --kill={drawn.victim}")
-    playbook, _, seconds = VICTIMS[drawn.victim]
+    playbook, seconds = VICTIMS[drawn.victim]
     chance = random.Random(drawn.seed)
     # A run that ends before its moment proves nothing: then there is another, with a moment within the time that it took.
     for attempt in range(3):

@@ -9,15 +9,17 @@ import pytest
 from harness import client, machines
 from harness.checks import assert_idle
 from harness.commands import ROOT, export, report
-from harness.machines import CONTROL_PLANES
+from harness.machines import CONTROL_PLANES, W1
+
+NODES = (*CONTROL_PLANES, W1)
 
 
-@pytest.mark.needs(built=False)
+@pytest.mark.needs(nodes=NODES, built=False)
 @pytest.mark.parametrize("commit", ["7c39070"])
 def test_it_brings_the_cluster_back(cluster, vault, tmp_path, commit):
     release = export(commit, tmp_path / "release")
     cluster.use(release)
-    cluster.inventory.reset({"cluster_snapshot_directory": str(tmp_path / "archives")}, source=release / "inventories/lab")
+    cluster.inventory.reset({"cluster_snapshot_directory": str(tmp_path / "archives")}, NODES, source=release / "inventories/lab")
     cluster.run("site")
     client.kubectl("create", "configmap", "before", "--from-literal=word=kept")
     cluster.run("snapshot", vault)
@@ -29,6 +31,6 @@ def test_it_brings_the_cluster_back(cluster, vault, tmp_path, commit):
     cluster.run("restore", vault, restore=archive)
     assert client.get("configmap", "before")["data"] == {"word": "kept"}
     assert "after" not in client.names("configmaps")
-    assert_idle()
+    assert_idle(NODES)
     # What the earlier release has configured otherwise is drift, which is a warning.
     report(*cluster.run("verify").lines("^! "))

@@ -7,11 +7,14 @@ from __future__ import annotations
 
 import pytest
 from harness.checks import assert_drill_holds, assert_healthy
+from harness.machines import CONTROL_PLANES, W1
+
+NODES = (*CONTROL_PLANES, W1)
 
 
-@pytest.mark.needs(reusable=True)
+@pytest.mark.needs(nodes=NODES, reusable=True)
 @pytest.mark.parametrize("fault", ["api_server_slow", "api_servers_overloaded", "etcd_disk_slow"])
 def test_no_connection_is_cut_and_the_vip_stays(cluster, fault):
     (measured,) = assert_drill_holds(cluster, drill_faults=[fault], drill_repeats=1, drill_hold=300)
     assert (measured["rounds"], measured["moves"], measured["problems"]) == (1, 0, [])
-    assert_healthy(cluster)
+    assert_healthy(cluster, NODES)

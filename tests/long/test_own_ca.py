@@ -5,31 +5,16 @@
 
 from __future__ import annotations
 
-import json
-import re
-import shutil
-
 import pytest
 from harness import authorities, by_hand, checks, client, machines, repair
-from harness.authorities import FILES, PKI, Company
-from harness.commands import STATE, command
-from harness.inventory import PREVIOUS, VERSION
-from harness.machines import CONTROL_PLANES, CP1, CP2, ETCD_HOSTS, W1
+from harness.authorities import FILES, PKI
+from harness.commands import command
+from harness.inventory import VERSION
+from harness.machines import CONTROL_PLANES, CP1, CP2, W1
+from harness.own_ca import COMPANY, INPUT, OWN, assert_only_own_cas_are_trusted, assert_pod_reaches_the_api
 
 NODES = (*CONTROL_PLANES, W1)
-COMPANY = Company(STATE / "company")
-INPUT = "cluster_certificate_authorities"
-OWN = {name: {"certificate": f"{COMPANY.directory}/{name}.pem", "key": f"{COMPANY.directory}/{name}.key"} for name in FILES}
-BUILT = {**PREVIOUS, INPUT: OWN}
-DEDICATED = {INPUT: OWN, "cluster_etcd_topology": "dedicated", "cluster_endpoint_type": "node_local", "cluster_endpoint_address": ""}
-ACCOUNT = "/run/account"
-# The lab has no image with curl, so the pod runs the controller's, with its libraries. Python, unlike curl, wants a self-signed root.
-REQUESTS = f"""
-set -e
-curl() {{ /usr/local/curl/ld-* --library-path /usr/local/curl /usr/local/curl/curl "$@"; }}
-curl --silent --show-error --fail --cacert {ACCOUNT}/ca.crt --header "Authorization: Bearer $(cat {ACCOUNT}/token)" https://kubernetes.default.svc/api
-python3 -c 'import ssl; ssl.get_server_certificate(("kubernetes.default.svc", 443), ca_certs="{ACCOUNT}/ca.crt"); print("verified to the root")'
-"""
+BUILT = {INPUT: OWN}
 
 built = pytest.mark.needs(BUILT, nodes=NODES, reusable=True)
 
@@ -37,40 +22,6 @@ built = pytest.mark.needs(BUILT, nodes=NODES, reusable=True)
 @pytest.fixture(scope="module", autouse=True)
 def company():
     assert COMPANY.authorities() == OWN
-
-
-def assert_only_own_cas_are_trusted(control_planes, members):
-    for machine in control_planes:
-        for name, file in FILES.items():
-            assert machine.read(f"{PKI}/{file}.crt") == COMPANY.intermediate(name).certificate.read_text()
-        assert machine.read(f"{PKI}/ca-chain.crt") == COMPANY.intermediate("cluster").chain.read_text()
-        assert f"--root-ca-file={PKI}/ca-chain.crt" in machine.read("/etc/kubernetes/manifests/kube-controller-manager.yaml")
-        assert [authorities.status(machine, COMPANY.administrator(name)) for name in ("cluster", "sibling", "etcd")] == [200, 401, 401]
-    for machine in members:
-        assert [authorities.status(machine, COMPANY.administrator(name), 2379, "/version") for name in ("etcd", "sibling", "cluster")] == [200, 0, 0]
-
-
-def assert_pod_reaches_the_api(directory):
-    curl = shutil.which("curl")
-    command("tar", "-chf", directory / "curl.tar", "--transform=s,.*/,,", curl, *re.findall(r"/\S+", command("ldd", curl)))
-    machines.docker("cp", directory / "curl.tar", f"{W1.container}:/var/tmp/curl.tar")
-    W1.shell("mkdir -p /usr/local/curl && tar -C /usr/local/curl -xf /var/tmp/curl.tar")
-    image = client.kubectl("get", "deployment/coredns", "--namespace=kube-system", "--output=jsonpath={..containers[0].image}")
-    programs = [name for name in ("usr", "lib", "lib64") if W1.exists(f"/{name}")]
-    account = {"sources": [{"serviceAccountToken": {"path": "token"}}, {"configMap": {"name": "kube-root-ca.crt"}}]}
-    mounts = [{"name": "account", "mountPath": ACCOUNT}, *({"name": name, "mountPath": f"/{name}", "readOnly": True} for name in programs)]
-    spec = {
-        "nodeName": W1.name,
-        "restartPolicy": "OnFailure",
-        "containers": [{"name": "curl", "image": image, "command": ["/usr/bin/sh", "-c", REQUESTS], "volumeMounts": mounts}],
-        "volumes": [{"name": "account", "projected": account}, *({"name": name, "hostPath": {"path": f"/{name}"}} for name in programs)],
-    }
-    client.kubectl("create", "--filename=-", stdin=json.dumps({"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "curl"}, "spec": spec}))
-    client.kubectl("wait", "pod/curl", "--for=jsonpath={.status.phase}=Succeeded", "--timeout=50s")
-    output = client.kubectl("logs", "curl")
-    client.kubectl("delete", "pod/curl")
-    assert "APIVersions" in output
-    assert "verified to the root" in output
 
 
 @pytest.mark.needs(BUILT, nodes=NODES, built=False, reusable=True)
@@ -117,15 +68,6 @@ def test_drill(cluster):
     checks.assert_drill_holds(cluster, drill_faults=["haproxy_killed", "api_server_hung", "etcd_leader_frozen"], drill_repeats=1, **budgets)
 
 
-@pytest.mark.needs(BUILT, nodes=NODES)
-def test_upgrade_without_the_input(cluster, tmp_path):
-    cluster.inventory.describe({})
-    checks.assert_no_request_lost(cluster.run("upgrade"))
-    checks.assert_version(VERSION, NODES)
-    assert_only_own_cas_are_trusted(CONTROL_PLANES, CONTROL_PLANES)
-    assert_pod_reaches_the_api(tmp_path)
-
-
 def test_a_cluster_built_by_hand_is_adopted(cluster):
     """The cluster's CA stands alone, with the chain in a file of the owner's. The file of etcd's CA has the whole chain."""
     machines.create(CP1)
@@ -142,9 +84,3 @@ def test_a_cluster_built_by_hand_is_adopted(cluster):
     assert not checks.assert_healthy(cluster, [CP1]).says(warning).lines("cluster CA also contains")
     assert authorities.status(CP1, COMPANY.administrator("sibling")) == 401
     assert authorities.status(CP1, COMPANY.administrator("sibling"), 2379, "/version") == 200
-
-
-@pytest.mark.needs(DEDICATED, (CP1, ETCD_HOSTS[0]))
-def test_a_dedicated_etcd(cluster):
-    assert_only_own_cas_are_trusted([CP1], ETCD_HOSTS[:1])
-    checks.assert_changed_nothing(cluster.run("site"))

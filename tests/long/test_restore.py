@@ -14,7 +14,7 @@ from datetime import datetime
 
 import pytest
 from harness import client, machines
-from harness.checks import assert_converged, assert_drill_holds
+from harness.checks import assert_converged
 from harness.commands import AS_ROOT, FILES, STATE, command, report
 from harness.kills import kill_everything
 from harness.lab import Needs
@@ -167,11 +167,6 @@ def test_on_new_machines_with_the_same_addresses(cluster, vault, tmp_path):
     assert_only_younger_objects_are_lost(written)
     assert_works(cluster, before)
     assert_converged(cluster)
-
-
-@pytest.mark.needs(INPUTS)
-def test_the_drill_holds_its_bounds(cluster):
-    assert_drill_holds(cluster, drill_repeats=2)
 
 
 @pytest.mark.needs(INPUTS)

@@ -22,6 +22,7 @@ SCENARIOS = {
 }
 
 
+@pytest.mark.alone
 @pytest.mark.parametrize("name", SCENARIOS)
 def test_molecule(cluster, name):
     cluster.start_command(name, "tests/run_molecule", *SCENARIOS[name].split()).succeeds()

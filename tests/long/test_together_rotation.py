@@ -8,7 +8,6 @@ The tests are steps, in this order; continue after a failure with --running -k.
 
 from __future__ import annotations
 
-
 import pytest
 from harness import authorities, client, in_use, machines, repair, rotation, together
 from harness.authorities import PKI

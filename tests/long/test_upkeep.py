@@ -1,7 +1,7 @@
 # Copyright: Quorum contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What is done to one cluster after its first day, while clients use it. Then the drill, which must hold its bounds as on the first day."""
+"""What is done to one cluster after its first day, while clients use it."""
 
 from __future__ import annotations
 
@@ -9,12 +9,13 @@ import time
 
 import pytest
 from harness import client, machines
-from harness.checks import assert_converged, assert_drill_holds, assert_no_request_lost
+from harness.checks import assert_converged, assert_no_request_lost
 from harness.commands import report
 from harness.inventory import LAB, load
-from harness.machines import CONTROL_PLANES, CP3, NODES
+from harness.machines import CONTROL_PLANES, CP3, W1
 from harness.waiting import wait_for
 
+NODES = (*CONTROL_PLANES, W1)
 CONTAINERS = load(LAB / "group_vars/all/containers.yml")
 POLICY = "/etc/kubernetes/audit/policy.yaml"
 
@@ -66,20 +67,20 @@ def cut_power(cluster, back, accept):
     return verdict
 
 
-@pytest.mark.needs(reusable=True)
+@pytest.mark.needs(nodes=NODES, reusable=True)
 def test_a_setting_of_kube_proxy_is_rolled_back_and_another_applied(cluster):
     before = proxies()
     unbound = {**CONTAINERS["cluster_kube_proxy_config"], "bindAddressHardFail": True, "metricsBindAddress": "127.0.0.1:22"}
     failed = cluster.fails("reconfigure", cluster_pod_network_timeout=60, cluster_kube_proxy_config=unbound)
     failed.says("address already in use", "The old settings of kube-proxy are back, and it runs with them")
-    assert len(proxies() & before) == 5
+    assert len(proxies() & before) == len(NODES) - 1
 
     cluster.inventory.describe(PROXY)
     assert_no_request_lost(cluster.run("reconfigure"))
-    assert len(proxies() - before) == 6
+    assert len(proxies() - before) == len(NODES)
 
 
-@pytest.mark.needs(PROXY, reusable=True)
+@pytest.mark.needs(PROXY, nodes=NODES, reusable=True)
 def test_a_setting_of_the_api_server_is_rolled_back_and_a_name_added(cluster):
     before = manifests()
     # A file that is there, so that the plan accepts it, and that only the API server finds to be of another kind.
@@ -98,7 +99,7 @@ def test_a_setting_of_the_api_server_is_rolled_back_and_a_name_added(cluster):
         )
 
 
-@pytest.mark.needs(NAMED, reusable=True)
+@pytest.mark.needs(NAMED, nodes=NODES, reusable=True)
 def test_a_setting_of_the_kubelets_and_an_audit_log_are_applied(cluster):
     cluster.inventory.describe(KUBELET)
     assert_no_request_lost(cluster.run("reconfigure"))
@@ -111,31 +112,26 @@ def test_a_setting_of_the_kubelets_and_an_audit_log_are_applied(cluster):
     assert_no_request_lost(cluster.run("reconfigure"))
     for node in CONTROL_PLANES:
         node.run("test", "-s", "/var/log/kubernetes/audit.log")
-    assert_converged(cluster)
+    assert_converged(cluster, NODES)
 
 
-@pytest.mark.needs(AUDITED, reusable=True)
+@pytest.mark.needs(AUDITED, nodes=NODES, reusable=True)
 def test_all_certificates_are_renewed(cluster):
     assert_no_request_lost(cluster.run("renew_certificates", renew_all="yes"))
 
 
-@pytest.mark.needs(AUDITED, reusable=True)
+@pytest.mark.needs(AUDITED, nodes=NODES, reusable=True)
 def test_every_machine_is_rebooted(cluster):
     before = {node: node.booted_at() for node in NODES}
     assert_no_request_lost(cluster.run("reboot", reboot_all="yes"))
     assert [node for node in NODES if node.booted_at() == before[node]] == []
-    assert_converged(cluster)
+    assert_converged(cluster, NODES)
 
 
-@pytest.mark.needs(AUDITED, reusable=True)
+@pytest.mark.needs(AUDITED, nodes=NODES, reusable=True)
 def test_it_comes_back_after_a_power_cut_also_without_a_control_plane(cluster):
     assert cut_power(cluster, NODES, accept=lambda run: run.process.returncode == 0).lines("^✗") == []
     cut_power(cluster, [node for node in NODES if node != CP3], accept=lambda run: run.lines("✓ The endpoint answers")).says("✗ .*cp3")
     machines.power_on(CP3)
     client.wait_for_readiness(CP3, "True")
     client.wait_for_pods()
-
-
-@pytest.mark.needs(AUDITED)
-def test_the_drill_holds_its_bounds(cluster):
-    assert_drill_holds(cluster, drill_repeats=2)

@@ -25,6 +25,8 @@ from harness.inventory import Inventory
 from harness.waiting import in_parallel, wait_for
 
 UBUNTU_LIKE, PLAIN = ("ubuntu-like", "packages"), ("plain", "bundle")
+pytestmark = pytest.mark.alone
+
 DAEMONS = ("containerd.service", "kubelet.service", "haproxy.service", "keepalived.service", "quorum-*.service")
 INOTIFY = "fs.inotify.max_user_instances"
 FULL_NODE = 110

@@ -11,8 +11,8 @@ import re
 from dataclasses import dataclass
 from pathlib import Path
 
-from harness.commands import command
-from harness.waiting import wait_for
+from .commands import command
+from .waiting import wait_for
 
 PKI = "/etc/kubernetes/pki"
 FILES = {"cluster": "ca", "etcd": "etcd/ca", "front_proxy": "front-proxy-ca"}

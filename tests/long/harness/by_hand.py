@@ -211,17 +211,19 @@ def serve_etcd(machine, version):
     return {name: machine.read(f"/etc/etcd/{name}") for name in ("ca.crt", "client.crt", "client.key")}
 
 
-def start_adopt(cluster, directory, *words):
+def start_adopt(cluster, directory, *words, first=CP1):
     """As its owner would: with one control plane, and the options of SSH."""
     ssh = ("--user=deploy", f"--private-key={STATE}/ssh/id_ed25519", f"--ssh-common-args=-o UserKnownHostsFile={STATE}/ssh/known_hosts")
-    return cluster.start_command("adopt", "ansible-playbook", "quorum.kubeadm.adopt", "-i", f"{CP1.address},", *ssh, "-e", f"adopt_to={directory}", *words)
+    return cluster.start_command(
+        "adopt", "ansible-playbook", "quorum.kubeadm.adopt", "-i", f"{first.ansible_host},", *ssh, "-e", f"adopt_to={directory}", *words
+    )
 
 
-def adopt(cluster, *words):
+def adopt(cluster, *words, first=CP1):
     """Replace the test's inventory by the one that adopt writes, and add the lab's own files."""
     inventory = cluster.inventory
     shutil.rmtree(inventory.path, ignore_errors=True)
-    run = start_adopt(cluster, inventory.path, *words).succeeds()
+    run = start_adopt(cluster, inventory.path, *words, first=first).succeeds()
     inventory.write("group_vars/all/lab.yml", LAB_INPUTS)
     inventory.describe({})
     for name in ("drill.yml", "reboot.yml"):

@@ -25,9 +25,9 @@ def assert_idle(nodes=NODES):
     assert [node for node in nodes if node.exists("/etc/kubernetes/pki/quorum.kubeadm.unfinished")] == []
 
 
-def assert_healthy(cluster, nodes=NODES):
+def assert_healthy(cluster, nodes=NODES, *words):
     assert_idle(nodes)
-    verdict = cluster.run("verify")
+    verdict = cluster.run("verify", *words)
     assert verdict.lines("^✗") == []
     # A probe that could not run fails no line.
     verdict.says("^✓ A pod runs on every node", "^[✓!] DNS and Services work in a pod")
@@ -41,10 +41,10 @@ def assert_changed_nothing(run):
     assert changed == dict.fromkeys(changed, 0)
 
 
-def assert_converged(cluster, nodes=NODES):
+def assert_converged(cluster, nodes=NODES, *words):
     """Healthy, and site has nothing to do."""
-    assert_healthy(cluster, nodes)
-    run = cluster.run("site")
+    assert_healthy(cluster, nodes, *words)
+    run = cluster.run("site", *words)
     assert_changed_nothing(run)
     assert hosts_of_play(run.output, "Prepare the nodes") == set()
 
@@ -125,10 +125,10 @@ def assert_service_answered(run, at_least=10):
     return run
 
 
-def assert_drill_holds(cluster, **variables):
+def assert_drill_holds(cluster, *words, **variables):
     """Every fault keeps its bounds. Returns the faults of the drill's report."""
     output = cluster.logs / f"drill-{len(cluster.runs) + 1:02}"
-    run = cluster.start("drill", drill_confirm="yes", drill_output=output, **variables)
+    run = cluster.start("drill", *words, drill_confirm="yes", drill_output=output, **variables)
     status = run.wait()
     report(*run.lines(r"^ *[✓✗]|connections cut"))
     assert status == 0

@@ -13,7 +13,7 @@ import tarfile
 import yaml
 
 from .commands import ROOT, STATE
-from .machines import DEMO, ETCD_HOSTS, NETWORK, NODES
+from .machines import DEMO, NETWORK, NODES
 
 
 def load(path):
@@ -56,7 +56,7 @@ class Inventory:
             for group in filter(None, groups.values()):
                 group["hosts"] = {node.name: group["hosts"][node.name] for node in nodes if node.name in group["hosts"]}
                 group["hosts"] |= {node.name: {"ansible_host": node.ipv6} for node in nodes if node.name in group["hosts"] and node.families == "ipv6"}
-            if etcd_hosts := {node.name: {"ansible_host": node.address} for node in nodes if node in ETCD_HOSTS}:
+            if etcd_hosts := {node.name: {"ansible_host": node.ansible_host} for node in nodes if node.is_etcd_host}:
                 groups["etcd"] = {"hosts": etcd_hosts}
 
     @property

@@ -7,12 +7,15 @@ from __future__ import annotations
 
 import json
 import shutil
+from collections import Counter
 from dataclasses import dataclass, field
+from itertools import pairwise
 
 from . import by_hand, checks, client, guests, machines
 from .commands import AS_ROOT, STATE, CommandFailed, command, environment, report
 from .inventory import AVAILABILITY, PREVIOUS, PREVIOUS_VERSION, VERSION, Inventory, load
-from .machines import ETCD_HOSTS, NODES, Machine
+from .machines import NODES, Machine, with_families
+from .saved import Saved
 
 BALANCER = Machine("lb", "198.18.64.30")
 BALANCED = {
@@ -44,7 +47,21 @@ class Needs:
     @property
     def members(self):
         """The machines that the cluster has as nodes."""
-        return tuple(node for node in self.nodes if node not in ETCD_HOSTS)
+        return tuple(node for node in self.nodes if not node.is_etcd_host)
+
+    @property
+    def balancer(self):
+        """The machine of the load balancer, if the endpoint has its address."""
+        return {BALANCER.address: BALANCER, BALANCER.ipv6: with_families("ipv6", BALANCER)[0]}.get(self.inputs.get("cluster_endpoint_address"))
+
+    @property
+    def build(self):
+        """The same for all tests that get the same new cluster from `site`; None for others, and where more than its nodes would have to be saved."""
+        return (
+            json.dumps([self.inputs, repr(self.nodes), self.nodes[0].families, self.suite], sort_keys=True)
+            if self.built and not (self.by_hand or self.balancer)
+            else None
+        )
 
     def is_met_by(self, left):
         """`left` is what Lab.release has recorded."""
@@ -53,6 +70,12 @@ class Needs:
         if self.by_hand or left.get("by_hand"):
             return self.by_hand == left.get("by_hand") and set(left["identity"]["versions"].values()) == {self.version}
         return (left["inputs"], left["suite"], set(left["identity"]["versions"])) == (self.inputs, self.suite, {node.name for node in self.members})
+
+
+def built_repeatedly(sequence):
+    """The builds that these tests would need more than once, given each one's Needs or None. A reusable cluster serves the next test."""
+    builds = Counter(needs.build for before, needs in pairwise([None, *sequence]) if needs and not (before and before.reusable and before.nodes == needs.nodes))
+    return {build for build, count in builds.items() if build and count > 1}
 
 
 def identity():
@@ -69,11 +92,12 @@ def add_balancer(cluster, balancer=BALANCER, **settings):
 
 
 class Lab:
-    def __init__(self, directory, running):
+    def __init__(self, directory, running, to_save=()):
         self.inventory = Inventory(directory / "inventory")
         self.record = directory / "cluster.json"
         self.running = running
         self._user = ""
+        self._to_save, self._saved = to_save, {}
 
     def must_build(self, user):
         """In place of `provide`, for tests that share one cluster in whatever state: true for the first of them, unless with --running."""
@@ -94,8 +118,14 @@ class Lab:
         elif needs.is_met_by(left) and self._is_healthy(needs.members):
             report("the cluster that is there fits")
             self.inventory.reset(needs.inputs, needs.nodes)
+        elif needs.build in self._saved:
+            self.clear()
+            self._saved[needs.build].start()
+            self.inventory.reset(needs.inputs, needs.nodes)
         else:
             self.build(cluster, needs)
+            if needs.build in self._to_save:
+                self._saved[needs.build] = Saved(needs.nodes)
 
     def release(self, needs, passed):
         reusable = passed and needs.reusable and not self.running
@@ -153,8 +183,8 @@ class Lab:
             command(AS_ROOT, "lab/image/build", (STATE / "ssh").resolve().parent, seconds=900, env=environment(LAB_SUITE=needs.suite))
         machines.create(*needs.nodes, suite=needs.suite)
         self.inventory.reset(needs.inputs, needs.nodes)
-        if needs.inputs.get("cluster_endpoint_address") == BALANCER.address:
-            add_balancer(cluster)
+        if needs.balancer:
+            add_balancer(cluster, needs.balancer)
         if needs.built:
             cluster.run("site")
             client.wait_for_pods()

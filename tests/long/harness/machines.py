@@ -59,6 +59,10 @@ class Machine:
         return NETWORK.containers + self.name
 
     @property
+    def is_etcd_host(self):
+        return self.name.startswith("etcd")
+
+    @property
     def ipv6(self):
         return "fd00:{}:{}:{}::{}".format(*self.address.split("."))
 
@@ -144,8 +148,11 @@ def _playbook(name, suite=SUITE, **variables):
     command(AS_ROOT, ROOT / ".venv/bin/ansible-playbook", f"lab/{name}.yml", "-e", json.dumps(variables), seconds=600, env=environment(LAB_SUITE=suite))
 
 
-def create(*machines, suite=SUITE):
+def create(*machines, suite=SUITE, images=None):
+    """With `images`, those of saved machines, they are not started."""
     nodes = [{"name": machine.container, "hostname": machine.name, "address": machine.address, "families": machine.families} for machine in machines]
+    if images:
+        nodes = [{**node, "saved": images[machine]} for node, machine in zip(nodes, machines, strict=True)]
     _playbook("create", suite, lab_nodes=nodes)
 
 

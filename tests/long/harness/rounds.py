@@ -14,20 +14,19 @@ from .runs import Run
 
 class Victim(NamedTuple):
     playbook: str
-    weight: int
     seconds: int
     """How long it takes; the moment lies within."""
 
 
 VICTIMS = {
-    "build": Victim("site", 3, 150),
-    "join": Victim("site", 3, 60),
-    "replacement": Victim("site", 4, 100),
-    "reconfigure": Victim("reconfigure", 4, 130),
-    "upgrade": Victim("upgrade", 1, 450),
-    "removal": Victim("remove_node", 3, 70),
-    "snapshot": Victim("snapshot", 1, 10),
-    "restore": Victim("restore", 3, 140),
+    "build": Victim("site", 150),
+    "join": Victim("site", 60),
+    "replacement": Victim("site", 100),
+    "reconfigure": Victim("reconfigure", 130),
+    "upgrade": Victim("upgrade", 450),
+    "removal": Victim("remove_node", 70),
+    "snapshot": Victim("snapshot", 10),
+    "restore": Victim("restore", 140),
 }
 MANNERS = {
     "the run and all that it has started": kills.kill_everything,
@@ -48,6 +47,7 @@ class Round(NamedTuple):
 
 def draw(seed, victim=None):
     chance = random.Random(seed)
-    (drawn,) = chance.choices(list(VICTIMS), [one.weight for one in VICTIMS.values()])
+    # Eight seeds in a row kill each run once.
+    drawn = list(VICTIMS)[seed % len(VICTIMS)]
     # Eight seeds in a row have the same kind of endpoint, so that they can share a cluster.
     return Round(seed, victim or drawn, chance.choice(list(MANNERS)), chance.random(), balanced=seed // 8 % 2 == 1)

@@ -7,19 +7,20 @@ from __future__ import annotations
 
 import ast
 import inspect
+import itertools
 import os
+import re
 import sys
 from functools import partial
 from pathlib import Path
 
 import pytest
-
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan import procedure_report
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.registry import PROCEDURES
-from ansible_collections.quorum.kubeadm.tests.long.harness import checks, kills, printed_commands, rounds, runs, wording
+from ansible_collections.quorum.kubeadm.tests.long.harness import checks, combinations, kills, printed_commands, rounds, runs, wording
 from ansible_collections.quorum.kubeadm.tests.long.harness.commands import ROOT, CommandFailed, command
 from ansible_collections.quorum.kubeadm.tests.long.harness.inventory import PREVIOUS, Inventory
-from ansible_collections.quorum.kubeadm.tests.long.harness.lab import Needs
+from ansible_collections.quorum.kubeadm.tests.long.harness.lab import BALANCED, Needs, built_repeatedly
 from ansible_collections.quorum.kubeadm.tests.long.harness.machines import NODES
 from ansible_collections.quorum.kubeadm.tests.long.harness.waiting import meanwhile, wait_for
 
@@ -186,6 +187,28 @@ def test_a_cluster_is_reused_only_if_it_fits(needs, left, fits):
     assert needs.is_met_by({"identity": identity, "inputs": {}, "suite": "bookworm", "reusable": True, **left}) is fits
 
 
+@pytest.mark.parametrize(
+    ("sequence", "saved"),
+    [
+        ([Needs(), Needs(PREVIOUS), Needs()], [Needs()]),
+        ([Needs(reusable=True), None, Needs()], [Needs()]),
+        ([Needs(reusable=True), Needs()], []),
+        ([Needs(), Needs(nodes=NODES[:4])], []),
+        ([Needs(built=False)] * 2 + [Needs(by_hand="single")] * 2 + [Needs(BALANCED)] * 2, []),
+    ],
+)
+def test_machines_are_saved_only_if_they_would_be_built_again(sequence, saved):
+    assert built_repeatedly(sequence) == {needs.build for needs in saved}
+
+
+def test_every_pair_of_features_occurs():
+    rows = [(one.endpoint, one.families == "ipv4", *(name in one.features for name in combinations.FEATURES)) for one in combinations.COMBINATIONS]
+    columns = list(zip(*rows, strict=True))
+    assert [len(set(column)) for column in columns] == [4, 2, 2, 2, 2, 2, 2]
+    for first, second in itertools.combinations(columns, 2):
+        assert set(zip(first, second, strict=True)) == set(itertools.product(first, second))
+
+
 def test_a_copy_of_the_inventory_keeps_its_paths_and_the_order_of_hosts(tmp_path):
     inventory = Inventory(tmp_path / "inventory")
     inventory.reset({"a": 1}, NODES[:4])
@@ -200,7 +223,7 @@ def test_a_copy_of_the_inventory_keeps_its_paths_and_the_order_of_hosts(tmp_path
 def test_a_seed_repeats_its_round_also_when_the_run_is_named():
     drawn = [rounds.draw(seed) for seed in range(200)]
     assert drawn == [rounds.draw(one.seed, one.victim) for one in drawn]
-    assert {one.victim for one in drawn} == set(rounds.VICTIMS)
+    assert {one.victim for one in drawn[3:11]} == set(rounds.VICTIMS)
     assert {one.manner for one in drawn} == set(rounds.MANNERS)
     assert [one.balanced for one in drawn[:17]] == [False] * 8 + [True] * 8 + [False]
 
@@ -225,7 +248,7 @@ def test_a_test_with_fewer_machines_names_them():
     smaller = [ast.parse(text) for text in texts if "\nNODES = " in text]
     calls = [ast.unparse(one) for tree in smaller for one in ast.walk(tree) if isinstance(one, ast.Call) and ast.unparse(one.func) in helpers]
     assert calls
-    assert [call for call in calls if "NODES" not in call] == []
+    assert [call for call in calls if not re.search("NODES|CONTROL_PLANES|SMALL", call)] == []
 
 
 @pytest.mark.parametrize("playbook", [name for name in PROCEDURES if (ROOT / f"playbooks/{name}.yml").exists()])
