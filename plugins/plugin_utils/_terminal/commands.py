@@ -70,9 +70,8 @@ def _quoted(found: re.Match[str], run: Invocation) -> str:
     playbook, same, without = found["playbook"], found["same"] or "", (found["without"] or "").replace(" and ", " ").split()
     names, repeats = [one.name for one in run.options], []
     if same and not run.playbook:
-        # The user's own playbook may have imported any of ours, and may set variables. So the words "with the same options" stay.
-        accepted = [one.name for one in run.options if one.procedure_words <= set(PROCEDURES[playbook].words)]
-        repeats = accepted if found["what"] == "options" else ["--limit"]
+        # The user's own playbook may have imported any of ours. So the words stay, and the command gets only what narrows a run, never a confirmation.
+        repeats = ["--limit", "--check"]
     elif same and (playbook == run.playbook or found["again"] == " instead"):
         repeats = names if found["what"] == "options" else ["--limit"]
         # The inventory or a file may have set what is to be left out.

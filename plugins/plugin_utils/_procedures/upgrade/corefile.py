@@ -79,7 +79,7 @@ def obstacles(seen: Seen, report: Report) -> Iterator[str]:
             # Its phase addon/coredns fails too, whatever is ignored.
             yield (
                 f"{problem}; remove dns.imageTag from cluster_kubeadm_config and run quorum.kubeadm.reconfigure, which returns to kubeadm's CoreDNS, "
-                "or with dns: {disabled: true}, which leaves CoreDNS to you"
+                "or first write dns: {disabled: true} there, which leaves CoreDNS to you"
             )
         elif checks:
             yield f"{problem}; {ignoring(*checks)}"

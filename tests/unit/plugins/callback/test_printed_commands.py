@@ -115,9 +115,9 @@ def test_an_input_that_is_to_change_is_not_passed_on():
     assert whole.endswith(f"`{SITE} -i /mine -e cluster_name=a` (add your -e cluster_kubernetes_version)")
 
 
-def test_in_the_users_own_playbook_a_command_has_the_options_that_it_accepts():
+def test_in_the_users_own_playbook_a_command_has_the_limit_and_no_confirmation():
     given = {"args": ("own.yml",), "subset": "w1", "extra_vars": ("reboot_all=yes restore_over=lab",)}
-    whole = f"run `{REBOOT} -i /mine --limit w1 -e reboot_all=yes` again with the same options"
+    whole = f"run `{REBOOT} -i /mine --limit w1` again with the same options"
     assert printed(f"run `{REBOOT}` again with the same options", **given) == whole
 
 
