@@ -30,13 +30,6 @@
     wait: "10"
   become: true
 
-- name: Save the host's kernel settings, and let every node watch files
-  ansible.builtin.command:
-    argv: ["{{ lookup('ansible.builtin.first_found', 'kernel_settings') }}", change]
-  register: lab_settings
-  changed_when: lab_settings.stdout != ''
-  become: true
-
 - name: Create the network
   community.docker.docker_network:
     name: "{{ lab_network.name }}"
@@ -46,6 +39,14 @@
       - subnet: "{{ lab_network.subnet }}"
     labels:
       quorum.lab: "{{ lab_network.name }}"
+
+# After the network, which keeps another scenario's end from restoring them.
+- name: Save the host's kernel settings, and let every node watch files
+  ansible.builtin.command:
+    argv: ["{{ lookup('ansible.builtin.first_found', 'kernel_settings') }}", change]
+  register: lab_settings
+  changed_when: lab_settings.stdout != ''
+  become: true
 
 - name: Add IPv6 to the network
   ansible.builtin.include_tasks: ipv6.yml

@@ -24,3 +24,10 @@
     name: "{{ lab_network.name }}"
     state: absent
     force: true
+
+- name: Put the host's kernel settings back
+  ansible.builtin.command:
+    argv: ["{{ lookup('ansible.builtin.first_found', 'kernel_settings') }}", restore]
+  register: lab_settings
+  changed_when: lab_settings.stdout != ''
+  become: true
