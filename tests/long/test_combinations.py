@@ -9,7 +9,7 @@ import base64
 
 import pytest
 from harness import by_hand, checks, client, machines, own_ca
-from harness.combinations import ADOPTED, BUDGET, COMBINATIONS, DEDICATED, FAULTS, HARDENED, OWN_CA
+from harness.combinations import ADOPTED, BUDGET, COMBINATIONS, HARDENED, OWN_CA
 from harness.inventory import PREVIOUS_VERSION, VERSION
 from harness.lab import add_balancer
 
@@ -26,7 +26,7 @@ def cluster(lab, bare_cluster, combination, vault):
         create(combination, *combination.machines)
         lab.inventory.reset({**combination.inputs, "cluster_kubernetes_version": PREVIOUS_VERSION}, combination.machines)
         if combination.balancer:
-            add_balancer(bare_cluster, combination.balancer)
+            add_balancer(bare_cluster, combination.balancer, hairpin=combination.endpoint == "external")
         own_ca.COMPANY.authorities()
         bare_cluster.run("site")
         client.kubectl("create", "secret", "generic", "early", "--from-literal=word=kept")
@@ -50,6 +50,7 @@ def replace(combination, *lost):
 
 
 def assert_has_its_features(combination, directory):
+    client.wait_for_pods()
     addresses = {name: [at["address"] for at in node["status"]["addresses"] if at["type"] == "InternalIP"] for name, node in client.nodes().items()}
     assert addresses == {
         node.name: {"ipv4": [node.address], "ipv6": [node.ipv6], "dual": [node.ipv6, node.address]}[combination.families] for node in combination.nodes
@@ -115,6 +116,5 @@ def test_restored_after_the_loss_of_every_etcd_member(cluster, combination, vaul
     assert "after-the-snapshot" not in client.names("configmaps")
     assert_has_its_features(combination, tmp_path)
     checks.assert_converged(cluster, combination.nodes, vault)
-    if combination.endpoint == "vip":
-        drill = {"drill_faults": FAULTS, "drill_repeats": 1} if DEDICATED in combination.features else {"drill_repeats": 2}
-        checks.assert_drill_holds(cluster, vault, **drill)
+    if combination.endpoint == "vip" and HARDENED in combination.features:
+        checks.assert_drill_holds(cluster, vault, drill_repeats=2)

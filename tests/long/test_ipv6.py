@@ -1,9 +1,10 @@
 """Both families behind a firewall, with IPv6 first, and router advertisements. test_combinations.py has more clusters with IPv6."""
 
 import pytest
-from harness import client
-from harness.checks import assert_converged, assert_drill_holds, assert_healthy
-from harness.combinations import FAULTS, SUBNETS
+from harness import client, machines
+from harness.checks import assert_converged, assert_drill_holds, assert_healthy, assert_no_request_lost, assert_version
+from harness.combinations import SUBNETS
+from harness.inventory import PREVIOUS, VERSION
 from harness.machines import CONTROL_PLANES, CP1, CP2, W1, with_families
 from harness.waiting import wait_for
 
@@ -16,6 +17,7 @@ DUAL = {
     "cluster_snapshot_schedule": "*:0/2",
 }
 NODES = with_families("dual", *CONTROL_PLANES, W1)
+FAULTS = ["haproxy_killed", "api_server_killed", "active_router_powered_off", "active_router_cut_off", "etcd_leader_frozen"]
 SMALL = with_families("ipv6", CP1, W1)
 # One advertisement of a default router for half an hour, with a low preference.
 ADVERTISE = """
@@ -27,11 +29,26 @@ router.sendto(struct.pack("!BBHBBHII", 134, 0, 0, 64, 0x18, 1800, 0, 0), ("ff02:
 """
 
 
-@pytest.mark.needs(DUAL, NODES, reusable=True)
+@pytest.mark.needs({**DUAL, **PREVIOUS}, NODES, reusable=True)
 def test_dual_stack_is_built(cluster):
     assert_converged(cluster, NODES)
     internal = {name: [one["address"] for one in node["status"]["addresses"] if one["type"] == "InternalIP"] for name, node in client.nodes().items()}
     assert internal == {node.name: [node.ipv6, node.address] for node in NODES}
+
+
+@pytest.mark.needs({**DUAL, **PREVIOUS}, NODES, reusable=True)
+def test_dual_stack_is_upgraded(cluster):
+    cluster.inventory.describe(DUAL)
+    assert_no_request_lost(cluster.run("upgrade"))
+    assert_version(VERSION, NODES)
+
+
+@pytest.mark.needs(DUAL, NODES, reusable=True)
+def test_a_control_plane_is_replaced(cluster):
+    before = client.nodes()["cp1"]["metadata"]["uid"]
+    machines.replace(NODES[0])
+    cluster.run("site").says("^  cp1  +joined as a control plane")
+    assert client.nodes()["cp1"]["metadata"]["uid"] != before
 
 
 @pytest.mark.needs(DUAL, NODES, reusable=True)

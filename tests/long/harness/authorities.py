@@ -41,7 +41,7 @@ context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
 with tempfile.NamedTemporaryFile(buffering=0) as file:
     file.write(sys.stdin.buffer.read())
     context.load_cert_chain(file.name)
-connection = http.client.HTTPSConnection("127.0.0.1", int(sys.argv[1]), context=context, timeout=20)
+connection = http.client.HTTPSConnection(sys.argv[1], context=context, timeout=20)
 try:
     connection.request("GET", sys.argv[2])
     print(connection.getresponse().status)
@@ -98,7 +98,7 @@ class Company:
 
 def status(machine, credentials, port=6443, path="/api/v1/nodes"):
     """The HTTP status that a server of the machine gives to a client with this certificate and key; 0 if it ends the handshake."""
-    return int(machine.run("python3", "-c", STATUS, str(port), path, stdin=credentials))
+    return int(machine.run("python3", "-c", STATUS, f"{machine.loopback if port == 2379 else '127.0.0.1'}:{port}", path, stdin=credentials))
 
 
 def keys_of(control_plane):

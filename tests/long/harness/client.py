@@ -112,9 +112,10 @@ def run_served_pods():
 def etcd(path, request, machine=None):
     program = """
 import sys, urllib.request
-print(urllib.request.urlopen("https://127.0.0.1:2379/v3/" + sys.argv[1], sys.stdin.buffer.read(), timeout=60, context=context).read().decode())
+print(urllib.request.urlopen(sys.argv[1], sys.stdin.buffer.read(), timeout=60, context=context).read().decode())
 """
-    return json.loads((machine or serving()).run("python3", "-c", ETCD_CONTEXT + program, path, stdin=json.dumps(request)))
+    machine = machine or serving()
+    return json.loads(machine.run("python3", "-c", ETCD_CONTEXT + program, f"https://{machine.loopback}:2379/v3/{path}", stdin=json.dumps(request)))
 
 
 def stored_secrets(machine=None):

@@ -18,8 +18,6 @@ SUBNETS = {
     "ipv6": {"cluster_pod_subnets": ["fd00:10:244::/56"], "cluster_service_subnets": ["fd00:10:96::/112"]},
     "dual": {"cluster_pod_subnets": ["fd00:10:244::/56", "10.244.0.0/16"], "cluster_service_subnets": ["fd00:10:96::/112", "10.96.0.0/12"]},
 }
-# The faults that depend on the network.
-FAULTS = ["haproxy_killed", "api_server_killed", "active_router_powered_off", "active_router_cut_off", "etcd_leader_frozen"]
 KEY = {"name": "first", "secret": base64.b64encode(b"not a secret: the lab is only he").decode()}
 
 
@@ -75,13 +73,14 @@ class Combination(NamedTuple):
         return {**endpoint[self.endpoint], "cluster_endpoint_type": self.endpoint, **SUBNETS[self.families], **chosen}
 
 
+# An adopted cluster has no dedicated etcd: adopt takes that for someone else's.
 COMBINATIONS = (
-    Combination("vip", "ipv4", (HARDENED, BUDGET)),
-    Combination("vip", "ipv6", (DEDICATED, OWN_CA, ADOPTED)),
-    Combination("node_local", "ipv4", (DEDICATED, BUDGET)),
-    Combination("node_local", "dual", (OWN_CA, HARDENED, ADOPTED)),
-    Combination("load_balancer", "ipv4", (OWN_CA,)),
-    Combination("load_balancer", "ipv6", (DEDICATED, HARDENED, ADOPTED, BUDGET)),
-    Combination("external", "ipv4", (DEDICATED, OWN_CA, HARDENED, ADOPTED, BUDGET)),
-    Combination("external", "ipv6"),
+    Combination("vip", "ipv4", (DEDICATED, BUDGET)),
+    Combination("vip", "ipv6", (ADOPTED, OWN_CA, HARDENED)),
+    Combination("node_local", "ipv4", (ADOPTED, HARDENED, BUDGET)),
+    Combination("node_local", "dual", (DEDICATED, OWN_CA)),
+    Combination("load_balancer", "ipv4", (ADOPTED, OWN_CA)),
+    Combination("load_balancer", "ipv6", (DEDICATED, HARDENED, BUDGET)),
+    Combination("external", "ipv4", (DEDICATED, OWN_CA, HARDENED, BUDGET)),
+    Combination("external", "ipv6", (ADOPTED,)),
 )

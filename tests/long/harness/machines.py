@@ -67,6 +67,11 @@ class Machine:
         return "fd00:{}:{}:{}::{}".format(*self.address.split("."))
 
     @property
+    def loopback(self):
+        """As in a URL. etcd listens only on that of the cluster's first family."""
+        return "[::1]" if self.families != "ipv4" and "https://[::1]:2379" in self.read("/etc/kubernetes/manifests/etcd.yaml") else "127.0.0.1"
+
+    @property
     def ansible_host(self):
         return self.ipv6 if self.families == "ipv6" else self.address
 

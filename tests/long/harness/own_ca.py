@@ -17,6 +17,8 @@ from .machines import W1
 COMPANY = Company(STATE / "company")
 INPUT = "cluster_certificate_authorities"
 OWN = {name: {"certificate": f"{COMPANY.directory}/{name}.pem", "key": f"{COMPANY.directory}/{name}.key"} for name in FILES}
+# The hardened profile allows host paths only here.
+SYSTEM = "--namespace=kube-system"
 ACCOUNT = "/run/account"
 # The lab has no image with curl, so the pod runs the controller's, with its libraries. Python, unlike curl, wants a self-signed root.
 REQUESTS = f"""
@@ -53,9 +55,9 @@ def assert_pod_reaches_the_api(directory):
         "containers": [{"name": "curl", "image": image, "command": ["/usr/bin/sh", "-c", REQUESTS], "volumeMounts": mounts}],
         "volumes": [{"name": "account", "projected": account}, *({"name": name, "hostPath": {"path": f"/{name}"}} for name in programs)],
     }
-    client.kubectl("create", "--filename=-", stdin=json.dumps({"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "curl"}, "spec": spec}))
-    client.kubectl("wait", "pod/curl", "--for=jsonpath={.status.phase}=Succeeded", "--timeout=50s")
-    output = client.kubectl("logs", "curl")
-    client.kubectl("delete", "pod/curl")
+    client.kubectl("create", SYSTEM, "--filename=-", stdin=json.dumps({"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "curl"}, "spec": spec}))
+    client.kubectl("wait", SYSTEM, "pod/curl", "--for=jsonpath={.status.phase}=Succeeded", "--timeout=50s")
+    output = client.kubectl("logs", SYSTEM, "curl")
+    client.kubectl("delete", SYSTEM, "pod/curl")
     assert "APIVersions" in output
     assert "verified to the root" in output

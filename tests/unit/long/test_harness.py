@@ -205,8 +205,10 @@ def test_every_pair_of_features_occurs():
     rows = [(one.endpoint, one.families == "ipv4", *(name in one.features for name in combinations.FEATURES)) for one in combinations.COMBINATIONS]
     columns = list(zip(*rows, strict=True))
     assert [len(set(column)) for column in columns] == [4, 2, 2, 2, 2, 2, 2]
-    for first, second in itertools.combinations(columns, 2):
-        assert set(zip(first, second, strict=True)) == set(itertools.product(first, second))
+    names = dict(zip(("endpoint", "family", *combinations.FEATURES), columns, strict=True))
+    pairs = itertools.combinations(names.items(), 2)
+    lacking = [(one, other) for (one, first), (other, second) in pairs if set(zip(first, second, strict=True)) != set(itertools.product(first, second))]
+    assert lacking == [("dedicated", "adopted")]
 
 
 def test_a_copy_of_the_inventory_keeps_its_paths_and_the_order_of_hosts(tmp_path):
