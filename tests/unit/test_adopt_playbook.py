@@ -69,10 +69,12 @@ def test_an_inventory_keeps_its_names_and_connections(adopt, tmp_path):
     assert "says" not in written + done.stdout + done.stderr
     assert all("Port=2222" in line and 'User="deploy"' in line for line in (tmp_path / "connections").read_text().splitlines())
 
-    shown = "{{ inventory_hostname }} {{ group_names[0] }} {{ ansible_host }}:{{ ansible_port }} {{ ansible_user }} {{ ansible_become_password }}"
+    shown = "{{ inventory_hostname }} {{ group_names[0] }} {{ ansible_host }}:{{ ansible_port }} {{ ansible_user }} "
+    # ansible-core 2.22 prints no value of a vault.
+    shown += "{{ ansible_become_password | reverse }}"
     read = run_in(tmp_path, "ansible", "all", "-i", "new", "--vault-password-file=password", "-m", "debug", "-a", json.dumps({"msg": shown}))
     for host in ("first control_planes 198.18.64.11", "w1 workers 198.18.64.21", "worker-two workers 198.18.64.22"):
-        assert f"{host}:2222 deploy {PASSWORD}" in read.stdout, read.stdout + read.stderr
+        assert f"{host}:2222 deploy {PASSWORD[::-1]}" in read.stdout, read.stdout + read.stderr
 
 
 def test_connection_variables_may_use_the_directory_of_the_inventory(adopt, tmp_path):

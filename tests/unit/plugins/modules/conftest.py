@@ -25,7 +25,8 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubele
 from ...machines import lay_out
 
 # From ansible-core 2.21 on, what a module was called with is in its result only when it is told so; before, it does not know the word.
-SHOWS_ARGUMENTS = {"_ansible_inject_invocation": True} if tuple(map(int, __version__.split(".")[:2])) >= (2, 21) else {}
+CORE = tuple(map(int, __version__.split(".")[:2]))
+SHOWS_ARGUMENTS = {"_ansible_inject_invocation": True} if CORE >= (2, 21) else {}
 
 PIN = "sha256:1428bdb174c5554a24f7c98fa30f25066859370d868ce873809d0fcca3462d64"
 
@@ -72,6 +73,14 @@ def everything_is_roots(monkeypatch: pytest.MonkeyPatch) -> None:
 RunModule = Callable[..., dict[str, Any]]
 
 
+def masked(printed: str, secrets: set[str]) -> dict[str, Any]:
+    """A result as it is shown. From ansible-core 2.22 on, the controller hides the values of arguments with no_log; before, the module does."""
+    if CORE >= (2, 22):
+        for secret in sorted(filter(None, (str(one).strip() for one in secrets)), key=len, reverse=True):
+            printed = printed.replace(json.dumps(secret)[1:-1], "********")
+    return {key: value for key, value in json.loads(printed).items() if key != "_ansible_new_secrets"}
+
+
 @pytest.fixture(name="run_module")
 def module_runner(capsys: pytest.CaptureFixture[str]) -> RunModule:
     """Return what runs a module's main() with arguments and returns what it prints."""
@@ -79,10 +88,11 @@ def module_runner(capsys: pytest.CaptureFixture[str]) -> RunModule:
     def run(name: str, /, check_mode: bool = False, **arguments: Any) -> dict[str, Any]:
         module = importlib.import_module(f"ansible_collections.quorum.kubeadm.plugins.modules.{name}")
         # Once a test has imported the controller's code, Ansible displays a module's warnings instead of returning them.
-        with mock.patch.object(AnsibleModule, "warn", autospec=True) as warn:
+        ending = mock.patch.object(AnsibleModule, "do_cleanup_files", autospec=True, side_effect=AnsibleModule.do_cleanup_files)
+        with mock.patch.object(AnsibleModule, "warn", autospec=True) as warn, ending as ended:
             with patch_module_args({**arguments, **SHOWS_ARGUMENTS, "_ansible_check_mode": check_mode}), pytest.raises(SystemExit):
                 module.main()
-        printed: dict[str, Any] = json.loads(capsys.readouterr().out)
+        printed = masked(capsys.readouterr().out, {secret for call in ended.call_args_list for secret in call.args[0].no_log_values})
         return {**printed, "warnings": [call.args[1] for call in warn.call_args_list]} if warn.called else printed
 
     return run
