@@ -63,7 +63,7 @@ def pytest_collection_modifyitems(config, items):
         return item.parent, hasattr(item, "callspec") and item.callspec.params.get("combination")
 
     if config.option.since:
-        passed = results.passed_since(results.read(results.KEPT, results.LOCAL), config.option.since, CORE)
+        passed = results.passed_since(results.read(results.KEPT, *results.LOCAL), config.option.since, CORE)
         due = {unit(item) for item in items if item.nodeid not in passed}
         config.hook.pytest_deselected(items=[item for item in items if unit(item) not in due])
         items[:] = [item for item in items if unit(item) in due]

@@ -11,7 +11,9 @@ from typing import NamedTuple
 
 from .commands import ROOT, STATE, CommandFailed, command
 
-KEPT, LOCAL = ROOT / "tests/long/results.tsv", STATE / "long/results.tsv"
+KEPT = ROOT / "tests/long/results.tsv"
+# What `make test` has shown need not run again.
+LOCAL = (STATE / "long/results.tsv", STATE / "test/results.tsv")
 PAGE = ROOT / "docs/reference/tested.md"
 
 
