@@ -25,6 +25,7 @@ def installer(tmp_path, monkeypatch):
     module.__file__ = str(tmp_path / "tests/install_tools")
     SourceFileLoader(module.__name__, str(ROOT / "tests/install_tools")).exec_module(module)
     monkeypatch.setenv("QUORUM_CACHE", str(tmp_path / "cache"))
+    monkeypatch.delenv("QUORUM_PYTHON", raising=False)
     monkeypatch.setenv("PIP_INDEX_URL", (tmp_path / "index").as_uri())
     monkeypatch.setattr(sys, "argv", ["install_tools"])
     return module
@@ -60,6 +61,17 @@ def test_tools_that_have_moved_are_not_used(tools, tmp_path, head):
 def test_without_a_suitable_python_the_version_is_named(tools):
     tools.PYTHONS = ("false", "no-such-python")
     with pytest.raises(SystemExit, match="needs Python 3.11 or later"):
+        tools.main()
+
+
+def test_a_chosen_python_has_its_own_tools_and_stays_chosen(tools, tmp_path, monkeypatch):
+    assert tools.venv_name() == "venv"
+    name = "venv-{}.{}".format(*sys.version_info)
+    program(tmp_path / name / "bin/python", f'#!/bin/sh\nexec "{sys.executable}" "$@"\n')
+    (tmp_path / ".venv").symlink_to(name)
+    assert tools.venv_name() == name
+    monkeypatch.setenv("QUORUM_PYTHON", "false")
+    with pytest.raises(SystemExit, match="QUORUM_PYTHON is false"):
         tools.main()
 
 
