@@ -57,7 +57,8 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems impo
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import PREFIX
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._terminal import invocation
 
-NAMESPACE, COLLECTION = invocation.NAMESPACE, invocation.COLLECTION
+NAMESPACE = invocation.NAMESPACE
+COLLECTION = invocation.COLLECTION
 # As in meta/runtime.yml.
 OLDEST_CORE = (2, 19)
 # Options that only show what a playbook has.
