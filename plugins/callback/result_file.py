@@ -43,6 +43,12 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._terminal.journal i
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._terminal.result import Result, Status, with_texts, write
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._terminal.text import clean
 
+# From 2.22 on, Ansible hides the secrets that it knows when it prints, which is after this callback has taken the text.
+try:
+    from ansible.module_utils.secrets import mask_secrets
+except ImportError:
+    mask_secrets = str
+
 WARNING = "[WARNING]: "
 ERROR = "[ERROR]: "
 INTERRUPTED = "User interrupted execution"
@@ -77,7 +83,7 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # the base class is u
         return True
 
     def _printed(self, msg: str, color: str | None = None, *arguments: Any, **options: Any) -> None:
-        text = clean(events.masked(msg))
+        text = clean(mask_secrets(msg))
         if isinstance(msg, events.TaskText):
             if self._is_our_task:
                 self._result.output += text.split("\n")

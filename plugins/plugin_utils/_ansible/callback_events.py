@@ -78,15 +78,6 @@ def intercept(handle: Callable[..., None]) -> Callable[..., None]:
     return replaced
 
 
-def masked(text: str) -> str:
-    """An intercepted text as Ansible would print it. From 2.22 on, it hides the secrets that it knows, such as the values of a vault."""
-    try:
-        from ansible.module_utils.secrets import mask_secrets
-    except ImportError:
-        return text
-    return str(mask_secrets(text))
-
-
 def at_exit(handle: Callable[[], None]) -> None:
     """Call `handle` when this process exits. Ansible has no event for an error outside a task, or for Ctrl-C."""
     pid = os.getpid()
