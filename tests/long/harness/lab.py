@@ -14,7 +14,7 @@ from itertools import pairwise
 from . import by_hand, checks, client, guests, machines
 from .commands import AS_ROOT, STATE, CommandFailed, command, environment, report
 from .inventory import AVAILABILITY, PREVIOUS, PREVIOUS_VERSION, VERSION, Inventory, load
-from .machines import NODES, Machine, with_families
+from .machines import NODES, Machine
 from .saved import Saved
 
 BALANCER = Machine("lb", "198.18.64.30")
@@ -50,18 +50,15 @@ class Needs:
         return tuple(node for node in self.nodes if not node.is_etcd_host)
 
     @property
-    def balancer(self):
-        """The machine of the load balancer, if the endpoint has its address."""
-        return {BALANCER.address: BALANCER, BALANCER.ipv6: with_families("ipv6", BALANCER)[0]}.get(self.inputs.get("cluster_endpoint_address"))
+    def is_balanced(self):
+        return self.inputs.get("cluster_endpoint_address") == BALANCER.address
 
     @property
     def build(self):
         """The same for all tests that get the same new cluster from `site`; None for others, and where more than its nodes would have to be saved."""
-        return (
-            json.dumps([self.inputs, repr(self.nodes), self.nodes[0].families, self.suite], sort_keys=True)
-            if self.built and not (self.by_hand or self.balancer)
-            else None
-        )
+        if not self.built or self.by_hand or self.is_balanced:
+            return None
+        return json.dumps([self.inputs, repr(self.nodes), self.nodes[0].families, self.suite], sort_keys=True)
 
     def is_met_by(self, left):
         """`left` is what Lab.release has recorded."""
@@ -183,8 +180,8 @@ class Lab:
             command(AS_ROOT, "lab/image/build", (STATE / "ssh").resolve().parent, seconds=900, env=environment(LAB_SUITE=needs.suite))
         machines.create(*needs.nodes, suite=needs.suite)
         self.inventory.reset(needs.inputs, needs.nodes)
-        if needs.balancer:
-            add_balancer(cluster, needs.balancer)
+        if needs.is_balanced:
+            add_balancer(cluster)
         if needs.built:
             cluster.run("site")
             client.wait_for_pods()
