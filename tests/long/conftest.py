@@ -33,7 +33,12 @@ def pytest_addoption(parser):
     group.addoption("--running", action="store_true", help="use the lab's cluster that is up, and leave it there")
     group.addoption("--keep", action="store_true", help="leave the last cluster there at the end")
     group.addoption("--no-replace", action="store_true", help="skip the tests if the lab has machines, such as the demo's")
-    group.addoption("--rounds", type=int, help="kill_anywhere, faults: the number of rounds, each with the next seed; one for each procedure by default")
+    group.addoption(
+        "--rounds",
+        type=int,
+        help="kill_anywhere, faults: the number of rounds, each with the next seed; one for each procedure by default. "
+        "node_loss_drill, forwarded_ports: the rounds of each fault; three by default",
+    )
     group.addoption("--seed", type=int, help="kill_anywhere, faults: the first seed; by default a random one, or one for the commit of --since")
     group.addoption("--kill", choices=list(VICTIMS), help="kill_anywhere: the run to kill, whatever the seed says")
     group.addoption("--pods", type=int, help="virtual_machines: the pods of a full node; 110 with KVM, 25 without")

@@ -1,7 +1,7 @@
 # Copyright: Quorum contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""From the minor before, with default inputs: `upgrade` raises etcd by itself."""
+"""From the minor before, with default inputs: `upgrade` raises etcd by itself. test_combinations.py has such upgrades that are not killed."""
 
 from __future__ import annotations
 
@@ -26,23 +26,18 @@ def tags():
 
 
 @pytest.mark.needs(DEFAULTS, nodes=NODES)
-def test_one_command_and_no_tag(cluster):
+def test_killed_at_the_second_member_it_is_completed(cluster):
     cluster.inventory.describe({})
     cluster.run("upgrade", "--check").says(f"etcd is first updated to {RAISED}")
     assert tags() == [OLD] * 3
-    run = cluster.start("upgrade")
-    run.wait_for("every member is raised before any has the next minor", lambda: tags() == [RAISED] * 3)
-    report(*run.succeeds().lines(wording.TOTALS))
-    assert_upgraded(cluster, NODES)
 
-
-@pytest.mark.needs(DEFAULTS, nodes=NODES)
-def test_killed_at_the_second_member_it_is_completed(cluster):
-    cluster.inventory.describe({})
     run = cluster.start("upgrade")
     run.wait_for("the second member restarts", lambda: tags().count(RAISED) == 2)
     kill_everything(run, NODES)
     assert client.serving() and OLD in tags()
     assert_version(PREVIOUS_VERSION, NODES)
-    cluster.run("upgrade").says(f"etcd is first updated to {RAISED}")
+
+    run = cluster.start("upgrade")
+    run.wait_for("every member is raised before any has the next minor", lambda: tags() == [RAISED] * 3)
+    report(*run.succeeds().says(f"etcd is first updated to {RAISED}").lines(wording.TOTALS))
     assert_upgraded(cluster, NODES)

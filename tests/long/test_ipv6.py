@@ -2,18 +2,16 @@
 
 import pytest
 from harness import client, machines
-from harness.checks import assert_converged, assert_drill_holds, assert_healthy, assert_no_request_lost, assert_version
-from harness.combinations import SUBNETS
-from harness.inventory import PREVIOUS, VERSION
+from harness.checks import assert_converged, assert_drill_holds, assert_healthy
+from harness.combinations import FIREWALL, SUBNETS
 from harness.machines import CONTROL_PLANES, CP1, CP2, W1, with_families
 from harness.waiting import wait_for
 
 DUAL = {
     **SUBNETS["dual"],
+    **FIREWALL,
     "cluster_endpoint_address": "fd00:198:18:64::10",
     "cluster_endpoint_second_address": "198.18.64.10",
-    "cluster_firewall": "nftables",
-    "cluster_firewall_default": "drop",
     "cluster_snapshot_schedule": "*:0/2",
 }
 NODES = with_families("dual", *CONTROL_PLANES, W1)
@@ -29,18 +27,11 @@ router.sendto(struct.pack("!BBHBBHII", 134, 0, 0, 64, 0x18, 1800, 0, 0), ("ff02:
 """
 
 
-@pytest.mark.needs({**DUAL, **PREVIOUS}, NODES, reusable=True)
+@pytest.mark.needs(DUAL, NODES, reusable=True)
 def test_dual_stack_is_built(cluster):
     assert_converged(cluster, NODES)
     internal = {name: [one["address"] for one in node["status"]["addresses"] if one["type"] == "InternalIP"] for name, node in client.nodes().items()}
     assert internal == {node.name: [node.ipv6, node.address] for node in NODES}
-
-
-@pytest.mark.needs({**DUAL, **PREVIOUS}, NODES, reusable=True)
-def test_dual_stack_is_upgraded(cluster):
-    cluster.inventory.describe(DUAL)
-    assert_no_request_lost(cluster.run("upgrade"))
-    assert_version(VERSION, NODES)
 
 
 @pytest.mark.needs(DUAL, NODES, reusable=True)

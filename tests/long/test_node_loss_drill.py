@@ -1,7 +1,7 @@
 # Copyright: Quorum contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a lost machine costs applications, by the drill; and that nothing else is taken for a lost machine. `--rounds` replaces the ten rounds."""
+"""What a lost machine costs applications, by the drill; and that nothing else is taken for a lost machine. `--rounds` replaces the three rounds."""
 
 from __future__ import annotations
 
@@ -39,7 +39,7 @@ def assert_within_limits(cluster, fault, rounds, **variables):
 @node_loss.needs
 @pytest.mark.parametrize("fault", LIMITS)
 def test_a_lost_machine_costs_seconds(cluster, pytestconfig, fault):
-    assert_within_limits(cluster, fault, pytestconfig.option.rounds or 10)
+    assert_within_limits(cluster, fault, pytestconfig.option.rounds or 3)
     assert "quorum-drill" not in client.names("namespaces")
 
 

@@ -18,6 +18,7 @@ SUBNETS = {
     "ipv6": {"cluster_pod_subnets": ["fd00:10:244::/56"], "cluster_service_subnets": ["fd00:10:96::/112"]},
     "dual": {"cluster_pod_subnets": ["fd00:10:244::/56", "10.244.0.0/16"], "cluster_service_subnets": ["fd00:10:96::/112", "10.96.0.0/12"]},
 }
+FIREWALL = {"cluster_firewall": "nftables", "cluster_firewall_default": "drop"}
 KEY = {"name": "first", "secret": base64.b64encode(b"not a secret: the lab is only he").decode()}
 
 
@@ -70,7 +71,9 @@ class Combination(NamedTuple):
             BUDGET: {"cluster_node_loss_budget": self.budget},
         }
         chosen = {name: value for feature in self.features for name, value in features[feature].items()}
-        return {**endpoint[self.endpoint], "cluster_endpoint_type": self.endpoint, **SUBNETS[self.families], **chosen}
+        # With both families, it needs rules for each.
+        firewall = FIREWALL if self.families == "dual" else {}
+        return {**endpoint[self.endpoint], "cluster_endpoint_type": self.endpoint, **SUBNETS[self.families], **firewall, **chosen}
 
 
 # An adopted cluster has no dedicated etcd: adopt takes that for someone else's.
