@@ -61,8 +61,8 @@ def assert_certificates_are_renewed(cluster, control_planes, *words):
 def test_single_is_described_without_drift(cluster):
     nodes = by_hand.NODES[by_hand.SINGLE]
     adopt(cluster, nodes).says("endpoint +none", "pod network +podnet", "container runtime +all nodes: containerd", "in /usr/local/bin")
-    groups = {name: list(group["hosts"]) for name, group in cluster.inventory.read("hosts.yml").items()}
-    assert groups == {"control_planes": ["cp1"], "workers": ["w1", by_hand.RENAMED]}
+    groups = {name: list(group["hosts"] or ()) for name, group in cluster.inventory.read("hosts.yml").items()}
+    assert groups == {"control_planes": ["cp1"], "workers": ["w1", by_hand.RENAMED], "proxies": []}
     written = texts(cluster.inventory.path)
     by_hand.start_adopt(cluster, cluster.inventory.path).fails().says("is not empty")
     assert texts(cluster.inventory.path) == written

@@ -90,7 +90,7 @@ def test_upgraded(cluster, combination, vault, tmp_path):
     # An existing cluster keeps its CAs without the input.
     cluster.inventory.describe({name: value for name, value in cluster.inventory.inputs.items() if name != own_ca.INPUT})
     cluster.inventory.update(cluster_kubernetes_version=VERSION)
-    checks.assert_no_request_lost(cluster.run("upgrade", vault))
+    assert checks.assert_no_request_lost(cluster.run("upgrade", vault)).lines("has no record of writing") == []
     checks.assert_version(VERSION, combination.nodes)
     assert {machine.run("kubelet", "--version").split()[-1] for machine in combination.etcd} == {f"v{VERSION}"}
     assert etcd_minors(combination) == {"3.7"}

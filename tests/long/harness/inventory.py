@@ -88,5 +88,5 @@ class Inventory:
     def replace_host(self, old, new, **variables):
         """Another host takes the place of one, in its group and its order."""
         with self.editing("hosts.yml") as groups:
-            (group,) = [group for group in groups.values() if group and old in group["hosts"]]
+            (group,) = [group for group in groups.values() if group and old in (group["hosts"] or ())]
             group["hosts"] = dict((new, variables) if name == old else (name, kept) for name, kept in group["hosts"].items())

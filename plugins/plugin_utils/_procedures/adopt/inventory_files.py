@@ -95,7 +95,8 @@ def _hosts(facts: Facts, description: Description, variables: dict[str, dict[str
     if not set(description.groups["control_planes"]).isdisjoint(description.groups["workers"]):
         lines.append("# A control plane that is also a worker has no taint, and runs ordinary pods.")
     for group, hosts in description.groups.items():
-        lines += [f"{group}:", "  hosts:"] if hosts else []
+        # Also without hosts: Ansible warns of a play's pattern that names no group.
+        lines += [f"{group}:", "  hosts:"]
         for host in hosts:
             lines += [] if host in facts.found else ["    # Did not answer, so its own settings are not described."]
             lines += [f"    {line}" for line in dump({host: variables.pop(host, {})}).splitlines()]

@@ -14,7 +14,7 @@ import yaml
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import compare
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import static_pods, upgrade_trial
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import emulation, old_manifests
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state import backups, emulation, old_manifests
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.upgrade_facts import read_upgrade_facts
 from ansible_collections.quorum.kubeadm.plugins.modules.control_plane_trial import work
 from ansible_collections.quorum.kubeadm.plugins.modules.kubeadm_upgrade import keep_old_manifests
@@ -103,6 +103,17 @@ def test_refused_before_any_change(tmp_path, manifest, why):
     with pytest.raises(Refused, match=why):
         run(tmp_path)
     assert upgrade_trial.manifests(tmp_path) == before
+
+
+@pytest.mark.usefixtures("broken")
+@pytest.mark.parametrize("edit", ["", "# mine\n"], ids=["unedited", "edited"])
+def test_a_manifest_on_trial_counts_as_edited_only_if_the_old_one_did(tmp_path, edit):
+    paths = [tmp_path / static_pods.manifest_of(name) for name in emulation.COMPONENTS]
+    with backups.recording(paths):
+        write(tmp_path, PLAIN)
+    write(tmp_path, PLAIN + edit)
+    assert run(tmp_path)["changed"]
+    assert [backups.is_unedited(str(path), path.read_bytes()) for path in paths] == [not edit] * 3
 
 
 @pytest.mark.usefixtures("broken")

@@ -10,6 +10,7 @@ import contextlib
 import pytest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet_server, static_pods
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state import backups
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ETCD_MANIFEST, image
 from ansible_collections.quorum.kubeadm.plugins.modules import etcd_upgrade
 
@@ -46,6 +47,16 @@ def test_only_the_image_changes_and_only_once(kubelet):
     changed = [new.strip() for old, new in zip(kubelet.old.splitlines(), kubelet.manifest.read_text().splitlines()) if old != new]
     assert changed == [f"image: {WANTED['image']}"]
     assert kubelet.waits == [[100], []]
+
+
+@pytest.mark.parametrize("edit", ["", "# mine\n"], ids=["unedited", "edited"])
+def test_the_new_manifest_counts_as_edited_only_if_the_old_one_did(kubelet, edit):
+    kubelet.manifest.unlink()
+    with backups.recording([kubelet.manifest]):
+        kubelet.manifest.write_text(kubelet.old)
+    kubelet.manifest.write_text(kubelet.old + edit)
+    kubelet.upgrade()
+    assert backups.is_unedited(str(kubelet.manifest), kubelet.manifest.read_bytes()) == (not edit)
 
 
 def test_check_mode_shows_it(kubelet):

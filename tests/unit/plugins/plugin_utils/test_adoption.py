@@ -159,6 +159,10 @@ def test_hosts_of_an_inventory_keep_their_names(facts):
     assert discovery.nodes(given).groups == {"control_planes": ["master"], "workers": ["big", "w1.example.org"], "proxies": []}
 
 
+def test_an_empty_group_is_written_so_that_ansible_does_not_warn_of_its_pattern(facts):
+    assert inventory_files.render(facts, drafted(facts))[0]["hosts.yml"].endswith("\nproxies:\n  hosts:\n")
+
+
 def test_a_node_that_does_not_answer_stays_in_the_inventory(facts):
     silence(facts, "w1")
     description = drafted(facts)

@@ -1,0 +1,4 @@
+---
+bugfixes:
+  - upgrade - after an update of etcd or a trial, the static pod manifests no longer count as edited by hand, which caused a warning and a needless backup.
+  - adopt - the inventory also has the empty groups, so that later runs do not warn of an unmatched host pattern.
