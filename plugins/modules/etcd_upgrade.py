@@ -60,7 +60,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_ru
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import last_check
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet_server, static_pods
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import ETCD, NotUp
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import backups, old_manifests
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state import old_manifests
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import MANIFESTS, image
 
 ROOT = Path("/")
@@ -68,8 +68,7 @@ ROOT = Path("/")
 
 def run_from(manifest: str, timeout: float, root: Path, gone: list[int]) -> None:
     """Write etcd's manifest, and wait for a member that is none of these processes."""
-    with backups.recording([root / static_pods.manifest_of(ETCD)]):
-        old_manifests.write_manifest(root / MANIFESTS, ETCD, manifest)
+    old_manifests.replace_manifest(root, ETCD, manifest)
     static_pods.wait_up(ETCD, gone, timeout, root)
 
 

@@ -14,8 +14,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import static_pods
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import Check
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import backups, emulation, old_manifests
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import MANIFESTS
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state import emulation, old_manifests
 
 
 class ComponentTrial(TypedDict):
@@ -61,8 +60,7 @@ def _run(wanted: Mapping[str, str], timeout: float, root: Path) -> None:
         # A killed run may have written the manifest, and the kubelet not have acted yet.
         stale[name] = [one.pid for one in running if text != there[name] or any(flag.startswith(emulation.FLAG) for flag in one.command) != emulates]
         if text != there[name]:
-            with backups.recording([root / static_pods.manifest_of(name)]):
-                old_manifests.write_manifest(root / MANIFESTS, name, text)
+            old_manifests.replace_manifest(root, name, text)
     for name, pids in stale.items():
         static_pods.wait_up(name, pids, timeout, root)
 

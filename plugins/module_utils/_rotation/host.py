@@ -28,10 +28,10 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.key_pairs impo
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.files.remedy import SANS, _extended
 from ansible_collections.quorum.kubeadm.plugins.module_utils._rotation import files, progress
 from ansible_collections.quorum.kubeadm.plugins.module_utils._rotation.progress import DISTRUST, ISSUE, SERVE, TRUST, Leaf, is_before
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state import backups, old_manifests
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state import old_manifests
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.authorities import AUTHORITIES, CLUSTER, SERVICE_ACCOUNT, SIGNER, Rotation, stage_mark
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.kubeconfig_copies import update_copies
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import CERTIFICATE_DATA, KEY_DATA, KUBELET_KUBECONFIG, MANIFESTS, located
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import CERTIFICATE_DATA, KEY_DATA, KUBELET_KUBECONFIG, located
 
 # Seconds for each wait. The kubelet delays a container that has ended several times, and after an expiry the hosts wait for each other.
 TIMEOUT = 300
@@ -123,8 +123,7 @@ class Host(NamedTuple):
         path = self.root / static_pods.manifest_of(CONTROLLER_MANAGER)
         wanted = files.controller_manager(text_of(path), stage, self.root)
         if wanted != text_of(path):
-            with backups.recording([path]):
-                old_manifests.write_manifest(self.root / MANIFESTS, CONTROLLER_MANAGER, wanted)
+            old_manifests.replace_manifest(self.root, CONTROLLER_MANAGER, wanted)
         if not self.rotation["at_once"]:
             flags = set(re.findall(r"(?m)^[^#\n]*(--(?:cluster-signing-cert|root-ca)-file=[^\s\"']+)", wanted))
             stale = [one.pid for one in static_pods.processes(CONTROLLER_MANAGER, self.root) if not flags <= set(one.command)]

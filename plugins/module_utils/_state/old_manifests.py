@@ -8,6 +8,7 @@ from __future__ import annotations
 from pathlib import Path
 from typing import Iterable, Mapping
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state import backups
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import KUBERNETES, MANIFESTS, STATIC_PODS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic
 
@@ -23,6 +24,12 @@ def read_manifests(root: Path) -> dict[str, str]:
 def write_manifest(directory: Path, name: str, text: str) -> None:
     """Write a manifest in one step, mode 0600 as kubeadm does."""
     atomic.write(directory / f"{name}.yaml", text)
+
+
+def replace_manifest(root: Path, name: str, text: str) -> None:
+    """Write a component's manifest, which then counts as edited only if the one before did."""
+    with backups.recording([root / MANIFESTS / f"{name}.yaml"]):
+        write_manifest(root / MANIFESTS, name, text)
 
 
 def keep(directory: Path, manifests: Mapping[str, str]) -> None:
