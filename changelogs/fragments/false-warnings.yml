@@ -2,3 +2,4 @@
 bugfixes:
   - upgrade - after an update of etcd or a trial, the static pod manifests no longer count as edited by hand, which caused a warning and a needless backup.
   - adopt - the inventory also has the empty groups, so that later runs do not warn of an unmatched host pattern.
+  - The first run on a host that installs from packages no longer warns that ``remote_tmp`` did not exist. Nor does ``repair``.

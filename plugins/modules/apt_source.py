@@ -83,7 +83,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible.module_utils.urls import fetch_url
+from ansible.module_utils.urls import open_url
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused, failing
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software import openpgp
@@ -118,7 +118,7 @@ def need(packages: list[str], runner: Runner = run) -> Need:
 def fetch_key(module: AnsibleModule, url: str, there: bool, runner: Runner = run) -> str | None:
     """Return the repository's key, through the proxy that apt has; None, with a warning, where one is there already and this cannot be had."""
     try:
-        download = partial(download_key, partial(fetch_url, module), proxy=proxy_of_apt(url, runner))
+        download = partial(download_key, open_url, proxy=proxy_of_apt(url, runner))
         return extended(download(url), url, download, time.time())
     except Refused as error:
         if not there:

@@ -66,7 +66,7 @@ from functools import partial
 from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible.module_utils.urls import fetch_url
+from ansible.module_utils.urls import open_url
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused, failing
@@ -95,7 +95,7 @@ def newer_key(module: AnsibleModule, key: InstalledKey) -> str | None:
     """Return the repository's present key if that is valid for longer. Only warn if not: a run that installs nothing does not need it."""
     url = module.params["key_urls"].get(key.repository) or key.url
     try:
-        download = partial(download_key, partial(fetch_url, module), proxy=proxy_of_apt(url, run) if key.file else proxy_of_dnf(key.repository, ROOT))
+        download = partial(download_key, open_url, proxy=proxy_of_apt(url, run) if key.file else proxy_of_dnf(key.repository, ROOT))
         text = extended(download(url), url, download, time.time())
         if (openpgp.expiry(text) or 0) > max(key.expires, time.time()):
             return text
@@ -106,12 +106,12 @@ def newer_key(module: AnsibleModule, key: InstalledKey) -> str | None:
     return None
 
 
-def first_key(module: AnsibleModule, name: str) -> dict[InstalledKey, str]:
+def first_key(name: str) -> dict[InstalledKey, str]:
     """Return the key to import before a repository's first package, where DNF would import a copy that is due."""
     url = not_in_rpm(name, run, ROOT)
     if not url:
         return {}
-    download = partial(download_key, partial(fetch_url, module), proxy=proxy_of_dnf(name, ROOT))
+    download = partial(download_key, open_url, proxy=proxy_of_dnf(name, ROOT))
     try:
         offered = download(url)
     except Refused:  # DNF may reach it, or else says why not.
@@ -137,7 +137,7 @@ def main() -> None:
     given = module.params
     with failing(module):
         renewed = {key: text for key in due(time.time(), run, ROOT) if (text := newer_key(module, key))}
-        renewed.update(first_key(module, given["installs_from"]) if given["installs_from"] else {})
+        renewed.update(first_key(given["installs_from"]) if given["installs_from"] else {})
         files = daemons.exemptions([*given["daemons"], *daemons.exempt(ROOT)], ROOT) if given["daemons"] else []
         edits = unwritten([*files, *(TextFile(key.file, text, 0o644) for key, text in renewed.items() if key.file)])
         of_rpm = {key: text for key, text in renewed.items() if not key.file}

@@ -50,6 +50,7 @@ created:
 
 from contextlib import nullcontext
 from pathlib import Path
+from tempfile import TemporaryDirectory
 from typing import Any, Mapping
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import run
@@ -93,8 +94,9 @@ def main() -> None:
         },
         supports_check_mode=True,
     )
-    with failing(module):
-        module.exit_json(**repair(module.params, module.check_mode, Path(module.tmpdir)))
+    # Not module.tmpdir: with pipelining that warns of a missing ~/.ansible/tmp.
+    with failing(module), TemporaryDirectory() as work:
+        module.exit_json(**repair(module.params, module.check_mode, Path(work)))
 
 
 if __name__ == "__main__":

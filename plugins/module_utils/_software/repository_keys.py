@@ -12,6 +12,7 @@ import re
 import tempfile
 from collections.abc import Callable, Iterator
 from datetime import datetime, timezone
+from http.client import HTTPException
 from pathlib import Path
 from typing import Any, NamedTuple, TypedDict
 from urllib.parse import quote, urlsplit
@@ -134,19 +135,22 @@ def proxy_of_dnf(name: str, root: Path) -> str:
 def download_key(fetch: Callable[..., Any], url: str, proxy: str) -> str:
     """Return the key at a URL, or raise Refused.
 
-    fetch: Ansible's fetch_url, with its module. proxy: the package manager's, DIRECT, or empty for that of the environment.
+    fetch: Ansible's open_url; its fetch_url warns of a missing ~/.ansible/tmp on a new host.
+    proxy: the package manager's, DIRECT, or empty for that of the environment.
     """
     before = dict(os.environ)
     if proxy:
         os.environ.update({"http_proxy": proxy, "https_proxy": proxy, "no_proxy": ""})
     try:
-        answer, info = fetch(url, timeout=30, use_proxy=proxy != DIRECT)
+        with fetch(url, timeout=30, use_proxy=proxy != DIRECT, http_agent="quorum.kubeadm") as answer:
+            text: str = answer.read().decode("ascii", "replace")
+    except (OSError, ValueError, HTTPException) as error:
+        raise Refused(f"{url} leads to no key: {error}") from error
     finally:
         os.environ.clear()
         os.environ.update(before)
-    text: str = answer.read().decode("ascii", "replace") if answer and info["status"] in (200, None) else ""
     if "-----BEGIN PGP PUBLIC KEY BLOCK-----" not in text:
-        raise Refused(f"{url} leads to no key: {info['msg'] if not text else 'it begins with ' + repr(text[:40])}")
+        raise Refused(f"{url} leads to no key: {'it begins with ' + repr(text[:40]) if text else 'it is empty'}")
     return text
 
 

@@ -28,14 +28,14 @@ class Network:
         self.answer: str | None = KEY
         self.asked = 0
         self.cached = False
-        monkeypatch.setattr(apt_source, "fetch_url", self.fetch)
+        monkeypatch.setattr(apt_source, "open_url", self.fetch)
         monkeypatch.setattr(apt_source.need, "__defaults__", (self.apt,))
 
-    def fetch(self, _module: object, _url: str, timeout: int, use_proxy: bool) -> tuple[io.BytesIO | None, dict[str, Any]]:
+    def fetch(self, _url: str, timeout: int, **_options: object) -> io.BytesIO:
         self.asked += 1
         if self.answer is None:
-            return None, {"status": -1, "msg": f"Connection refused within {timeout} s"}
-        return io.BytesIO(self.answer.encode()), {"status": 200, "msg": "OK"}
+            raise ConnectionRefusedError(f"Connection refused within {timeout} s")
+        return io.BytesIO(self.answer.encode())
 
     def apt(self, argv: Sequence[str], stdin: str | None = None) -> Result:
         assert argv[-1] == "kubeadm=1.37.2-*"
@@ -103,3 +103,14 @@ def test_a_key_that_cannot_be_had(run_module: RunModule, root: Path, network: Ne
 def test_a_machine_that_has_everything_is_told_of_no_repository_without_its_key(run_module: RunModule, root: Path, network: Network) -> None:
     assert not name(run_module, packages=[])["changed"] and not list((root / "etc/apt/sources.list.d").iterdir())
     assert network.asked == 0
+
+
+def test_a_new_host_gets_its_key_without_a_warning(run_module, root):
+    """With pipelining, Ansible's temporary directory does not exist yet."""
+    (root / "Release.key").write_text(KEY)
+    done = name(run_module, key_url=f"file://{root}/Release.key", _ansible_remote_tmp=str(root / "tmp"))
+    assert done["changed"] and "warnings" not in done
+
+
+def test_a_url_without_a_scheme_gets_advice(run_module, root):
+    assert name(run_module, key_url="Release.key")["msg"].endswith("Correct the URL of the repository's key, or the network access to it")

@@ -10,6 +10,7 @@ import os
 import shutil
 import subprocess
 import time
+from urllib.error import HTTPError
 
 import pytest
 
@@ -48,11 +49,13 @@ def a_host(monkeypatch, tmp_path, everything_is_roots):
 def offer(monkeypatch, text):
     asked = []
 
-    def fetch(_module, url, **_options):
+    def fetch(url, **_options):
         asked.append(url)
-        return (io.BytesIO(text.encode()), {"status": 200}) if text else (None, {"status": -1, "msg": "Connection refused"})
+        if not text:
+            raise ConnectionRefusedError("Connection refused")
+        return io.BytesIO(text.encode())
 
-    monkeypatch.setattr(package_manager, "fetch_url", fetch)
+    monkeypatch.setattr(package_manager, "open_url", fetch)
     return asked
 
 
@@ -124,11 +127,13 @@ def test_rpm_gets_the_extended_key(run_module, root, monkeypatch, gpg, keys):
 
 
 def offer_by_minor(monkeypatch, module, texts):
-    def fetch(_module, url, **_options):
+    def fetch(url, **_options):
         text = next((text for minor, text in texts.items() if f"/v1.{minor}/" in url), None)
-        return (io.BytesIO(text.encode()), {"status": 200}) if text else (None, {"status": 404, "msg": "Not Found"})
+        if not text:
+            raise HTTPError(url, 404, "Not Found", {}, None)
+        return io.BytesIO(text.encode())
 
-    monkeypatch.setattr(module, "fetch_url", fetch)
+    monkeypatch.setattr(module, "open_url", fetch)
 
 
 @pytest.fixture(name="with_other", scope="module")

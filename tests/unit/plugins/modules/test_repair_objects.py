@@ -19,11 +19,11 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import
 from ansible_collections.quorum.kubeadm.plugins.module_utils._comparison import kubeadm_files
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube import api_server
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubectlError
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import Described
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import ARGUMENTS, Described
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.objects import catalogue as known
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.objects import reader, remedy
 from ansible_collections.quorum.kubeadm.plugins.module_utils._requests import api_client
-from ansible_collections.quorum.kubeadm.plugins.modules import cluster_info
+from ansible_collections.quorum.kubeadm.plugins.modules import cluster_info, repair_objects
 
 FIXTURES = Path(__file__).parents[2] / "fixtures"
 CAPTURED = json.loads((FIXTURES / "cluster/kubeadm_objects_1.36.5.json").read_text(encoding="utf-8"))
@@ -144,3 +144,9 @@ def test_edits_are_not_sought_without_rights_or_kubeadm_config(monkeypatch: pyte
 def test_a_service_of_another_name_before_coredns(root: Path, name: str, wanted: list[str]) -> None:
     services = {"items": [{**CAPTURED[known.DNS_SERVICE], "metadata": {"name": name}}]}
     assert missing(root, [known.DNS_SERVICE], {known.collection(known.DNS_SERVICE): services}) == wanted
+
+
+def test_a_missing_temporary_directory_of_ansible_causes_no_warning(run_module, monkeypatch, tmp_path):
+    monkeypatch.setattr(repair_objects, "repair", lambda _params, _check_mode, work: {"changed": work.is_dir()})
+    done = run_module("repair_objects", version="1.37.2", **{name: {} for name in ARGUMENTS}, _ansible_remote_tmp=str(tmp_path / "tmp"))
+    assert done["changed"] and "warnings" not in done
