@@ -31,6 +31,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state i
     MANIFESTS,
     STATIC_PODS,
     ApiServer,
+    kubeconfig_server,
     read_api_server,
 )
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import NotUp
@@ -55,6 +56,11 @@ def pointed(kubeconfig: str, own: str, other: str | None) -> str:
     """Return a kubelet's kubeconfig with another server than its own, or with its own again; one that names neither stays as it is."""
     wanted = f"{other} # at other times {own}" if other else own
     return yaml_reader.replace(kubeconfig, [(start, end, wanted) for start, end, url, usual in _servers(kubeconfig) if own in (url, usual)])
+
+
+def usual_server(kubeconfig: str) -> str | None:
+    """Return the server of a kubeconfig; of a kubelet that a killed run has left with another one, the server that it gets back."""
+    return next((usual for *_rest, usual in _servers(kubeconfig)), None) or kubeconfig_server(kubeconfig)
 
 
 def left_elsewhere(root: Path) -> list[str]:

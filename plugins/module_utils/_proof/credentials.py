@@ -16,6 +16,7 @@ from urllib.parse import urlsplit
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import yaml_reader
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_if_readable
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.kubelet_server import usual_server
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import validity
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.key_pairs import decoded
 from ansible_collections.quorum.kubeadm.plugins.module_utils._proof.client import Credential, Request, ask
@@ -27,7 +28,6 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state i
     KUBELET_CERTIFICATE,
     KUBELET_KUBECONFIG,
     ApiServer,
-    kubeconfig_server,
     located,
 )
 
@@ -63,7 +63,7 @@ def of_kubeconfigs(root: Path) -> dict[str, Credential]:
         pair = text_if_readable(root / own_file) if own_file else "".join(map(decoded, yaml_reader.values(text, CERTIFICATE_DATA, KEY_DATA)))
         ca = decoded(yaml_reader.first(text, "certificate-authority-data") or "") or text_if_readable(located(root, CA_CERTIFICATE))
         with contextlib.suppress(ValueError):
-            if server_name := urlsplit(kubeconfig_server(text) or "").hostname:
+            if server_name := urlsplit(usual_server(text) or "").hostname:
                 found[name] = Credential(ca=ca, server_name=server_name, pair=pair, token="", expires=validity(pair).not_after.timestamp(), file="")
     return found
 

@@ -26,6 +26,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._host.machine impor
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import administrators_context
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import issuing, kubeadm_render
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import GENERATED, KubeadmError
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.kubelet_server import usual_server
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import COMPONENTS, ETCD
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki import key_pairs
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import alternative_names
@@ -115,7 +116,7 @@ def _rendered_despite_damage(host: Host) -> dict[str, str]:
 
 
 def _with_server(kubeconfig: str, other: str) -> str:
-    server = node_state.kubeconfig_server(other)
+    server = usual_server(other)
     return re.sub(r"(?m)(?<=^    server: ).*", lambda _old: server, kubeconfig) if server else kubeconfig
 
 

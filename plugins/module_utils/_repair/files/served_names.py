@@ -13,9 +13,10 @@ from typing import Iterable, Mapping
 from urllib.parse import urlsplit
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_of
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node.kubelet_server import usual_server
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import ETCD, KUBE_APISERVER
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.files import formats
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import KUBERNETES, flag, kubeconfig_server
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import KUBERNETES, flag
 
 KUBECONFIGS = ("admin.conf", "kubelet.conf", "controller-manager.conf", "scheduler.conf")
 
@@ -37,7 +38,7 @@ def _of_api_server(manifest: str, root: Path) -> list[str]:
         names.append(str(ipaddress.ip_network((flag(manifest, "service-cluster-ip-range") or "").partition(",")[0], strict=False)[1]))
     texts = (text_of(root / KUBERNETES / name) for name in KUBECONFIGS)
     whole = (text for text in texts if formats.credentials(text, root, root / KUBERNETES))
-    return [*names, *_hosts(kubeconfig_server(text) for text in whole if not re.search("tls-server-name|insecure-skip-tls-verify: true", text))]
+    return [*names, *_hosts(usual_server(text) for text in whole if not re.search("tls-server-name|insecure-skip-tls-verify: true", text))]
 
 
 def _of_etcd(manifest: str, listening: str, advertised: str, *local: str) -> list[str]:

@@ -14,7 +14,8 @@ import pytest
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet_server
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Deadline, Kubectl
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ApiServer
+from ansible_collections.quorum.kubeadm.plugins.module_utils._proof import credentials
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import KUBELET_CERTIFICATE, ApiServer
 
 FIXTURES = Path(__file__).parents[2] / "fixtures"
 OWN, OTHER = "https://198.18.79.11:6443", "https://198.18.79.12:6443"
@@ -133,3 +134,10 @@ def test_a_manifest_is_not_changed_before_the_kubelet_has_mounted_the_volumes(ro
     monkeypatch.setattr(kubelet_server, "has_mounted_host_paths", lambda _root, _address: next(mounted))
     kubelet_server.wait_for_static_pods(root, "198.18.79.11", pauses.append)
     assert len(pauses) == 2
+
+
+def test_answers_are_compared_by_the_name_of_its_own_server_after_a_killed_run(root):
+    (root / KUBECONFIG).write_text(kubelet_server.pointed((root / KUBECONFIG).read_text(), OWN, OTHER))
+    (root / KUBELET_CERTIFICATE).parent.mkdir(parents=True)
+    (root / KUBELET_CERTIFICATE).write_bytes((FIXTURES / "node/kubelet-client.crt").read_bytes())
+    assert credentials.of_kubeconfigs(root)[credentials.KUBELET]["server_name"] == "198.18.79.11"

@@ -486,3 +486,20 @@ def test_with_a_budget_the_kubelet_reports_elsewhere_while_its_api_server_restar
     monkeypatch.setattr(restarts.kubelet_server, "elsewhere", lambda *_arguments, when: contextlib.nullcontext(asked.append(when)))
     restarts.restart_running([], [], run_in(""), tmp_path)
     assert asked == [has_budget]
+
+
+@pytest.fixture(name="left_elsewhere")
+def a_kubelet_that_a_killed_run_has_left_with_another_api_server(make):
+    root = make("cp1")
+    own = node_state.kubeconfig_server((root / KUBELET_CONF).read_text())
+    write(root / KUBELET_CONF, kubelet_server.pointed((root / KUBELET_CONF).read_text(), own, "https://192.0.2.2:6443"))
+    return root, own
+
+
+def test_the_api_server_needs_no_certificate_for_the_kubelets_temporary_server(left_elsewhere):
+    assert problems(left_elsewhere[0]) == {}
+
+
+def test_a_renewed_kubeconfig_does_not_keep_the_temporary_server(left_elsewhere):
+    root, own = left_elsewhere
+    assert node_state.kubeconfig_server(remedy._with_server("clusters:\n- cluster:\n    server: new\n", (root / KUBELET_CONF).read_text())) == own
