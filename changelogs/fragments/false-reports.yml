@@ -1,6 +1,6 @@
 ---
 bugfixes:
-  - upgrade - after an update of etcd or a trial, the static pod manifests no longer count as edited by hand, which caused a warning and a needless backup.
+  - After an update of etcd, a trial or ``change_endpoint``, static pod manifests no longer count as edited by hand, which caused a warning and a backup.
   - adopt - the inventory also has the empty groups, so that later runs do not warn of an unmatched host pattern.
   - The first run on a host that installs from packages no longer warns that ``remote_tmp`` did not exist. Nor does ``repair``.
   - After a run was killed while a control plane's etcd restarted, the next run no longer stops with a false report of a changed answer to the kubelet.

@@ -23,6 +23,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._node.reconfigurati
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import KUBE_APISERVER, NotUp
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import alternative_names
 from ansible_collections.quorum.kubeadm.plugins.module_utils._proof import comparison
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state import backups
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import API_SERVER_MANIFEST, ApiServer, flag, read_api_server
 
 # Seconds. An API server watches its certificate, and sets up a watch that has failed again each minute (dynamic_serving_content.go of k8s.io/apiserver).
@@ -94,7 +95,8 @@ def _restart(manifest: str, root: Path) -> float:
     def remaining() -> set[int]:
         return {process.pid for process in old}.intersection(static_pods.pids(KUBE_APISERVER, root))
 
-    atomic.write(path, manifest, path.stat().st_mode & 0o777, atomic.ROOT)
+    with backups.recording([path]):
+        atomic.write(path, manifest, path.stat().st_mode & 0o777, atomic.ROOT)
     closed = wait_until(lambda: server is None or not remaining() or not _listens(server), Deadline(static_pods.start_limit(PATIENCE, root)), 0.1)
     began = time.monotonic()
     # Without this flag it waits for its watches, which never end, until the kubelet kills it after 30 seconds. It accepts no connection meanwhile.

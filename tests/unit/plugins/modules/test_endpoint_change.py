@@ -110,6 +110,18 @@ def test_an_api_server_that_does_not_start_gets_its_manifest_back(node, monkeypa
     assert failed.value.restored and path.read_text() == MANIFEST
 
 
+def test_new_flags_do_not_count_as_an_edit(node, monkeypatch):
+    root = node("control_plane")
+    path = root / "etc/kubernetes/manifests/kube-apiserver.yaml"
+    path.unlink()
+    with backups.recording([path]):
+        path.write_text(MANIFEST)
+    monkeypatch.setattr(static_pods, "processes", lambda *_: [])
+    monkeypatch.setattr(static_pods, "wait_up", lambda *_: None)
+    api_server.restart_with(api_server.with_flags(MANIFEST, {"v": "2"}), root)
+    assert backups.is_unedited(str(path), path.read_bytes())
+
+
 @pytest.mark.parametrize(("newer", "shown", "outdated"), [("apiserver.crt", True, False), ("apiserver.crt", False, True), ("ca.crt", True, True)])
 def test_an_api_server_that_has_loaded_its_new_certificate_is_not_outdated(node, monkeypatch, newer, shown, outdated):
     root = node("control_plane")
