@@ -84,10 +84,17 @@ def test_a_cluster_of_release_0_1_0_is_taken_over_without_a_restart(cluster, tmp
     client.wait_for_pods()
 
     before = {node: node.process_ids() for node in NODES}
+    pods = set(client.names("pods", "--all-namespaces"))
     cluster.use(ROOT)
-    changed = changed_tasks(cluster.run("site", "--diff").output)
+    output = cluster.run("site", "--diff").output
+    changed = changed_tasks(output)
     report(*(f"{task}: {' '.join(hosts)}" for task, hosts in changed.items()))
     assert {node: node.process_ids() for node in NODES} == before
+    # 0.1.0 pinned no images, and may have left both pods of CoreDNS on the first node.
+    assert "pinned images: " in output
+    assert "images of the bundle: " not in output
+    replaced = [name.partition("-")[0] for name in pods - set(client.names("pods", "--all-namespaces"))]
+    assert replaced == ["coredns"] * (wording.dns_spread_task() in changed)
 
     cluster.inventory.reset()
     cluster.run("upgrade", "--check").says(r"etcd is first updated to 3\.6\.")
@@ -97,7 +104,7 @@ def test_a_cluster_of_release_0_1_0_is_taken_over_without_a_restart(cluster, tmp
     # What kubeadm would write otherwise into static pods is drift, which reconfigure applies.
     assert wording.configure_task("haproxy") in changed
     # 0.1.0 had no health reporter and no crictl, and left its daemons to needrestart.
-    added = {*wording.health_reporter_tasks(), wording.crictl_task(), wording.package_manager_task()}
+    added = {*wording.health_reporter_tasks(), wording.crictl_task(), wording.package_manager_task(), wording.images_task(), wording.dns_spread_task()}
     assert set(changed) - added - {wording.configure_task("haproxy"), wording.configure_task("keepalived")} == set()
 
 

@@ -51,6 +51,14 @@ def crictl_task():
     return "quorum.kubeadm.kubernetes : " + name_of(lambda task: "quorum.kubeadm.bundle_files" in task, "roles/kubernetes/tasks/crictl.yml")
 
 
+def images_task():
+    return "quorum.kubeadm.kubernetes : " + name_of(lambda task: "quorum.kubeadm.bundle_images" in task, "roles/kubernetes/tasks/images.yml")
+
+
+def dns_spread_task():
+    return name_of(lambda task: "quorum.kubeadm.dns_spread" in task)
+
+
 def package_manager_task():
     return name_of(lambda task: "quorum.kubeadm.package_manager" in task, "playbooks/tasks/nodes/package_manager.yml")
 
