@@ -5,3 +5,4 @@ bugfixes:
   - The first run on a host that installs from packages no longer warns that ``remote_tmp`` did not exist. Nor does ``repair``.
   - After a run was killed while a control plane's etcd restarted, the next run no longer stops with a false report of a changed answer to the kubelet.
   - repair - after such a killed run, the API server's certificate is no longer reported as invalid for another control plane's address.
+  - Your own line for the endpoint's name in ``/etc/hosts`` no longer makes every ``site`` report a correction. A repeated line no longer fails ``verify``.

@@ -434,8 +434,9 @@ node:
         - What O(resolve) means here, None when no name was given.
         - C(addresses) are what programs get, C(hosts_file) what C(/etc/hosts) says alone, and C(stale_copies) the pods on the host's network
           that have an older copy of that file, with the template that cloud-init makes it from at every boot, if that says something else.
+        - C(managed) is whether C(/etc/hosts) has a line that the collection wrote for the endpoint.
       type: dict
-      sample: {addresses: [192.0.2.10], hosts_file: [192.0.2.10], stale_copies: []}
+      sample: {addresses: [192.0.2.10], hosts_file: [192.0.2.10], managed: true, stale_copies: []}
     forwarder:
       description: >-
         The C(addresses), C(max_connections) and C(ports) in the configuration of the HAProxy that forwards ports to applications. C(running) has the status
@@ -730,7 +731,7 @@ def from_dns(name: str) -> list[str]:
         return []
 
 
-def resolved(name: str, ask_dns: bool, root: Path = ROOT) -> dict[str, list[str]]:
+def resolved(name: str, ask_dns: bool, root: Path = ROOT) -> dict[str, Any]:
     """Return what a name means on this host."""
     hosts = text_if_readable(root / "etc/hosts")
     known = hosts_file.addresses(hosts, name)
@@ -738,6 +739,7 @@ def resolved(name: str, ask_dns: bool, root: Path = ROOT) -> dict[str, list[str]
     return {
         "addresses": known or (from_dns(name) if ask_dns else []),
         "hosts_file": known,
+        "managed": bool(hosts_file.owned(hosts, ENDPOINT)),
         "stale_copies": [*([template.path] if template else []), *(copy.pod for copy in stale_copies(hosts, ENDPOINT, root))],
     }
 

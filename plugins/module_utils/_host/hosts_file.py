@@ -92,6 +92,11 @@ def addresses(text: str, name: str) -> list[str]:
     return [words[0] for words in lines if name.lower() in (word.lower() for word in words[1:])]
 
 
+def is_only_address(address: str, found: Iterable[str]) -> bool:
+    """Tell whether a name with the addresses ``found`` has this one and no other. As in `render`, other people's lines may repeat it, in either case."""
+    return {one.lower() for one in found} == {address.lower()}
+
+
 def owned(text: str, owner: str) -> list[str]:
     """Return the lines of an owner."""
     return [line for line in text.splitlines() if line.rstrip().endswith(_mark(owner))]

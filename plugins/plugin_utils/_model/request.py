@@ -78,6 +78,7 @@ class Resolved(TypedDict):
 
     addresses: list[str]
     hosts_file: list[str]
+    managed: bool
     stale_copies: list[str]
 
 

@@ -11,7 +11,7 @@ from dataclasses import replace
 from typing import Any, cast
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint import state_file
-from ansible_collections.quorum.kubeadm.plugins.module_utils._host import ports
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host import hosts_file, ports
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.pod_networks import POD_NETWORKS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import kubeadm_config
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.bootstrap_tokens import revocable
@@ -88,7 +88,10 @@ class RefusedPlan(RefusedValue):
 def _is_named(host: Host, address: str) -> bool:
     """Tell whether the endpoint's name has exactly this address in the host's /etc/hosts, and in the copies that pods have."""
     resolved = host.found["resolved"] if host.found else None
-    return resolved is not None and resolved["hosts_file"] == ([address] if address else []) and not resolved["stale_copies"]
+    if resolved is None or resolved["stale_copies"]:
+        return False
+    # Without an address the name is left to the owner, who may have a line for it.
+    return hosts_file.is_only_address(address, resolved["hosts_file"]) if address else not resolved.get("managed")
 
 
 def _has_name(situation: Situation) -> bool:

@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint.state_file import WEIGHT, Worth
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.hosts_file import is_only_address
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import RUN_SITE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import as_address
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._forwarding import findings
@@ -138,7 +139,7 @@ def _name(evidence: Evidence) -> Iterator[Check]:
         wanted = evidence.plan["nodes"][host]["endpoint_address_joined"]
         lines[host] = wanted or _listed(means["hosts_file"]) or "DNS"
         # Where DNS is to decide, a line in /etc/hosts is somebody else's.
-        if wanted and means["hosts_file"] != [wanted]:
+        if wanted and not is_only_address(wanted, means["hosts_file"]):
             problems.append(f"/etc/hosts on {host} has {_listed(means['hosts_file']) or 'no address'} for it and not {wanted}: {RUN_SITE}")
         if not means["addresses"]:
             problems.append(f"{host} cannot resolve it: see /etc/resolv.conf there")

@@ -14,6 +14,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._host.hosts_file im
     HostsFileError,
     addresses,
     check,
+    is_only_address,
     own_names,
     render,
     renewed,
@@ -158,6 +159,20 @@ OLD = OURS.replace("192.0.2.10", "192.0.2.12")
 )
 def test_copies_of_pods(copy: str, after: str) -> None:
     assert renewed(copy, DOCKER + OURS, "endpoint") == after
+
+
+@pytest.mark.parametrize(
+    ("text", "right"),
+    [
+        ("fd00::a api\n", True),
+        ("FD00::A api\n", True),
+        ("fd00::a api\nfd00::a other api\n", True),
+        ("fd00::a api\nfd00::b api\n", False),
+        ("fd00::a other\n", False),
+    ],
+)
+def test_a_name_has_only_its_address_exactly_where_nothing_is_written(text, right):
+    assert is_only_address("fd00::a", addresses(text, "api")) == (render(text, "endpoint", [Entry("api", "fd00::a")]) == text) == right
 
 
 def test_addresses_of_a_name() -> None:

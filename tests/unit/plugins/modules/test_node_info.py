@@ -373,13 +373,15 @@ def test_what_the_endpoints_name_means(node: Node) -> None:
     (pod / "etc-hosts").write_text("# Kubernetes-managed hosts file (host network).\n192.0.2.12 localhost.example # quorum.kubeadm endpoint\n")
     found = node_info.node(False, answering(), root, resolve="localhost.example")
     assert found["resolved"]["hosts_file"] == ["192.0.2.11"] and found["resolved"]["stale_copies"] == ["0c4e"]
-    assert found["resolved"]["addresses"] == ["192.0.2.11"]
+    assert found["resolved"]["addresses"] == ["192.0.2.11"] and found["resolved"]["managed"] is True
     # At the next boot, cloud-init would make the file without the line.
     template = root / "etc/cloud/templates/hosts.debian.tmpl"
     template.parent.mkdir(parents=True)
     template.write_text("127.0.1.1 {{fqdn}} {{hostname}}\n")
     (root / "etc/hosts").write_text("# make changes to the master file in /etc/cloud/templates/hosts.debian.tmpl\n" + (root / "etc/hosts").read_text())
     assert node_info.resolved("localhost.example", True, root)["stale_copies"] == [str(template), "0c4e"]
+    (root / "etc/hosts").write_text("192.0.2.11 localhost.example\n192.0.2.12 cp2 # quorum.kubeadm nodes\n")
+    assert node_info.resolved("localhost.example", True, root)["managed"] is False
     (root / "etc/hosts").write_text("")
     assert node_info.resolved("localhost", True, root)["addresses"] != [] and node_info.resolved("localhost", False, root)["addresses"] == []
     assert node_info.resolved("nowhere.invalid", True, root)["addresses"] == []

@@ -489,6 +489,8 @@ def test_the_inputs_are_in_the_plan_as_they_were_read() -> None:
     ("hosts_file", "stale", "named"),
     [
         (["198.18.64.10"], [], True),
+        # The owner's lines, which the task leaves alone.
+        (["198.18.64.10", "198.18.64.10"], [], True),
         ([], [], False),
         (["198.18.64.9"], [], False),
         (["198.18.64.10", "198.18.64.9"], [], False),
@@ -499,6 +501,14 @@ def test_who_has_the_endpoints_name_already(hosts_file: list[str], stale: list[s
     resolved = {"addresses": hosts_file, "hosts_file": hosts_file, "stale_copies": stale}
     made = plan(found={"w1": node("w1", resolved=resolved)})
     assert made["unnamed"] == [host for host in SIX if host != "w1" or not named]
+
+
+@pytest.mark.parametrize("managed", [True, False])
+def test_where_dns_decides_only_a_line_of_the_collection_has_to_go(managed):
+    resolved = {"addresses": ["192.0.2.7"], "hosts_file": ["192.0.2.7"], "managed": managed, "stale_copies": []}
+    inputs = {"cluster_endpoint_type": "external", "cluster_endpoint_address": "", "cluster_statistics_password": ""}
+    made = plan(inputs=inputs, found={host: node(host, resolved=resolved) for host in SIX})
+    assert made["unnamed"] == (list(SIX) if managed else [])
 
 
 @pytest.mark.parametrize(

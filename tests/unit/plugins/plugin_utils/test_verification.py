@@ -358,6 +358,12 @@ def test_one_thing_wrong_turns_one_line(broken: Break, name: str, detail: str) -
     assert [(check.name, check.detail) for check in world.verdict() if not check.passed] == [(name, detail)]
 
 
+def test_the_owner_may_have_the_endpoints_address_on_two_lines():
+    world = healthy()
+    world.found["w2"]["resolved"].update(hosts_file=["198.18.64.10"] * 2)
+    assert lines(world.verdict()) == lines(healthy().verdict())
+
+
 def test_nothing_is_said_of_proxies_that_were_not_asked() -> None:
     world = healthy()
     world.proxies.clear()
