@@ -26,7 +26,7 @@ def cluster(lab, bare_cluster, combination, vault):
         create(combination, *combination.machines)
         lab.inventory.reset({**combination.inputs, "cluster_kubernetes_version": PREVIOUS_VERSION}, combination.machines)
         if combination.balancer:
-            add_balancer(bare_cluster, combination.balancer, hairpin=combination.endpoint == "external")
+            add_balancer(bare_cluster, combination.balancer, **combination.balancer_settings)
         own_ca.COMPANY.authorities()
         bare_cluster.run("site")
         client.kubectl("create", "secret", "generic", "early", "--from-literal=word=kept")

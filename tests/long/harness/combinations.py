@@ -9,7 +9,7 @@ import base64
 from typing import NamedTuple
 
 from . import own_ca
-from .lab import BALANCED, BALANCER
+from .lab import BALANCED, BALANCER, REPORTER
 from .machines import CONTROL_PLANES, ETCD_HOSTS, W1, with_families
 
 DEDICATED, OWN_CA, HARDENED, ADOPTED, BUDGET = FEATURES = "dedicated", "own_ca", "hardened", "adopted", "budget"
@@ -52,16 +52,26 @@ class Combination(NamedTuple):
         return with_families(self.families, BALANCER)[0] if self.endpoint in ("load_balancer", "external") else None
 
     @property
+    def balancer_check(self):
+        """Only the reporter takes a control plane out of the load balancer before its own etcd member restarts."""
+        return "readyz" if DEDICATED in self.features else "reporter"
+
+    @property
+    def balancer_settings(self):
+        return {"hairpin": self.endpoint == "external", **(REPORTER if self.balancer_check == "reporter" else {})}
+
+    @property
     def budget(self):
         return 40 if self.balancer else 20
 
     @property
     def inputs(self):
+        balanced = {**BALANCED, "cluster_balancer_check": self.balancer_check}
         endpoint = {
             "vip": {} if self.families == "ipv4" else {"cluster_endpoint_address": "fd00:198:18:64::10"},
             "node_local": {"cluster_endpoint_address": ""},
-            "load_balancer": {**BALANCED, "cluster_endpoint_address": self.balancer and self.balancer.ansible_host},
-            "external": {**BALANCED, "cluster_endpoint_address": ""},
+            "load_balancer": {**balanced, "cluster_endpoint_address": self.balancer and self.balancer.ansible_host},
+            "external": {**balanced, "cluster_endpoint_address": ""},
         }
         features = {
             DEDICATED: {"cluster_etcd_topology": "dedicated"},

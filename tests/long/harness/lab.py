@@ -24,6 +24,7 @@ BALANCED = {
     "cluster_statistics_password": "",
     "cluster_fetch_kubeconfig_to": "",
 }
+REPORTER = {"check_port": 16445, "path": "/"}
 
 
 @dataclass(frozen=True)
