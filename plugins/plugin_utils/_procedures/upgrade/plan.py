@@ -48,6 +48,17 @@ def notes(situation: Situation) -> dict[str, str]:
     return dict.fromkeys(situation.containerd_todo, f"containerd {situation.containerd_version}")
 
 
+def warn_of_balancer(situation: Situation) -> list[str]:
+    """An API server cannot fail /readyz before its etcd member restarts, or before a new kubelet stops it."""
+    undrained = situation.endpoint_type.balanced and not situation.inputs.balancer_asks_reporters and len(situation.control_planes) > 1
+    if not undrained or not any(host.host in todo(situation) for host in situation.control_planes):
+        return []
+    return [
+        "Requests to the API can fail, because the load balancer notices only afterwards that a control plane restarts. "
+        "cluster_balancer_check: reporter takes it out first; see docs/install/load-balancer.md."
+    ]
+
+
 def left_behind_notice(_situation: Situation, notice: str) -> str:
     return f"{notice} Until then, rolling updates of DaemonSets such as kube-proxy can wait, since a node that is down counts against maxUnavailable."
 

@@ -65,7 +65,7 @@ UPGRADE: Procedure = Procedure(
     planned=plan.planned,
     notes=plan.notes,
     summary=lambda situation: [*plan.summary(situation), *trial.finish_summary(situation)],
-    warnings=lambda situation: [*later_versions.warnings(situation), *removed_features.warnings(situation)],
+    warnings=lambda situation: [*later_versions.warnings(situation), *removed_features.warnings(situation), *plan.warn_of_balancer(situation)],
 )
 
 # With the checks of the upgrade that will finish it, but for those of the drain.

@@ -167,6 +167,23 @@ def test_kubeadm_1_31_cannot_be_told_to_leave_kube_proxy_out():
     assert "skipPhases" in upgrade(cluster, inputs={**inputs, "cluster_kubernetes_version": "1.32.3"})["nodes"]["cp1"]["upgrade_configuration"]
 
 
+BALANCED = {"cluster_endpoint_type": "load_balancer", "cluster_endpoint_port": 16443, "cluster_statistics_password": ""}
+
+
+@pytest.mark.parametrize(
+    ("version", "inputs", "warned"),
+    [
+        ("1.36.5", BALANCED, True),
+        ("1.36.5", {**BALANCED, "cluster_endpoint_type": "external", "cluster_endpoint_address": ""}, True),
+        ("1.36.5", {**BALANCED, "cluster_balancer_check": "reporter"}, False),
+        ("1.36.5", {}, False),
+        ("1.37.2", BALANCED, False),
+    ],
+)
+def test_requests_that_a_check_of_readyz_loses_are_announced(version, inputs, warned):
+    assert any("cluster_balancer_check: reporter" in line for line in upgrade(old(version, "3.6.14-0"), inputs=inputs)["warnings"]) == warned
+
+
 def test_a_stop_for_calico_is_announced():
     cluster = old()
     cluster["cluster"]["addons"] = {"calico-node": "quay.io/calico/node:v3.30.2"}
