@@ -11,7 +11,7 @@ import pytest
 from harness import by_hand, checks, client, machines, own_ca
 from harness.combinations import ADOPTED, BUDGET, COMBINATIONS, HARDENED, OWN_CA
 from harness.inventory import PREVIOUS_VERSION, VERSION
-from harness.lab import add_balancer
+from harness.lab import REPORTER, add_balancer
 
 
 @pytest.fixture(scope="module", params=COMBINATIONS, ids=str)
@@ -26,7 +26,7 @@ def cluster(lab, bare_cluster, combination, vault):
         create(combination, *combination.machines)
         lab.inventory.reset({**combination.inputs, "cluster_kubernetes_version": PREVIOUS_VERSION}, combination.machines)
         if combination.balancer:
-            add_balancer(bare_cluster, combination.balancer, **combination.balancer_settings)
+            add_balancer(bare_cluster, combination.balancer, hairpin=combination.endpoint == "external", **REPORTER)
         own_ca.COMPANY.authorities()
         bare_cluster.run("site")
         client.kubectl("create", "secret", "generic", "early", "--from-literal=word=kept")

@@ -9,7 +9,7 @@ import base64
 from typing import NamedTuple
 
 from . import own_ca
-from .lab import BALANCED, BALANCER, REPORTER
+from .lab import BALANCED, BALANCER
 from .machines import CONTROL_PLANES, ETCD_HOSTS, W1, with_families
 
 DEDICATED, OWN_CA, HARDENED, ADOPTED, BUDGET = FEATURES = "dedicated", "own_ca", "hardened", "adopted", "budget"
@@ -18,6 +18,8 @@ SUBNETS = {
     "ipv6": {"cluster_pod_subnets": ["fd00:10:244::/56"], "cluster_service_subnets": ["fd00:10:96::/112"]},
     "dual": {"cluster_pod_subnets": ["fd00:10:244::/56", "10.244.0.0/16"], "cluster_service_subnets": ["fd00:10:96::/112", "10.96.0.0/12"]},
 }
+# With a check of /readyz, an upgrade loses requests.
+REPORTING = {**BALANCED, "cluster_balancer_check": "reporter"}
 FIREWALL = {"cluster_firewall": "nftables", "cluster_firewall_default": "drop"}
 KEY = {"name": "first", "secret": base64.b64encode(b"not a secret: the lab is only he").decode()}
 
@@ -52,26 +54,16 @@ class Combination(NamedTuple):
         return with_families(self.families, BALANCER)[0] if self.endpoint in ("load_balancer", "external") else None
 
     @property
-    def balancer_check(self):
-        """Only the reporter takes a control plane out of the load balancer before its own etcd member restarts."""
-        return "readyz" if DEDICATED in self.features else "reporter"
-
-    @property
-    def balancer_settings(self):
-        return {"hairpin": self.endpoint == "external", **(REPORTER if self.balancer_check == "reporter" else {})}
-
-    @property
     def budget(self):
         return 40 if self.balancer else 20
 
     @property
     def inputs(self):
-        balanced = {**BALANCED, "cluster_balancer_check": self.balancer_check}
         endpoint = {
             "vip": {} if self.families == "ipv4" else {"cluster_endpoint_address": "fd00:198:18:64::10"},
             "node_local": {"cluster_endpoint_address": ""},
-            "load_balancer": {**balanced, "cluster_endpoint_address": self.balancer and self.balancer.ansible_host},
-            "external": {**balanced, "cluster_endpoint_address": ""},
+            "load_balancer": {**REPORTING, "cluster_endpoint_address": self.balancer and self.balancer.ansible_host},
+            "external": {**REPORTING, "cluster_endpoint_address": ""},
         }
         features = {
             DEDICATED: {"cluster_etcd_topology": "dedicated"},
