@@ -434,7 +434,7 @@ node:
         - What O(resolve) means here, None when no name was given.
         - C(addresses) are what programs get, C(hosts_file) what C(/etc/hosts) says alone, and C(stale_copies) the pods on the host's network
           that have an older copy of that file, with the template that cloud-init makes it from at every boot, if that says something else.
-        - C(managed) is whether C(/etc/hosts) has a line that the collection wrote for the endpoint.
+        - C(managed) is whether C(/etc/hosts) has a line that the collection wrote for this name of the endpoint.
       type: dict
       sample: {addresses: [192.0.2.10], hosts_file: [192.0.2.10], managed: true, stale_copies: []}
     forwarder:
@@ -739,7 +739,7 @@ def resolved(name: str, ask_dns: bool, root: Path = ROOT) -> dict[str, Any]:
     return {
         "addresses": known or (from_dns(name) if ask_dns else []),
         "hosts_file": known,
-        "managed": bool(hosts_file.owned(hosts, ENDPOINT)),
+        "managed": any(hosts_file.addresses(line, name) for line in hosts_file.owned(hosts, ENDPOINT)),
         "stale_copies": [*([template.path] if template else []), *(copy.pod for copy in stale_copies(hosts, ENDPOINT, root))],
     }
 

@@ -380,7 +380,7 @@ def test_what_the_endpoints_name_means(node: Node) -> None:
     template.write_text("127.0.1.1 {{fqdn}} {{hostname}}\n")
     (root / "etc/hosts").write_text("# make changes to the master file in /etc/cloud/templates/hosts.debian.tmpl\n" + (root / "etc/hosts").read_text())
     assert node_info.resolved("localhost.example", True, root)["stale_copies"] == [str(template), "0c4e"]
-    (root / "etc/hosts").write_text("192.0.2.11 localhost.example\n192.0.2.12 cp2 # quorum.kubeadm nodes\n")
+    (root / "etc/hosts").write_text("192.0.2.11 localhost.example\n192.0.2.12 old.example # quorum.kubeadm endpoint\n")
     assert node_info.resolved("localhost.example", True, root)["managed"] is False
     (root / "etc/hosts").write_text("")
     assert node_info.resolved("localhost", True, root)["addresses"] != [] and node_info.resolved("localhost", False, root)["addresses"] == []
