@@ -23,13 +23,13 @@ from harness import client, machines, renewal
 from harness.checks import assert_idle, assert_no_request_lost, assert_version
 from harness.commands import AS_ROOT, command, report
 from harness.inventory import PREVIOUS, VERSION
-from harness.lab import BALANCED, BALANCER, REPORTER, add_balancer
+from harness.lab import BALANCER, REPORTER, REPORTING, add_balancer
 from harness.machines import CONTROL_PLANES, CP2, CP3, W1
 from harness.waiting import in_parallel, meanwhile, wait_for
 
 NODES = (*CONTROL_PLANES, W1)
 BUDGET = 40
-INPUTS = {**BALANCED, "cluster_balancer_check": "reporter", "cluster_node_loss_budget": BUDGET, "cluster_orderly_shutdown": True}
+INPUTS = {**REPORTING, "cluster_node_loss_budget": BUDGET, "cluster_orderly_shutdown": True}
 READYZ, TCP = {"check_port": 0, "path": "/readyz"}, {"check_port": 0, "path": ""}
 GCP, AWS, ALIBABA = {"provider": "gcp", "linger": 20}, {"provider": "aws", "linger": 12}, {"provider": "alibaba", "linger": 0}
 PORTS = {

@@ -9,7 +9,7 @@ import base64
 from typing import NamedTuple
 
 from . import own_ca
-from .lab import BALANCED, BALANCER
+from .lab import BALANCER, REPORTING
 from .machines import CONTROL_PLANES, ETCD_HOSTS, W1, with_families
 
 DEDICATED, OWN_CA, HARDENED, ADOPTED, BUDGET = FEATURES = "dedicated", "own_ca", "hardened", "adopted", "budget"
@@ -18,8 +18,6 @@ SUBNETS = {
     "ipv6": {"cluster_pod_subnets": ["fd00:10:244::/56"], "cluster_service_subnets": ["fd00:10:96::/112"]},
     "dual": {"cluster_pod_subnets": ["fd00:10:244::/56", "10.244.0.0/16"], "cluster_service_subnets": ["fd00:10:96::/112", "10.96.0.0/12"]},
 }
-# With a check of /readyz, an upgrade loses requests.
-REPORTING = {**BALANCED, "cluster_balancer_check": "reporter"}
 FIREWALL = {"cluster_firewall": "nftables", "cluster_firewall_default": "drop"}
 KEY = {"name": "first", "secret": base64.b64encode(b"not a secret: the lab is only he").decode()}
 

@@ -24,6 +24,8 @@ BALANCED = {
     "cluster_statistics_password": "",
     "cluster_fetch_kubeconfig_to": "",
 }
+# The inputs and the load balancer's check with which an upgrade loses no request.
+REPORTING = {**BALANCED, "cluster_balancer_check": "reporter"}
 REPORTER = {"check_port": 16445, "path": "/"}
 
 
