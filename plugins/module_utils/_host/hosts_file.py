@@ -87,14 +87,14 @@ def _without(line: str, names: set[str], right: set[tuple[str, str]]) -> str | N
 
 
 def addresses(text: str, name: str) -> list[str]:
-    """Return the addresses that a name has in the file, in its order."""
-    lines = (line.partition("#")[0].split() for line in text.splitlines())
-    return [words[0] for words in lines if name.lower() in (word.lower() for word in words[1:])]
+    """Return the addresses that a name has in the file, in its order and in lower case."""
+    lines = (line.partition("#")[0].lower().split() for line in text.splitlines())
+    return [words[0] for words in lines if name.lower() in words[1:]]
 
 
 def is_only_address(address: str, found: Iterable[str]) -> bool:
-    """Tell whether a name with the addresses ``found`` has this one and no other. As in `render`, other people's lines may repeat it, in either case."""
-    return {one.lower() for one in found} == {address.lower()}
+    """Tell whether a name with the addresses ``found`` has this one and no other. As in `render`, other people's lines may repeat it."""
+    return set(found) == {address.lower()}
 
 
 def owned(text: str, owner: str) -> list[str]:

@@ -176,4 +176,5 @@ def test_a_name_has_only_its_address_exactly_where_nothing_is_written(text, righ
 
 
 def test_addresses_of_a_name() -> None:
+    assert addresses("FD00::A api\n", "api") == ["fd00::a"]
     assert addresses(DOCKER + OURS + "# 192.0.2.1 api.example.org\n::1 other API.example.org # why\n", "api.example.org") == ["192.0.2.10", "::1"]
