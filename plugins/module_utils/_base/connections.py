@@ -11,6 +11,7 @@ import json
 import re
 import socket
 import ssl
+import zlib
 from pathlib import Path
 from typing import Any, Iterator, Mapping, NamedTuple
 
@@ -18,6 +19,8 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.memory_files 
 
 # What a request raises when it gets no complete answer.
 FAILURES = (OSError, http.client.HTTPException)
+# Those of Ansible's open_url, which also decompresses the answer.
+DOWNLOAD_FAILURES = (*FAILURES, EOFError, zlib.error)
 # How Python words a connection that the server has accepted and closed again.
 _CUT = re.compile(r"Connection reset|Broken pipe|EOF|closed connection|connection has been closed|IncompleteRead")
 # Lets an intermediate CA be trusted without its root. The module ssl has a name for it from Python 3.10 on.

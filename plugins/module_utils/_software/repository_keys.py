@@ -12,12 +12,12 @@ import re
 import tempfile
 from collections.abc import Callable, Iterator
 from datetime import datetime, timezone
-from http.client import HTTPException
 from pathlib import Path
 from typing import Any, NamedTuple, TypedDict
 from urllib.parse import quote, urlsplit
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import DOWNLOAD_FAILURES
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import look
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software import openpgp
@@ -144,7 +144,7 @@ def download_key(fetch: Callable[..., Any], url: str, proxy: str) -> str:
     try:
         with fetch(url, timeout=30, use_proxy=proxy != DIRECT, http_agent="quorum.kubeadm") as answer:
             text: str = answer.read().decode("ascii", "replace")
-    except (OSError, ValueError, HTTPException) as error:
+    except (*DOWNLOAD_FAILURES, ValueError) as error:
         raise Refused(f"{url} leads to no key: {error}") from error
     finally:
         os.environ.clear()

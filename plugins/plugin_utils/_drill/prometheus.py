@@ -13,7 +13,7 @@ from urllib.parse import urlencode
 
 from ansible.module_utils.urls import open_url
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import FAILURES
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import DOWNLOAD_FAILURES
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import RefusedValue
 
@@ -45,7 +45,7 @@ class Prometheus:
         for _attempt in attempts(Deadline(self._patience), 1.0):
             try:
                 return json.loads(self._get(f"{self.url}/api/v1/{path}?{urlencode(query)}"))["data"]
-            except FAILURES as error:
+            except DOWNLOAD_FAILURES as error:
                 problem = str(getattr(error, "reason", error))
             except (ValueError, KeyError, TypeError):
                 problem = "the answer is not that of Prometheus' API"

@@ -9,11 +9,12 @@ from __future__ import annotations
 import re
 from pathlib import Path
 from typing import Any, List, Tuple
-from urllib.error import HTTPError, URLError
+from urllib.error import HTTPError
 
 import yaml
 from ansible.module_utils.urls import ConnectionError as UrlConnectionError
 from ansible.module_utils.urls import SSLValidationError, open_url
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import DOWNLOAD_FAILURES
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import KubernetesObject
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.containers import containers_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.manifests import ManifestError, flatten
@@ -60,7 +61,7 @@ def download(url: str, timeout: float) -> str:
             return decoded(answer.read())
     except HTTPError as error:
         raise Unreadable(f"{url} answered {error.code} {error.reason}: write a URL or path the controller can read") from error
-    except (URLError, SSLValidationError, UrlConnectionError, OSError, UnicodeDecodeError) as error:
+    except (*DOWNLOAD_FAILURES, SSLValidationError, UrlConnectionError, UnicodeDecodeError) as error:
         reason = getattr(error, "reason", None) or error
         raise Unreadable(f"{url} cannot be read from the controller: {reason}; a path or a mirror's URL can be used instead") from error
 

@@ -10,10 +10,11 @@ from __future__ import annotations
 
 import gzip
 import re
-from urllib.error import HTTPError, URLError
+from urllib.error import HTTPError
 
 from ansible.module_utils.urls import ConnectionError as UrlConnectionError, SSLValidationError, open_url
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import DOWNLOAD_FAILURES
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.machine import System
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import release
 
@@ -37,7 +38,7 @@ def read(url: str) -> bytes | None:
         if error.code in (404, 410) or (error.code == 403 and re.match("https?://pkgs[.]k8s[.]io/", url)):
             return None
         raise NoAnswer from error
-    except (URLError, SSLValidationError, UrlConnectionError, OSError) as error:
+    except (*DOWNLOAD_FAILURES, SSLValidationError, UrlConnectionError) as error:
         raise NoAnswer from error
 
 
@@ -79,7 +80,7 @@ def versions(url: str, form: str, package: str) -> list[str] | None:
     look, expression = FORMS[form]
     try:
         index = look(url)
-    except (NoAnswer, OSError, EOFError):
+    except (NoAnswer, *DOWNLOAD_FAILURES):
         return None
     found = re.findall(expression.format(re.escape(package)), index or "", re.MULTILINE | re.DOTALL)
     return sorted(set(found), key=lambda text: release(text) or ())

@@ -1,0 +1,58 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Each user of Ansible's open_url takes an answer that is cut off or damaged as a failed download."""
+
+from __future__ import annotations
+
+import gzip
+import threading
+from http.server import BaseHTTPRequestHandler, HTTPServer
+
+import pytest
+from ansible.module_utils.urls import open_url
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.package_proxy import DIRECT
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.repository_keys import download_key
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import RefusedValue
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._drill.prometheus import Prometheus
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import manifest_source, package_repository
+
+PACKED = gzip.compress(b"Package: kubeadm\n" * 100)
+ANSWERS = {
+    "cut": b"Content-Length: 100\r\n\r\nPackage",
+    "cut_gzip": b"Content-Encoding: gzip\r\n\r\n" + PACKED[:20],
+    "damaged_gzip": b"Content-Encoding: gzip\r\n\r\n" + PACKED[:10] + b"\xff" * 20,
+}
+
+
+@pytest.fixture(name="url", params=ANSWERS)
+def a_server(request, monkeypatch):
+    class Handler(BaseHTTPRequestHandler):
+        def do_GET(self):
+            self.wfile.write(b"HTTP/1.0 200 OK\r\n" + ANSWERS[request.param])
+
+    monkeypatch.setenv("no_proxy", "127.0.0.1")
+    with HTTPServer(("127.0.0.1", 0), Handler) as server:
+        threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
+        yield f"http://127.0.0.1:{server.server_port}"
+        server.shutdown()
+
+
+def test_a_key_is_refused(url):
+    with pytest.raises(Refused, match="leads to no key"):
+        download_key(open_url, url, DIRECT)
+
+
+def test_a_manifest_is_unreadable(url):
+    with pytest.raises(manifest_source.Unreadable, match="cannot be read from the controller"):
+        manifest_source.download(url, 5)
+
+
+def test_the_versions_of_a_repository_are_unknown(url):
+    assert package_repository.versions(url, "deb", "kubeadm") is None
+
+
+def test_prometheus_cannot_be_queried(url):
+    with pytest.raises(RefusedValue, match="cannot query"):
+        Prometheus(url, "lab", patience=0).targets()
