@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import functools
 import re
+from collections import Counter
 from typing import NamedTuple
 
 from .commands import ROOT, STATE, CommandFailed, command
@@ -65,11 +66,12 @@ def without_seed(test):
 
 
 def current(results, tests):
-    """The last result of each of these tests. Of one with random seeds, the rounds of its last commit, and every other round that has not passed."""
+    """The last result of each of these tests. Of one with random seeds, as many of the last rounds as a run has, and every other round that has not passed."""
     last, rows = latest(results), []
-    for name in dict.fromkeys(map(without_seed, tests)):
+    for name, rounds in Counter(map(without_seed, tests)).items():
         own = sorted((row for row in last.values() if without_seed(row.test) == name and row.commit), key=lambda row: row.ended)
-        rows += [row for row in own if row.commit == own[-1].commit or row.outcome != "passed"] or [Result(name)]
+        rows += [row for row in own[:-rounds] if row.outcome != "passed"] + own[-rounds:]
+        rows += [Result(name)] * (rounds - len(own))
     return sorted(rows)
 
 

@@ -50,6 +50,17 @@ def test_a_failed_seed_stays_until_it_has_passed():
     assert results.current(rows, [f"{TEST}[seed-9]"]) == rows[1:]
 
 
+def test_a_later_round_replaces_only_the_oldest():
+    rows = [result(commit, test=f"{TEST}[seed-{seed}]", ended=str(seed)) for seed, commit in enumerate([OLDER, OLDER, NEWER])]
+    assert results.current(rows, [f"{TEST}[seed-8]", f"{TEST}[seed-9]"]) == rows[1:]
+
+
+def test_missing_rounds_have_not_run():
+    rows = results.current([result(test=f"{TEST}[seed-1]")], [f"{TEST}[seed-{seed}]" for seed in (7, 8, 9)])
+    assert results.summary(rows) == "**1 of 3** (2.22)"
+    assert results.current(rows, [f"{TEST}[seed-{seed}]" for seed in (4, 5, 6)]) == rows
+
+
 def test_a_pass_at_the_second_try_is_named():
     assert results.passed_at_second_try([result(outcome="failed"), result()]) == [TEST]
     assert results.passed_at_second_try([result(OLDER, "failed"), result()]) == []
