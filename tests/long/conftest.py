@@ -54,6 +54,8 @@ def pytest_configure(config):
         option.since = option.since and command("git", "rev-parse", "--verify", "--end-of-options", f"{option.since}^{{commit}}").strip()
     except CommandFailed:
         raise pytest.UsageError(f"--since: {option.since} is not a commit of this repository") from None
+    if option.since and config.stash[COMMIT].endswith("-dirty"):
+        raise pytest.UsageError("--since: results of uncommitted code are not recorded, so the run could not be continued. Commit your changes first")
     if option.seed is None:
         # A run that continues another has its rounds.
         option.seed = random.Random(option.since).randrange(100_000)
