@@ -66,7 +66,7 @@ beside-cluster:
 	@echo "test: the other tests run meanwhile, and log to lab/.state/test.log"
 	@status=0; { tests/run_molecule keepalived || status=1; \
 	    MAKEFLAGS= tests/when_idle $(BESIDE) sanity linters docs SANITY=--short & idle=$$!; trap 'kill $$idle' INT TERM; \
-	    MAKEFLAGS= nice -n 19 $(BESIDE) unit interfaces || status=1; \
+	    MAKEFLAGS= nice -n 19 $(BESIDE) unit interfaces INTERFACES=--other || status=1; \
 	    wait $$idle || status=1; \
 	} > lab/.state/test.log 2>&1; cat lab/.state/test.log; exit $$status
 
@@ -114,7 +114,7 @@ compat: check-tools ## Run the unit tests with each supported version of ansible
 
 .PHONY: interfaces
 interfaces: check-tools ## Test the private interfaces of Ansible with the oldest and the newest ansible-core (needs root or sudo)
-	QUORUM_NO_SKIPS=1 tests/run_compat --interfaces
+	QUORUM_NO_SKIPS=1 tests/run_compat --interfaces $(INTERFACES)
 
 docs: tools ## Build the site of the manual, with search and the reference of roles, modules and filters
 	$(LESS_GC) tests/build_docs
