@@ -188,3 +188,10 @@
         that:
           - "'tzdata' in ansible_facts.packages"
           - ansible_facts.packages | select('search', 'kube|cri-tools|containerd') | length == 0
+
+    - name: Look for files that no package removes
+      ansible.builtin.stat:
+        path: "{{ item }}"
+      loop: [/etc/yum.repos.d/kubernetes.repo, /etc/yum.repos.d/containerd.repo, /var/lib/containerd]
+      register: left
+      failed_when: left.stat.exists

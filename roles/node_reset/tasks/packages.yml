@@ -32,9 +32,18 @@
   when: __node_reset_found.node.system.packages == 'rpm'
   register: __node_reset_rpm
 
+# Not from `node_reset_done`: a playbook that includes this file alone sets only its `proxies`.
+- name: Packages | List files that belong to no package
+  quorum.kubeadm.node_reset:
+    state: stopped
+  check_mode: true
+  changed_when: false
+  register: __node_reset_listed
+
 - name: Packages | Remove files that belong to no package
   ansible.builtin.file:
     path: "{{ item }}"
     state: absent
-  loop: "{{ node_reset_done.software_files | reject('in', ['/etc/crictl.yaml'] if __node_reset_found.node.containerd.foreign_crictl_config else []) | list }}"
+  loop: >-
+    {{ __node_reset_listed.software_files | reject('in', ['/etc/crictl.yaml'] if __node_reset_found.node.containerd.foreign_crictl_config else []) | list }}
   register: __node_reset_removed
