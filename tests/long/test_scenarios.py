@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import pytest
+from harness.runs import LIMIT
 
 SCENARIOS = {
     "dnf": "dnf",
@@ -25,4 +26,6 @@ SCENARIOS = {
 @pytest.mark.alone
 @pytest.mark.parametrize("name", SCENARIOS)
 def test_molecule(cluster, name):
-    cluster.start_command(name, "tests/run_molecule", *SCENARIOS[name].split()).succeeds()
+    # LIMIT is meant for one playbook. `life` builds, upgrades, reconfigures and drills five nodes in one command.
+    seconds = 3 * LIMIT if name == "life" else LIMIT
+    cluster.start_command(name, "tests/run_molecule", *SCENARIOS[name].split()).succeeds(seconds)
