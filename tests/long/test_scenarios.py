@@ -26,6 +26,6 @@ SCENARIOS = {
 @pytest.mark.alone
 @pytest.mark.parametrize("name", SCENARIOS)
 def test_molecule(cluster, name):
-    # LIMIT is meant for one playbook. `life` builds, upgrades, reconfigures and drills five nodes in one command.
+    # `life` builds, upgrades, reconfigures and drills five nodes in one command, where other tests have a command and a limit for each.
     seconds = 3 * LIMIT if name == "life" else LIMIT
     cluster.start_command(name, "tests/run_molecule", *SCENARIOS[name].split()).succeeds(seconds)
