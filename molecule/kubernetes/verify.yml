@@ -64,10 +64,9 @@
       changed_when: false
 
     - name: Damage a binary
-      ansible.builtin.lineinfile:
-        path: /usr/bin/kubectl
-        line: rust
-        unsafe_writes: true
+      # Not lineinfile, which reads the file as UTF-8 in ansible-core 2.22.
+      ansible.builtin.command: truncate --size=+5 /usr/bin/kubectl
+      changed_when: true
 
     - name: Put back what is damaged, and nothing else
       quorum.kubeadm.bundle_files:
