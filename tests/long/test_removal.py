@@ -73,7 +73,7 @@ def test_a_dead_control_plane_is_replaced_under_another_name(cluster):
     machines.destroy(CP1, CP2)
     # As long as it takes the last API server to notice that its etcd has no leader.
     time.sleep(5)
-    cluster.refuses("remove_node", remove="cp1,cp2").says("lost its quorum.*restore.*snapshot")
+    cluster.refuses("remove_node", remove="cp1,cp2").says("lost its quorum.*kubeadm.repair .*kubeadm.restore .*restore=ARCHIVE")
 
 
 @pytest.mark.needs()
