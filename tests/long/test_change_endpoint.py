@@ -82,7 +82,7 @@ def lose_the_first_machine():
 
 @pytest.mark.needs(by_hand=by_hand.ALONE)
 def test_the_readmes_four_commands(cluster):
-    """The short form of the next test, which `make test` runs. CoreDNS is the workload."""
+    """The short form of the next test, which `make adoption` runs. CoreDNS is the workload."""
     pods = workload(*COREDNS)
     by_hand.adopt(cluster)
     checks.assert_healthy(cluster, (CP1,))
