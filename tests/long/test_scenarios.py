@@ -29,5 +29,5 @@ SCENARIOS = {
 @pytest.mark.parametrize("name", SCENARIOS)
 def test_molecule(cluster, name):
     # `life` builds, upgrades, reconfigures and drills five nodes in one command, where other tests have a command and a limit for each.
-    seconds = 3 * LIMIT if name == "life" else LIMIT
+    seconds = 2 * LIMIT if name == "life" else LIMIT
     cluster.start_command(name, "tests/run_molecule", *SCENARIOS[name].split()).succeeds(seconds)
