@@ -114,6 +114,10 @@ def test_the_manuals_values_for_upstreams_chart(cluster):
     assert client.names("ingressclasses") == ["traefik"]
     forwarded.provide(cluster)
     assert_sees_the_client()
+    # The application has a route for /ping too, which would hide that the manual's is missing.
+    with forwarded.connect() as connection:
+        connection.request("GET", "/ping", headers={"Host": "localhost"})
+        assert connection.getresponse().read() == b"OK"
 
 
 def test_a_removal_and_a_join_lose_no_request(cluster):
