@@ -41,6 +41,12 @@ def assert_sees_the_client(address=VIP):
     assert [forwarded.get("/header?key=X-Forwarded-For", address, port) for port in (80, 443)] == [forwarded.CLIENT] * 2
 
 
+def assert_traefik_answers_the_health_check():
+    """The application would answer /ping too, from any node."""
+    with forwarded.connect() as connection:
+        assert forwarded.ask(connection, "/ping", Host="localhost").read() == b"OK"
+
+
 def assert_closed(address, *ports):
     for port in ports:
         with pytest.raises(CommandFailed, match="ConnectionRefusedError"):
@@ -49,6 +55,7 @@ def assert_closed(address, *ports):
 
 def test_the_application_sees_the_clients_address(cluster):
     assert_sees_the_client()
+    assert_traefik_answers_the_health_check()
 
 
 def test_verify_passes_and_a_second_run_changes_nothing(cluster):
@@ -114,10 +121,7 @@ def test_the_manuals_values_for_upstreams_chart(cluster):
     assert client.names("ingressclasses") == ["traefik"]
     forwarded.provide(cluster)
     assert_sees_the_client()
-    # The application has a route for /ping too, which would hide that the manual's is missing.
-    with forwarded.connect() as connection:
-        connection.request("GET", "/ping", headers={"Host": "localhost"})
-        assert connection.getresponse().read() == b"OK"
+    assert_traefik_answers_the_health_check()
 
 
 def test_a_removal_and_a_join_lose_no_request(cluster):

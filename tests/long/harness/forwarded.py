@@ -97,8 +97,8 @@ def connect(address=VIP, port=80):
     return contextlib.closing(connection)
 
 
-def ask(connection, path):
-    connection.request("GET", path)
+def ask(connection, path, **headers):
+    connection.request("GET", path, headers=headers)
     response = connection.getresponse()
     if response.status != 200:
         raise http.client.HTTPException(f"status {response.status}")

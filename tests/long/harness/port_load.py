@@ -51,10 +51,13 @@ def booting_last(node):
 
 def assert_ports_recover(cluster, fault, rounds):
     """For the drill's client, which runs on a node and asks Traefik, and for one outside, which asks the application."""
-    with forwarded.requesting(forwarded.SMALL, "files-") as requests:
-        (row,) = assert_drill_holds(cluster, drill_faults=[fault], drill_repeats=rounds, drill_pod_view="never", drill_power_off_command=POWER_OFF)
-    outside = list(outages(requests))
-    report(f"outages for the client outside: {' '.join(f'{one:.2f}' for one in outside)}")
+    requests = []
+    try:
+        with forwarded.requesting(forwarded.SMALL, "files-") as requests:
+            (row,) = assert_drill_holds(cluster, drill_faults=[fault], drill_repeats=rounds, drill_pod_view="never", drill_power_off_command=POWER_OFF)
+    finally:
+        outside = list(outages(requests)) if requests else []
+        report(f"outages for the client outside: {' '.join(f'{one:.2f}' for one in outside)}")
     assert not [one.error for one in requests if "status 404" in one.error], "a worker got requests before Traefik had loaded the Ingresses"
     assert len(outside) >= rounds and max(outside) <= 1
     assert {name: one["rounds"] for name, one in row["ports"].items()} == {f"{forwarded.VIP}:{one['port']}": rounds for one in forwarded.PORTS}

@@ -9,9 +9,7 @@ spec:
     metadata: {labels: {app: files}}
     spec:
       automountServiceAccountToken: false
-      containers: [{name: files, image: $agnhost, imagePullPolicy: Never, args: [test-webserver], volumeMounts: [{name: ping, mountPath: /ping}]}]
-      # For the health check, unless Traefik's chart has a route for it.
-      volumes: [{name: ping, emptyDir: {}}]
+      containers: [{name: files, image: $agnhost, imagePullPolicy: Never, args: [test-webserver]}]
 ---
 apiVersion: v1
 kind: Service
@@ -27,5 +25,4 @@ spec:
         paths:
           - {path: /, pathType: Prefix, backend: {service: {name: served, port: {number: 80}}}}
           - {path: /etc/hostname, pathType: Exact, backend: {service: {name: files, port: {number: 80}}}}
-          - {path: /ping, pathType: Exact, backend: {service: {name: files, port: {number: 80}}}}
           - {path: /agnhost, pathType: Exact, backend: {service: {name: files, port: {number: 80}}}}

@@ -52,3 +52,16 @@ spec:
   externalTrafficPolicy: Local
   selector: {app: traefik}
   ports: [{name: web, port: 8000, nodePort: 30080}, {name: websecure, port: 8443, nodePort: 30443}]
+---
+apiVersion: v1
+kind: Service
+metadata: {name: ping, namespace: traefik, annotations: {traefik.ingress.kubernetes.io/service.nativelb: "true"}}
+spec: {selector: {app: traefik}, internalTrafficPolicy: Local, ports: [{port: 8080}]}
+---
+apiVersion: networking.k8s.io/v1
+kind: Ingress
+metadata: {name: ping, namespace: traefik}
+spec:
+  rules:
+    - host: localhost
+      http: {paths: [{path: /ping, pathType: Exact, backend: {service: {name: ping, port: {number: 8080}}}}]}
