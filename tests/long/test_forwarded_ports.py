@@ -9,7 +9,6 @@ manual's values, and the later tests use that release.
 
 from __future__ import annotations
 
-import contextlib
 import os
 import re
 
@@ -142,9 +141,7 @@ def test_reboot_loses_no_request(cluster):
 
 @pytest.mark.parametrize("fault", ["worker_powered_off", "active_router_powered_off"])
 def test_new_connections_succeed_within_a_second(cluster, pytestconfig, fault):
-    # The drill's client runs on w1, so the worker that it powers off is w2.
-    with port_load.booting_last(W2) if fault == "worker_powered_off" else contextlib.nullcontext():
-        port_load.assert_ports_recover(cluster, fault, pytestconfig.option.rounds or 3)
+    port_load.assert_ports_recover(cluster, fault, pytestconfig.option.rounds or 3)
     forwarded.provide(cluster)
     assert_sees_the_client()
 

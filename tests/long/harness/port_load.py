@@ -7,13 +7,14 @@ from __future__ import annotations
 
 import contextlib
 import re
+import shlex
 import signal
 import subprocess
 
 from . import forwarded, machines
 from .checks import assert_drill_holds
 from .commands import report
-from .node_loss import POWER_OFF
+from .node_loss import NODES, POWER_OFF
 from .waiting import meanwhile, wait_for
 
 INFO = """
@@ -40,21 +41,25 @@ def outages(requests):
 
 
 @contextlib.contextmanager
-def booting_last(node):
-    """A real machine boots on processors of its own. In the lab, its boot would delay the other machines' answers by a second."""
-    machines.docker("update", "--cpu-shares=128", node.container)
+def booting_last():
+    """A command to power off, after which that machine has a low CPU weight until the next round.
+
+    A real machine boots on processors of its own. In the lab, its boot would keep the forwarder from running for up to a second.
+    """
+    restore = ["docker", "update", "--cpu-shares=1024", *(node.container for node in NODES)]
+    shell, option, script, *words = POWER_OFF
     try:
-        yield
+        yield [shell, option, f'{shlex.join(restore)} && {script} && docker update --cpu-shares=128 "$1"', *words]
     finally:
-        machines.docker("update", "--cpu-shares=1024", node.container)
+        machines.docker(*restore[1:])
 
 
 def assert_ports_recover(cluster, fault, rounds):
     """For the drill's client, which runs on a node and asks Traefik, and for one outside, which asks the application."""
     requests = []
     try:
-        with forwarded.requesting(forwarded.SMALL, "files-") as requests:
-            (row,) = assert_drill_holds(cluster, drill_faults=[fault], drill_repeats=rounds, drill_pod_view="never", drill_power_off_command=POWER_OFF)
+        with booting_last() as power_off, forwarded.requesting(forwarded.SMALL, "files-") as requests:
+            (row,) = assert_drill_holds(cluster, drill_faults=[fault], drill_repeats=rounds, drill_pod_view="never", drill_power_off_command=power_off)
     finally:
         outside = list(outages(requests)) if requests else []
         report(f"outages for the client outside: {' '.join(f'{one:.2f}' for one in outside)}")
