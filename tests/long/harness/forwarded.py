@@ -119,6 +119,20 @@ class Request(NamedTuple):
     error: str
 
 
+def outages(requests):
+    """For each group of failed or slow requests: for how long requests failed, or a client that keeps trying had no answer."""
+    groups, answered = [], requests[-1].end
+    for one in reversed(requests):
+        answered = answered if one.error else min(answered, one.end)
+        if one.error or one.end - one.start > 0.2:
+            if not groups or groups[-1][-1][0].start - one.start > 5:
+                groups.append([])
+            groups[-1].append((one, answered - one.start))
+    for group in reversed(groups):
+        failed = [one.start for one, _wait in group if one.error] or [0]
+        yield max(max(failed) - min(failed), *(wait for _one, wait in group))
+
+
 @contextlib.contextmanager
 def requesting(path, answer):
     """Twenty new connections a second, however long each takes. Every fifth has TLS. The list is filled when the block ends."""
@@ -139,7 +153,7 @@ def requesting(path, answer):
         requests.extend(sorted(one.result() for one in sent))
         failed, times = [one.error for one in requests if one.error], [one.end - one.start for one in requests if not one.error]
         report(f"{len(failed)} of {len(requests)} requests failed; {sum(one > 1 for one in times)} took over 1 s, the slowest {max(times, default=0):.2f} s")
-        report(*failed[:40])
+        report(f"outages: {' '.join(f'{one:.2f}' for one in outages(requests)) or 'none'}", *failed[:40])
         assert times
 
     requests = []

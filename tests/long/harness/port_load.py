@@ -26,20 +26,6 @@ print(admin.makefile().read())
 """
 
 
-def outages(requests):
-    """For each group of failed or slow requests: for how long requests failed, or a client that keeps trying had no answer."""
-    groups, answered = [], requests[-1].end
-    for one in reversed(requests):
-        answered = answered if one.error else min(answered, one.end)
-        if one.error or one.end - one.start > 0.2:
-            if not groups or groups[-1][-1][0].start - one.start > 5:
-                groups.append([])
-            groups[-1].append((one, answered - one.start))
-    for group in reversed(groups):
-        failed = [one.start for one, _wait in group if one.error] or [0]
-        yield max(max(failed) - min(failed), *(wait for _one, wait in group))
-
-
 @contextlib.contextmanager
 def booting_last():
     """A command to power off, after which that machine has a low CPU weight until the next round.
@@ -56,13 +42,9 @@ def booting_last():
 
 def assert_ports_recover(cluster, fault, rounds):
     """For the drill's client, which runs on a node and asks Traefik, and for one outside, which asks the application."""
-    requests = []
-    try:
-        with booting_last() as power_off, forwarded.requesting(forwarded.SMALL, "files-") as requests:
-            (row,) = assert_drill_holds(cluster, drill_faults=[fault], drill_repeats=rounds, drill_pod_view="never", drill_power_off_command=power_off)
-    finally:
-        outside = list(outages(requests)) if requests else []
-        report(f"outages for the client outside: {' '.join(f'{one:.2f}' for one in outside)}")
+    with booting_last() as power_off, forwarded.requesting(forwarded.SMALL, "files-") as requests:
+        (row,) = assert_drill_holds(cluster, drill_faults=[fault], drill_repeats=rounds, drill_pod_view="never", drill_power_off_command=power_off)
+    outside = list(forwarded.outages(requests))
     assert not [one.error for one in requests if "status 404" in one.error], "a worker got requests before Traefik had loaded the Ingresses"
     assert len(outside) >= rounds and max(outside) <= 1
     assert {name: one["rounds"] for name, one in row["ports"].items()} == {f"{forwarded.VIP}:{one['port']}": rounds for one in forwarded.PORTS}
