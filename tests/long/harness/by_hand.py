@@ -121,6 +121,8 @@ def join(machine, *words):
 def build_single(version):
     """One control plane without an endpoint, two workers, and a workload."""
     initialise(version)
+    # Without --node-ip, the kubelet looks its name up. If DNS times out, it registers too late for its CSINode, and is NotReady for two minutes.
+    W2.shell('echo "$1 $2" >> /etc/hosts', W2.address, RENAMED)
     in_parallel(lambda arguments: join(*arguments), [(W1,), (W2, f"--node-name={RENAMED}")])
     client.run_served_pods()
 
