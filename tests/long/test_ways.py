@@ -13,7 +13,7 @@ import base64
 import re
 
 import pytest
-from harness import client, machines
+from harness import client, listings, machines
 from harness.checks import assert_converged, assert_corrects, assert_finds_no_file, assert_no_request_lost
 from harness.commands import AS_ROOT, FILES, ROOT, STATE, command
 from harness.machines import CONTROL_PLANES, CP1, CP3, NODES, W1, W3, Machine
@@ -95,6 +95,14 @@ def assert_login_is_hidden(cluster):
     assert [line for line in journal if re.search(login, line)] == []
 
 
+def software(node):
+    """The packages that `remove_packages` uninstalls, and the paths that the manual lists for it, as far as the node has them."""
+    packages = {"kubelet", "kubeadm", "kubectl", "containerd.io", "haproxy", "keepalived"}
+    known = dict(line.split() for line in node.run("dpkg-query", "--show", "--showformat=${Package} ${db:Status-Status}\\n").splitlines())
+    paths = [f"/{path}" for path, (remover, _) in listings.read_table().items() if remover == "software"]
+    return {name for name in packages if known.get(name, "not-installed") != "not-installed"} | set(filter(node.exists, paths))
+
+
 def marks():
     """The labels and taints of w1 that the test has given it, and all other taints."""
     node = client.nodes()["w1"]
@@ -126,6 +134,14 @@ def test_a_cluster_is_built_through_the_proxy_and_a_node_joins_late(cluster):
     assert set(tunnels()[earlier:]) == {REGISTRY}
     assert "_proxy" not in CP1.shell("cat /etc/kubernetes/manifests/*").lower()
     assert_login_is_hidden(cluster)
+
+    assert software(CP3) >= {"kubelet", "containerd.io", "haproxy", "/etc/containerd/certs.d", "/var/lib/containerd"}
+    cluster.run("remove_node", remove="cp3,w3", remove_packages="yes")
+    assert [software(CP3), software(W3)] == [set(), set()]
+    with cluster.inventory.editing("hosts.yml") as groups:
+        del groups["control_planes"]["hosts"]["cp3"]
+    cluster.run("site")
+    client.wait_for_readiness(W3, "True")
 
 
 @pytest.mark.needs(built=False)
