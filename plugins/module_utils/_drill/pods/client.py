@@ -13,6 +13,7 @@ from __future__ import annotations
 import asyncio
 import contextlib
 import ctypes
+import itertools
 import math
 import os
 import signal
@@ -35,6 +36,10 @@ LOST = 1.0
 STARTING = 30.0
 # client-go's seconds: to connect, until it pings a silent connection, and for the answer.
 DIAL, IDLE, PING = 30, 30, 15
+# conntrack keeps an unanswered connection for two minutes, and sends another from the same port to the same dead pod. The kernel may choose a port
+# again, so the client counts through these. It starts by the clock, which passes more ports a second than the round before can have used.
+PORTS = range(10000, 30000)
+PORTS_A_SECOND = 10 * RATE
 
 
 def resolver(configuration: str) -> tuple[str, str]:
@@ -56,11 +61,14 @@ def check_answer(answer: bytes) -> None:
         raise Refused(f"no address, response code {answer[3] & 15}")
 
 
-async def exchange(address: str, port: int, kind: socket.SocketKind, message: bytes) -> bytes:
+async def exchange(address: str, port: int, kind: socket.SocketKind, message: bytes, source_port: int = 0) -> bytes:
     """From a new port, so that the Service chooses an endpoint anew. A connection alone would not do: the kernel accepts it for a frozen process."""
     loop = asyncio.get_running_loop()
     with socket.socket(socket.AF_INET6 if ":" in address else socket.AF_INET, kind) as own:
         own.setblocking(False)
+        if source_port:
+            own.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+            own.bind(("", source_port))
         await loop.sock_connect(own, (address, port))
         await loop.sock_sendall(own, message)
         if not (answer := await loop.sock_recv(own, 4096)):
@@ -79,6 +87,7 @@ class PodClient(Client):
         self._failed = dict.fromkeys(self._streams, -math.inf)
         self._unanswered = 0
         self._lost = False
+        self._ports = (PORTS[number % len(PORTS)] for number in itertools.count(int(self.now() * PORTS_A_SECOND)))
 
     async def connect(self, address: str, port: int, name: str) -> Streams:
         return await asyncio.wait_for(super().connect(address, port, name), DIAL)
@@ -108,7 +117,7 @@ class PodClient(Client):
             check_answer(await exchange(self.job["name_server"], 53, socket.SOCK_DGRAM, self._question))
         else:
             address, port = self.job["servers"][stream]
-            await exchange(address, port, socket.SOCK_STREAM, struct.pack("!H", len(self._question)) + self._question)
+            await exchange(address, port, socket.SOCK_STREAM, struct.pack("!H", len(self._question)) + self._question, next(self._ports))
 
     async def _failure(self, stream: str) -> str | None:
         try:

@@ -78,6 +78,29 @@ def test_it_does_not_begin_if_something_fails_without_a_fault(monkeypatch):
     assert (list(seen), seen["x"][1]) == (["x"], "dns: no answer within 2 s")
 
 
+def test_no_connection_comes_from_the_port_of_an_earlier_one(monkeypatch):
+    """Nor of one in the round before, which has another client."""
+    monkeypatch.setattr(drill_client, "chain_context", lambda *_args, **_options: None)
+    seen = []
+
+    def answer(_reader, writer):
+        seen.append(writer.get_extra_info("peername")[1])
+        writer.write(b"x")
+        writer.close()
+
+    async def one_round():
+        async with await asyncio.start_server(answer, "127.0.0.1", 0) as server:
+            job = dict.fromkeys(("ca_certificate", "namespace", "object", "dns_name", "address"), "x")
+            own = client.PodClient({**job, "timeout": 2, "after": 0, "servers": {"service": server.sockets[0].getsockname()}}, io.StringIO())
+            for _ in range(2000):
+                await own.request("service")
+
+    for begin in (1000, 1080):
+        monkeypatch.setattr(client.PodClient, "now", lambda _self, begin=begin: begin)
+        asyncio.run(one_round())
+    assert len(set(seen)) == len(seen) == 4000
+
+
 def test_it_asks_the_pods_own_name_server():
     configuration = "search quorum-drill.svc.k8s.test svc.k8s.test k8s.test\nnameserver 10.96.0.10\n\noptions ndots:5\n"
     assert client.resolver(configuration) == ("10.96.0.10", "kubernetes.default.svc.k8s.test")
