@@ -11,7 +11,7 @@ import pytest
 from harness import client, ingress, machines, node_loss
 from harness.checks import assert_drill_holds, assert_no_request_lost
 from harness.commands import STATE
-from harness.inventory import VERSION
+from harness.inventory import CONTAINERS, VERSION
 from harness.waiting import wait_for
 
 # The endpoint has tests of its own, and its client at the usual rate would take the CPU time that the recovery needs.
@@ -22,7 +22,7 @@ LIMITS = {
     "worker_shut_down": {"dns": 0, "api": 0, "service": 0},
 }
 # As docs/configuration/node-loss.md advises. Otherwise a Service can wait a second for kube-proxy, and exceed the budget.
-ON = {**node_loss.ON, "cluster_kube_proxy_config": {"iptables": {"minSyncPeriod": "100ms"}}}
+ON = {**node_loss.ON, "cluster_kube_proxy_config": {**CONTAINERS["cluster_kube_proxy_config"], "iptables": {"minSyncPeriod": "100ms"}}}
 needs = pytest.mark.needs(ON, node_loss.NODES, reusable=True)
 POWERED_OFF = ["leader_powered_off", "worker_powered_off"]
 OTHER_FAULTS = {
