@@ -11,12 +11,11 @@ import pytest
 from harness import client, machines
 from harness.checks import assert_converged, assert_no_request_lost
 from harness.commands import report
-from harness.inventory import LAB, load
+from harness.inventory import CONTAINERS
 from harness.machines import CONTROL_PLANES, CP3, W1
 from harness.waiting import wait_for
 
 NODES = (*CONTROL_PLANES, W1)
-CONTAINERS = load(LAB / "group_vars/all/containers.yml")
 POLICY = "/etc/kubernetes/audit/policy.yaml"
 
 # The inputs at each stage.

@@ -14,7 +14,7 @@ import yaml
 
 from . import client
 from .commands import ROOT, STATE, report
-from .inventory import LAB, load
+from .inventory import CONTAINERS, LAB
 from .machines import CONTROL_PLANES, CP1, W1, W2, docker
 from .waiting import in_parallel, wait_for
 
@@ -28,7 +28,6 @@ SECRET = "written before the adoption"
 OIDC_FLAGS = ("--oidc-issuer-url=https://issuer.invalid", "--oidc-client-id=kubernetes")
 MAX_PODS = 77
 
-CONTAINERS = load(LAB / "group_vars/all/containers.yml")
 IGNORED = f"--ignore-preflight-errors={','.join(CONTAINERS['cluster_ignore_preflight_errors'])}"
 # What only the lab knows, and no node can tell: where new nodes get their programs, and what a container cannot do.
 LAB_INPUTS = {

@@ -28,6 +28,7 @@ def image_tag(archive):
 LAB = ROOT / "inventories/lab"
 # The demo's inputs for a lost machine. A test names those that it wants.
 AVAILABILITY = LAB / "group_vars/all/availability.yml"
+CONTAINERS = load(LAB / "group_vars/all/containers.yml")
 VERSION = load(LAB / "group_vars/all/cluster.yml")["cluster_kubernetes_version"]
 # The inputs of a cluster of the minor before, which can be upgraded to the lab's own inputs.
 PREVIOUS = load(ROOT / "molecule/life/inputs/built.yml")
