@@ -6,7 +6,7 @@ import pytest
 from harness import addons, machines
 from harness.checks import assert_changed_nothing
 from harness.commands import FILES
-from harness.inventory import PREVIOUS, VERSION, Inventory
+from harness.inventory import CONTAINERS, PREVIOUS, VERSION, Inventory
 from harness.machines import CP1, Machine
 
 SOLO = Machine("solo", "198.18.64.41")
@@ -68,7 +68,7 @@ def test_edits_in_the_cluster_are_kept(cluster, tmp_path, vault):
     cluster.run("site").says("DaemonSet kube-system/podnet has priorityClassName")
     assert field(*network[:2]) == network[2]
 
-    cluster.inventory.update(cluster_kube_proxy_config={"conntrack": {"maxPerCore": 0}, "iptables": {"syncPeriod": "45s"}})
+    cluster.inventory.update(cluster_kube_proxy_config={**CONTAINERS["cluster_kube_proxy_config"], "iptables": {"syncPeriod": "45s"}})
     cluster.run("reconfigure").says("Plan: keep these edits")
     assert "syncPeriod: 45s" in field("configmap/kube-proxy", "/data/config.conf")
     assert edited() == EDITS
@@ -83,7 +83,7 @@ def test_edits_in_the_cluster_are_kept(cluster, tmp_path, vault):
 
     name, _newline, lines = refused.output.split("# --- ")[1].partition("\n")
     (patches / name).write_text(lines)
-    ignored = cluster.inventory.read("group_vars/all/containers.yml")["cluster_ignore_preflight_errors"]
+    ignored = CONTAINERS["cluster_ignore_preflight_errors"]
     cluster.inventory.update(cluster_ignore_preflight_errors=[*ignored, "CoreDNSUnsupportedPlugins", "CoreDNSMigration"])
     cluster.run("upgrade").says(r"resources.requests.cpu \(removed\)")
     assert edited() == EDITS

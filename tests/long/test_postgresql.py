@@ -15,7 +15,7 @@ from harness import addons, applications, client, machines, postgresql, shop
 from harness.applications import NEEDS, NEEDS_UPGRADED, NODES
 from harness.checks import assert_idle, assert_version
 from harness.commands import report
-from harness.inventory import VERSION
+from harness.inventory import CONTAINERS, VERSION
 from harness.lab import identity
 from harness.machines import WORKERS
 from harness.waiting import meanwhile, wait_for
@@ -141,7 +141,7 @@ def test_upgrade_by_the_playbook(cluster):
 @NEEDS_UPGRADED
 def test_upgrade_by_kubectl(cluster):
     """The workers' part, repeated as by `bench/run workers`: the commands copy, drain and restart the same, whichever version is there."""
-    ignored = ",".join(cluster.inventory.read("group_vars/all/containers.yml")["cluster_ignore_preflight_errors"])
+    ignored = ",".join(CONTAINERS["cluster_ignore_preflight_errors"])
     with measured():
         for node in WORKERS:
             install(node, "kubeadm")

@@ -13,8 +13,8 @@ import sys
 import pytest
 import yaml
 from harness import checks, client, harmful, in_use, together
-from harness.commands import AS_ROOT, FILES, ROOT, report
-from harness.inventory import load
+from harness.commands import AS_ROOT, FILES, report
+from harness.inventory import CONTAINERS
 from harness.machines import CONTROL_PLANES, CP1, NETWORK, W1
 
 pytestmark = together.NEEDS
@@ -87,7 +87,7 @@ def test_a_setting_that_only_the_real_api_server_can_show_is_taken_back(cluster)
 
 
 def test_a_kubelet_that_rejects_all_api_servers_is_taken_back(cluster):
-    config = load(ROOT / "inventories/lab/group_vars/all/containers.yml")["cluster_kubelet_config"]
+    config = CONTAINERS["cluster_kubelet_config"]
     wrong = {"authentication": {"x509": {"clientCAFile": "/etc/ssl/certs/ca-certificates.crt"}}}
     before = [node.checksum("/var/lib/kubelet/config.yaml") for node in together.NODES]
     cluster.fails("reconfigure", cluster_kubelet_config={**config, **wrong}).says("reaches the kubelet, as for logs: 401", *harmful.TAKEN_BACK)
