@@ -262,7 +262,7 @@ def test_the_examples_of_the_pages_are_accepted(block: dict[str, Any]) -> None:
 
 
 def test_the_pages_have_examples() -> None:
-    assert len(SHOWN) == 48
+    assert len(SHOWN) == 49
 
 
 def test_the_cloud_controller_fits_the_cluster_and_starts_before_the_pod_network() -> None:
