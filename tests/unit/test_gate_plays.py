@@ -103,7 +103,7 @@ def test_a_canary_finishes_the_interrupted_node_without_a_gate_and_stops_cleanly
     succeeds, calls, output = run("-ereboot_all=yes stop_after=1", nodes=marked("w2"), lease=UNFINISHED, answers={"gate_command.1": None})
     assert (succeeds, calls) == (True, f"{VISIT} gate gate free")
     assert "Stopped early: stop_after=1 is reached. Not visited: w1." in output
-    assert "reboot -i hosts.json -e @rules.yml --limit w1` with the same options" in output
+    assert "reboot -i hosts.json -e @rules.yml --limit w1` (add your -e reboot_all) with the same options" in output
     assert json.loads((tmp_path / "result.json").read_text())["stopped"]["left"] == ["w1"]
     sent = (tmp_path / "arguments").read_text()
     assert "login hunter2 {{ 1 + 1 }}" in sent and "before_drain w2 reboot True False cp" in sent and "completed reboot_all on w2" in sent

@@ -24,6 +24,8 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._terminal.invocatio
 KUBECTL = "kubectl --kubeconfig /etc/kubernetes/admin.conf "
 # Playbook variables that describe the surroundings. The others choose or confirm what one run does.
 SETTINGS = {"reboot_boot_id_command", "reboot_command", "reboot_timeout", "repair_power_off_command", "repair_wait", "restore_identity", "verify_image"}
+# Playbook variables without which a run does more.
+LIMITS = {"keep_old_endpoint", "stop_after", "stop_before", "upgrade_trial"}
 ADD = "add your "
 
 _PLAYBOOK = rf"quorum\.kubeadm\.(?P<playbook>{'|'.join(PROCEDURES)})\b"
@@ -70,8 +72,10 @@ def _quoted(found: re.Match[str], run: Invocation) -> str:
     playbook, same, without = found["playbook"], found["same"] or "", (found["without"] or "").replace(" and ", " ").split()
     names, repeats = [one.name for one in run.options], []
     if same and not run.playbook:
-        # The user's own playbook may have imported any of ours. So the words stay, and the command gets only what narrows a run, never a confirmation.
-        repeats = ["--limit", "--check"]
+        # The user's own playbook may have imported any of ours. So the words stay, and a variable that may be a confirmation is only named.
+        run = run._replace(options=[one if one.procedure_words <= SETTINGS | LIMITS else one._replace(words=()) for one in run.options])
+        accepted = [one.name for one in run.options if one.procedure_words.issubset(PROCEDURES[playbook].words)]
+        repeats = accepted if found["what"] == "options" else ["--limit"]
     elif same and (playbook == run.playbook or found["again"] == " instead"):
         repeats = names if found["what"] == "options" else ["--limit"]
         # The inventory or a file may have set what is to be left out.

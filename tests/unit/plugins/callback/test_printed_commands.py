@@ -115,10 +115,25 @@ def test_an_input_that_is_to_change_is_not_passed_on():
     assert whole.endswith(f"`{SITE} -i /mine -e cluster_name=a` (add your -e cluster_kubernetes_version)")
 
 
-def test_in_the_users_own_playbook_a_command_has_the_limit_and_no_confirmation():
-    given = {"args": ("own.yml",), "subset": "w1", "extra_vars": ("reboot_all=yes restore_over=lab",)}
-    whole = f"run `{REBOOT} -i /mine --limit w1` again with the same options"
-    assert printed(f"run `{REBOOT}` again with the same options", **given) == whole
+@pytest.mark.parametrize(
+    ("playbook", "variables", "kept", "note"),
+    [
+        ("reboot", "reboot_all=yes restore_over=lab procedure_takeover=yes", "", " (add your -e reboot_all)"),
+        ("reboot", "stop_after=1 stop_before=05:00 reboot_timeout=9", " -e stop_after=1 -e stop_before=05:00 -e reboot_timeout=9", ""),
+        ("upgrade", "upgrade_trial=yes discard_settings=yes", " -e upgrade_trial=yes", " (add your -e discard_settings)"),
+        ("change_endpoint", "keep_old_endpoint=yes", " -e keep_old_endpoint=yes", ""),
+        ("restore", "restore=/old.tar stop_after=1", "", " (add your -e restore)"),
+    ],
+)
+def test_in_the_users_own_playbook_a_command_keeps_what_narrows_the_run_and_only_names_the_rest(playbook, variables, kept, note):
+    command, given = f"ansible-playbook quorum.kubeadm.{playbook}", {"args": ("own.yml",), "subset": "w1", "check": True, "extra_vars": (variables,)}
+    whole = f"run `{command} -i /mine --limit w1 --check{kept}`{note} again with the same options"
+    assert printed(f"run `{command}` again with the same options", **given) == whole
+
+
+def test_in_the_users_own_playbook_the_same_limit_is_not_also_check_mode():
+    text = f"`{REPAIR} -e repair=lab` with the same --limit"
+    assert printed(text, args=("own.yml",), subset="w1", check=True) == text.replace(" -e", " -i /mine --limit w1 -e")
 
 
 @pytest.mark.parametrize("text", ["\nTASK [Run quorum.kubeadm.site] ***", "\x1b[0;31m--- before\n+run quorum.kubeadm.site", '"cmd": "`kubectl get pods`"'])
