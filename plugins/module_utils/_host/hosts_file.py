@@ -63,6 +63,14 @@ def _is_loopback(address: str) -> bool:
         return False
 
 
+def _canonical(address: str) -> str:
+    """An IPv6 address has many spellings."""
+    try:
+        return str(ipaddress.ip_address(address))
+    except ValueError:
+        return address.lower()
+
+
 def check(entries: Iterable[Entry]) -> None:
     """Refuse what would be no line of /etc/hosts, and names that every machine has for itself."""
     for entry in entries:
@@ -80,21 +88,21 @@ def _without(line: str, names: set[str], right: set[tuple[str, str]]) -> str | N
     """Return a line without these names, None when it has no others; a name whose address here is right keeps its place."""
     text, hash_sign, comment = line.partition("#")
     words = text.split()
-    kept = [word for word in words[1:] if word.lower() not in names or (word.lower(), words[0].lower()) in right]
+    kept = [word for word in words[1:] if word.lower() not in names or (word.lower(), _canonical(words[0])) in right]
     if len(kept) == len(words[1:]):
         return line
     return f"{words[0]} {' '.join(kept)}{' ' if hash_sign else ''}{hash_sign}{comment}" if kept else None
 
 
 def addresses(text: str, name: str) -> list[str]:
-    """Return the addresses that a name has in the file, in its order and in lower case."""
+    """Return the addresses that a name has in the file, in its order and in their canonical form."""
     lines = (line.partition("#")[0].lower().split() for line in text.splitlines())
-    return [words[0] for words in lines if name.lower() in words[1:]]
+    return [_canonical(words[0]) for words in lines if name.lower() in words[1:]]
 
 
 def is_only_address(address: str, found: Iterable[str]) -> bool:
     """Tell whether a name with the addresses ``found`` has this one and no other. As in `render`, other people's lines may repeat it."""
-    return set(found) == {address.lower()}
+    return set(found) == {_canonical(address)}
 
 
 def owned(text: str, owner: str) -> list[str]:
@@ -142,11 +150,11 @@ def render(text: str, owner: str, entries: Iterable[Entry], absent: Iterable[str
     The owner's lines are known by a mark at their end. A name that has its address in somebody else's line needs none. Nor does one of ``own``, the names
     that the machine has for itself, beside a loopback address: the first name of that line is the machine's full name.
     """
-    wanted = {(entry.name.lower(), entry.address.lower()): f"{entry.address} {entry.name} {_mark(owner)}" for entry in entries}
+    wanted = {(entry.name.lower(), _canonical(entry.address)): f"{entry.address} {entry.name} {_mark(owner)}" for entry in entries}
     gone = {name.lower() for name in absent}
     names = gone.union(name for name, _address in wanted)
     words = [line.partition("#")[0].lower().split() for line in text.splitlines() if not _is_of(line, owner)]
-    theirs = {(name, line[0]) for line in words for name in line[1:]}
+    theirs = {(name, _canonical(line[0])) for line in words for name in line[1:]}
     for_itself = {(name, address) for name, address in theirs if name in own and name not in gone and _is_loopback(address)}
     settled = {name for name, _address in for_itself}
     lines = [line if _is_of(line, owner) else _without(line, names, for_itself.union(wanted)) for line in text.splitlines()]

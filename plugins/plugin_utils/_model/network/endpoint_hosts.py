@@ -26,7 +26,7 @@ def _resolutions(situation: Situation) -> set[frozenset[Address]]:
     if not situation.endpoint_is_owners or as_address(situation.endpoint_host):
         return {frozenset(situation.balancer_addresses)}
     resolved = [(host, host.found["resolved"]["addresses"]) for host in situation.nodes if host.found and host.found["resolved"]]
-    return {frozenset(filter(None, map(as_address, addresses))) for host, addresses in resolved if addresses != [str(host.address)]}
+    return {frozenset(filter(None, map(as_address, addresses))) for host, addresses in resolved if set(addresses) != {str(host.address)}}
 
 
 def endpoint_hosts(situation: Situation) -> list[frozenset[str]]:

@@ -166,6 +166,7 @@ def test_copies_of_pods(copy: str, after: str) -> None:
     [
         ("fd00::a api\n", True),
         ("FD00::A api\n", True),
+        ("fd00:0:0::000a api\n", True),
         ("fd00::a api\nfd00::a other api\n", True),
         ("fd00::a api\nfd00::b api\n", False),
         ("fd00::a other\n", False),
@@ -176,5 +177,5 @@ def test_a_name_has_only_its_address_exactly_where_nothing_is_written(text, righ
 
 
 def test_addresses_of_a_name() -> None:
-    assert addresses("FD00::A api\n", "api") == ["fd00::a"]
+    assert addresses("FD00:0::0A api\nnonsense api\n", "api") == ["fd00::a", "nonsense"]
     assert addresses(DOCKER + OURS + "# 192.0.2.1 api.example.org\n::1 other API.example.org # why\n", "api.example.org") == ["192.0.2.10", "::1"]

@@ -115,6 +115,14 @@ def test_a_virtual_ip_or_a_name_of_other_hosts_is_no_obstacle(endpoint):
     assert "is the endpoint" not in removing("cp1", **with_endpoint(*endpoint))["notes"].get("cp1", "")
 
 
+@pytest.mark.parametrize("lines", [1, 2])
+def test_a_name_that_leads_each_host_to_itself_is_no_obstacle(lines):
+    given = with_endpoint("api.example.org", ADDRESSES["cp1"])
+    for host, found in given["found"].items():
+        found["resolved"] = {**found["resolved"], "addresses": [ADDRESSES[host]] * lines}
+    assert removing("cp1", **given)["todo"] == ["cp1"]
+
+
 def test_only_earlier_archives_of_the_same_cluster_are_deleted(tmp_path):
     def archive(year, ca_hash):
         path, description = tmp_path / f"kubernetes-{year}0101T000000Z.tar", tmp_path / snapshot_archive.DESCRIPTION
