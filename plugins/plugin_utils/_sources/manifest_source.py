@@ -7,9 +7,11 @@
 from __future__ import annotations
 
 import re
+import string
 from pathlib import Path
 from typing import Any, List, Tuple
 from urllib.error import HTTPError
+from urllib.parse import quote, urlsplit
 
 import yaml
 from ansible.module_utils.urls import ConnectionError as UrlConnectionError
@@ -54,14 +56,20 @@ def is_url(source: str) -> bool:
     return source.startswith(("http://", "https://", "file://"))
 
 
+def _encoded(url: str) -> str:
+    """A browser shows spaces and letters outside ASCII, which a request cannot have."""
+    parts = urlsplit(url.strip())
+    return parts._replace(path=quote(parts.path, string.punctuation), query=quote(parts.query, string.punctuation)).geturl()
+
+
 def download(url: str, timeout: float) -> str:
     """The text behind a URL, within so many seconds; raises Unreadable."""
     try:
-        with open_url(url, timeout=timeout, http_agent="quorum.kubeadm") as answer:
+        with open_url(_encoded(url), timeout=timeout, http_agent="quorum.kubeadm") as answer:
             return decoded(answer.read())
     except HTTPError as error:
         raise Unreadable(f"{url} answered {error.code} {error.reason}: write a URL or path the controller can read") from error
-    except (*DOWNLOAD_FAILURES, SSLValidationError, UrlConnectionError, UnicodeDecodeError) as error:
+    except (*DOWNLOAD_FAILURES, SSLValidationError, UrlConnectionError, ValueError) as error:
         reason = getattr(error, "reason", None) or error
         raise Unreadable(f"{url} cannot be read from the controller: {reason}; a path or a mirror's URL can be used instead") from error
 

@@ -38,7 +38,7 @@ def read(url: str) -> bytes | None:
         if error.code in (404, 410) or (error.code == 403 and re.match("https?://pkgs[.]k8s[.]io/", url)):
             return None
         raise NoAnswer from error
-    except (*DOWNLOAD_FAILURES, SSLValidationError, UrlConnectionError) as error:
+    except (*DOWNLOAD_FAILURES, SSLValidationError, UrlConnectionError, ValueError) as error:
         raise NoAnswer from error
 
 

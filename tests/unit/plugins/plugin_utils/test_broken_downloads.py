@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import gzip
 import threading
 from http.server import BaseHTTPRequestHandler, HTTPServer
@@ -26,17 +27,25 @@ ANSWERS = {
 }
 
 
+@contextlib.contextmanager
+def serving(handler, monkeypatch):
+    monkeypatch.setenv("no_proxy", "127.0.0.1")
+    with HTTPServer(("127.0.0.1", 0), handler) as server:
+        threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
+        try:
+            yield f"http://127.0.0.1:{server.server_port}"
+        finally:
+            server.shutdown()
+
+
 @pytest.fixture(name="url", params=ANSWERS)
 def a_server(request, monkeypatch):
     class Handler(BaseHTTPRequestHandler):
         def do_GET(self):
             self.wfile.write(b"HTTP/1.0 200 OK\r\n" + ANSWERS[request.param])
 
-    monkeypatch.setenv("no_proxy", "127.0.0.1")
-    with HTTPServer(("127.0.0.1", 0), Handler) as server:
-        threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
-        yield f"http://127.0.0.1:{server.server_port}"
-        server.shutdown()
+    with serving(Handler, monkeypatch) as url:
+        yield url
 
 
 def test_a_key_is_refused(url):
@@ -51,6 +60,23 @@ def test_a_manifest_is_unreadable(url):
 
 def test_the_versions_of_a_repository_are_unknown(url):
     assert package_repository.versions(url, "deb", "kubeadm") is None
+
+
+@pytest.mark.parametrize("wrong", ["http://[::1/deb", "http://127.0.0.1:1/übersicht"])
+def test_a_url_that_cannot_be_asked_is_a_failed_download_too(wrong, monkeypatch):
+    monkeypatch.setenv("no_proxy", "*")
+    assert package_repository.versions(wrong, "deb", "kubeadm") is None
+    with pytest.raises(manifest_source.Unreadable, match="cannot be read from the controller"):
+        manifest_source.download(wrong, 5)
+
+
+def test_a_manifests_url_is_taken_as_a_browser_shows_it(monkeypatch):
+    class Handler(BaseHTTPRequestHandler):
+        def do_GET(self):
+            self.wfile.write(b"HTTP/1.0 200 OK\r\n\r\n" + self.path.encode())
+
+    with serving(Handler, monkeypatch) as url:
+        assert manifest_source.download(f"{url}/ü b%20.yaml?ref=a&b", 5) == "/%C3%BC%20b%20.yaml?ref=a&b"
 
 
 def test_prometheus_cannot_be_queried(url):
