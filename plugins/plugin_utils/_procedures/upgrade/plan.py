@@ -51,7 +51,8 @@ def notes(situation: Situation) -> dict[str, str]:
 def warn_of_balancer(situation: Situation) -> list[str]:
     """An API server cannot fail /readyz before its etcd member restarts, or before a new kubelet stops it."""
     undrained = situation.endpoint_type.balanced and not situation.inputs.balancer_asks_reporters and len(situation.control_planes) > 1
-    if not undrained or not any(host.host in todo(situation) for host in situation.control_planes):
+    upgraded = situation.upgrade["nodes"] if situation.upgrade else {}
+    if not undrained or not any(host.host in upgraded for host in situation.control_planes):
         return []
     return [
         "Requests to the API can fail, because the load balancer notices only afterwards that a control plane restarts. "

@@ -184,6 +184,12 @@ def test_requests_that_a_check_of_readyz_loses_are_announced(version, inputs, wa
     assert any("cluster_balancer_check: reporter" in line for line in upgrade(old(version, "3.6.14-0"), inputs=inputs)["warnings"]) == warned
 
 
+def test_an_update_of_containerd_alone_restarts_no_api_server():
+    made = upgrade(old("1.37.2", "3.6.14-0"), inputs={**BALANCED, "cluster_containerd_version": "2.9.9"})
+    assert "cp1" in made["todo"]
+    assert not any("cluster_balancer_check" in line for line in made["warnings"])
+
+
 def test_a_stop_for_calico_is_announced():
     cluster = old()
     cluster["cluster"]["addons"] = {"calico-node": "quay.io/calico/node:v3.30.2"}
