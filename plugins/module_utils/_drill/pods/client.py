@@ -19,11 +19,11 @@ import os
 import signal
 import socket
 import struct
-from collections.abc import AsyncIterator, Mapping
+from collections.abc import AsyncIterator, Iterator, Mapping
 from typing import Any, TextIO
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_answers import FAILURES, Refused, why
-from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_client import Client
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_client import LINE, Client
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_client import main as run_client
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_controls import Streams, cancel
 
@@ -61,15 +61,23 @@ def check_answer(answer: bytes) -> None:
         raise Refused(f"no address, response code {answer[3] & 15}")
 
 
-async def exchange(address: str, port: int, kind: socket.SocketKind, message: bytes, source_port: int = 0) -> bytes:
-    """From a new port, so that the Service chooses an endpoint anew. A connection alone would not do: the kernel accepts it for a frozen process."""
-    loop = asyncio.get_running_loop()
-    with socket.socket(socket.AF_INET6 if ":" in address else socket.AF_INET, kind) as own:
+async def connected(address: str, port: int, kind: socket.SocketKind, source_port: int) -> socket.socket:
+    """The kernel chooses for a source port of 0."""
+    with contextlib.ExitStack() as closing:
+        own = closing.enter_context(socket.socket(socket.AF_INET6 if ":" in address else socket.AF_INET, kind))
         own.setblocking(False)
         if source_port:
             own.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
             own.bind(("", source_port))
-        await loop.sock_connect(own, (address, port))
+        await asyncio.get_running_loop().sock_connect(own, (address, port))
+        closing.pop_all()
+        return own
+
+
+async def exchange(address: str, port: int, kind: socket.SocketKind, message: bytes, source_port: int = 0) -> bytes:
+    """From a new port, so that the Service chooses an endpoint anew. A connection alone would not do: the kernel accepts it for a frozen process."""
+    loop = asyncio.get_running_loop()
+    with await connected(address, port, kind, source_port) as own:
         await loop.sock_sendall(own, message)
         if not (answer := await loop.sock_recv(own, 4096)):
             raise EOFError
@@ -87,10 +95,18 @@ class PodClient(Client):
         self._failed = dict.fromkeys(self._streams, -math.inf)
         self._unanswered = 0
         self._lost = False
-        self._ports = (PORTS[number % len(PORTS)] for number in itertools.count(int(self.now() * PORTS_A_SECOND)))
+        self._counters: dict[str, Iterator[int]] = {}
+
+    def _source_port(self, address: str) -> int:
+        """Each destination has its own count, so that the watch's port does not come round while the watch is open."""
+        return PORTS[next(self._counters.setdefault(address, itertools.count(int(self.now() * PORTS_A_SECOND)))) % len(PORTS)]
 
     async def connect(self, address: str, port: int, name: str) -> Streams:
-        return await asyncio.wait_for(super().connect(address, port, name), DIAL)
+        async def dial() -> Streams:
+            own = await connected(address, port, socket.SOCK_STREAM, self._source_port(address))
+            return await asyncio.open_connection(sock=own, ssl=self._context, server_hostname=name, limit=LINE)
+
+        return await asyncio.wait_for(dial(), DIAL)
 
     def _keep_alive(self, writer: asyncio.StreamWriter) -> None:
         """Stands for client-go's ping, to which the next owner of the address answers with a reset."""
@@ -117,7 +133,7 @@ class PodClient(Client):
             check_answer(await exchange(self.job["name_server"], 53, socket.SOCK_DGRAM, self._question))
         else:
             address, port = self.job["servers"][stream]
-            await exchange(address, port, socket.SOCK_STREAM, struct.pack("!H", len(self._question)) + self._question, next(self._ports))
+            await exchange(address, port, socket.SOCK_STREAM, struct.pack("!H", len(self._question)) + self._question, self._source_port(address))
 
     async def _failure(self, stream: str) -> str | None:
         try:

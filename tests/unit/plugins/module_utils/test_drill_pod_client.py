@@ -78,22 +78,25 @@ def test_it_does_not_begin_if_something_fails_without_a_fault(monkeypatch):
     assert (list(seen), seen["x"][1]) == (["x"], "dns: no answer within 2 s")
 
 
-def test_no_connection_comes_from_the_port_of_an_earlier_one(monkeypatch):
+@pytest.mark.parametrize("stream", ["service", "api"])
+def test_no_connection_comes_from_the_port_of_an_earlier_one(monkeypatch, stream):
     """Nor of one in the round before, which has another client."""
     monkeypatch.setattr(drill_client, "chain_context", lambda *_args, **_options: None)
     seen = []
 
     def answer(_reader, writer):
         seen.append(writer.get_extra_info("peername")[1])
-        writer.write(b"x")
+        writer.write(b"HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n")
         writer.close()
 
     async def one_round():
         async with await asyncio.start_server(answer, "127.0.0.1", 0) as server:
-            job = dict.fromkeys(("ca_certificate", "namespace", "object", "dns_name", "address"), "x")
-            own = client.PodClient({**job, "timeout": 2, "after": 0, "servers": {"service": server.sockets[0].getsockname()}}, io.StringIO())
+            address, port = server.sockets[0].getsockname()
+            job = dict.fromkeys(("ca_certificate", "namespace", "object", "dns_name", "token"), "x")
+            job.update(address=address, port=port, server_name=None, timeout=2, after=0, servers={"service": (address, port)})
+            own = client.PodClient(job, io.StringIO())
             for _ in range(2000):
-                await own.request("service")
+                await own.request(stream)
 
     for begin in (1000, 1080):
         monkeypatch.setattr(client.PodClient, "now", lambda _self, begin=begin: begin)
