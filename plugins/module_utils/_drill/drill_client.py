@@ -95,7 +95,11 @@ class Client:
 
     async def connect(self, address: str, port: int, name: str) -> Streams:
         """A new TLS connection to a server that has a certificate of the cluster's CA for that name."""
-        return await asyncio.open_connection(address, port, ssl=self._context, server_hostname=name, limit=LINE)
+        return await self._handshake(name, host=address, port=port)
+
+    async def _handshake(self, name: str, **peer: Any) -> Streams:
+        """`peer`: a host and a port, or a connected socket."""
+        return await asyncio.open_connection(**peer, ssl=self._context, server_hostname=name, limit=LINE)
 
     @contextlib.asynccontextmanager
     async def connection(self, keep: bool = False) -> AsyncIterator[tuple[asyncio.StreamReader, asyncio.StreamWriter]]:

@@ -23,7 +23,7 @@ from collections.abc import AsyncIterator, Iterator, Mapping
 from typing import Any, TextIO
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_answers import FAILURES, Refused, why
-from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_client import LINE, Client
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_client import Client
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_client import main as run_client
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_controls import Streams, cancel
 
@@ -104,7 +104,7 @@ class PodClient(Client):
     async def connect(self, address: str, port: int, name: str) -> Streams:
         async def dial() -> Streams:
             own = await connected(address, port, socket.SOCK_STREAM, self._source_port(address))
-            return await asyncio.open_connection(sock=own, ssl=self._context, server_hostname=name, limit=LINE)
+            return await self._handshake(name, sock=own)
 
         return await asyncio.wait_for(dial(), DIAL)
 
