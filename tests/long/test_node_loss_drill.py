@@ -5,13 +5,17 @@
 
 from __future__ import annotations
 
+import itertools
 import json
+import re
+import time
 
 import pytest
-from harness import client, ingress, machines, node_loss
+from harness import client, forwarded, ingress, machines, node_loss
 from harness.checks import assert_drill_holds, assert_no_request_lost
-from harness.commands import STATE
+from harness.commands import STATE, report
 from harness.inventory import CONTAINERS, VERSION
+from harness.machines import CONTROL_PLANES, W1, W2
 from harness.waiting import wait_for
 
 # The endpoint has tests of its own, and its client at the usual rate would take the CPU time that the recovery needs.
@@ -24,12 +28,19 @@ LIMITS = {
 # As docs/configuration/node-loss.md advises. Otherwise a Service can wait a second for kube-proxy, and exceed the budget.
 ON = {**node_loss.ON, "cluster_kube_proxy_config": {**CONTAINERS["cluster_kube_proxy_config"], "iptables": {"minSyncPeriod": "100ms"}}}
 needs = pytest.mark.needs(ON, node_loss.NODES, reusable=True)
+HAPROXY = """
+import socket, sys
+admin = socket.socket(socket.AF_UNIX)
+admin.connect("/var/lib/haproxy/stats")
+admin.sendall(sys.argv[1].encode() + b"\\n")
+sys.exit(admin.makefile().read().strip() or 0)
+"""
 POWERED_OFF = ["leader_powered_off", "worker_powered_off"]
 OTHER_FAULTS = {
     "proxies": "haproxy_killed haproxy_hung keepalived_killed vrrp_blocked active_router_drained haproxy_reloaded keepalived_reloaded",
     "servers": "api_server_killed api_server_hung api_server_restarted etcd_leader_killed etcd_leader_frozen etcd_without_quorum",
     "machines": "active_router_powered_off active_router_frozen active_router_cut_off cable_pulled active_router_rebooted",
-    "overload": "active_router_busy api_server_slow api_servers_overloaded etcd_disk_slow control_plane_starved",
+    "overload": "active_router_busy api_server_slow api_servers_overloaded",
 }
 
 
@@ -46,14 +57,53 @@ def test_a_lost_machine_costs_seconds(cluster, pytestconfig, fault):
     assert "quorum-drill" not in client.names("namespaces")
 
 
+def assert_no_false_alarm(cluster, faults, **drill):
+    rows = assert_drill_holds(cluster, drill_faults=faults, drill_repeats=1, drill_hold=2 * node_loss.BUDGET, drill_pod_view="required", **drill)
+    assert [row["pods"]["false_alarms"] for row in rows] == [0] * len(faults)
+
+
 @needs
 @pytest.mark.parametrize("part", OTHER_FAULTS)
 def test_no_other_fault_raises_a_false_alarm(cluster, part):
-    faults = OTHER_FAULTS[part].split()
     # A hung HAProxy costs 0.9 s, which five requests a second cannot tell from the limit of 1 s.
-    drill = {} if part == "proxies" else DRILL
-    rows = assert_drill_holds(cluster, drill_faults=faults, drill_repeats=1, drill_hold=2 * node_loss.BUDGET, drill_pod_view="required", **drill)
-    assert [row["pods"]["false_alarms"] for row in rows] == [0] * len(faults)
+    assert_no_false_alarm(cluster, OTHER_FAULTS[part].split(), **({} if part == "proxies" else DRILL))
+
+
+def connect(worker, server, router):
+    """Make the worker's kubelet use this API server."""
+
+    def set_state(state):
+        router.python(HAPROXY, "; ".join(f"set server api_servers/{other} state {state}" for other in CONTROL_PLANES if other != server))
+
+    endpoint = ("state", "established", "dst", f"{node_loss.VIP}:16443")
+    set_state("drain")
+    try:
+        worker.run("ss", "--kill", *endpoint)
+        wait_for(f"the kubelet of {worker} to connect", lambda: '"kubelet"' in worker.run("ss", "--processes", *endpoint), seconds=30)
+    finally:
+        set_state("ready")
+
+
+def leads_etcd(node):
+    status = client.etcd("maintenance/status", {}, node)
+    return status["leader"] == status["header"]["member_id"]
+
+
+@needs
+@pytest.mark.parametrize("fault", ["etcd_disk_slow", "control_plane_starved"])
+def test_a_worker_stays_ready_although_its_api_server_is_slow(cluster, fault):
+    """The endpoint keeps the connections of a slow server, so the outcome would otherwise depend on where the workers happen to be connected."""
+    (router,) = forwarded.holders()
+    targets = [node for node in CONTROL_PLANES if (leads_etcd(node) if fault == "etcd_disk_slow" else node != router)]
+    for worker, server in zip((W1, W2), itertools.cycle(targets)):
+        connect(worker, server, router)
+    since = f"--since=@{time.time():.0f}"
+    try:
+        assert_no_false_alarm(cluster, [fault], **DRILL)
+    finally:
+        for worker in (W1, W2):
+            lines = worker.run("journalctl", "--unit=kubelet", since).splitlines()
+            report(*(line[:300] for line in lines if re.search("Failed to (update|ensure) lease|heartbeat has timed out", line)))
 
 
 @pytest.mark.needs(node_loss.OFF, node_loss.NODES, reusable=True)

@@ -11,7 +11,7 @@ from typing import TypedDict
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import yaml_reader
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_if_readable
-from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import API_SERVER_MANIFEST, KUBELET_FILES, MANIFESTS, flag
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import API_SERVER_MANIFEST, KUBELET_FILES, KUBELET_KUBECONFIG, MANIFESTS, flag
 
 DROP_IN = "etc/systemd/system/kubelet.service.d/25-quorum-kubeadm-heartbeat.conf"
 LEASE = "nodeLeaseDurationSeconds"
@@ -21,6 +21,8 @@ ELECTION = ("leader-elect-lease-duration", "leader-elect-renew-deadline", "leade
 CONTROLLER_FLAGS = (GRACE, PERIOD, *ELECTION)
 TOLERATIONS = ("default-unreachable-toleration-seconds", "default-not-ready-toleration-seconds")
 PING_VARIABLES = ("HTTP2_READ_IDLE_TIMEOUT_SECONDS", "HTTP2_PING_TIMEOUT_SECONDS")
+# What a kubelet logs when its API server is too slow (k8s.io/component-helpers/apimachinery/lease). Every URL in these lines has "timeout" in lower case.
+TIMED_OUT = "Failed to (update|ensure) lease.*(deadline exceeded|Timeout|timed out)"
 
 
 class Heartbeats(TypedDict):
@@ -41,22 +43,44 @@ def ping_environment(budget: int) -> dict[str, str]:
     return dict(zip(PING_VARIABLES, map(str, ping_timeouts(budget)))) if budget else {}
 
 
-def drop_in(budget: int) -> str:
-    """Return the kubelet's drop-in for a budget; nothing for 0.
+def reconnect_script(budget: int) -> str:
+    """Return the script that takes a worker's kubelet away from a slow API server, at most once in each budget.
 
-    A failed heartbeat does not close an HTTP/2 connection. Without these variables a kubelet stays with a dead API server for 45 seconds, or for the ten
+    Such a server still answers pings, and the endpoint keeps its connections, so the node would become NotReady and lose its pods. A reset makes the kubelet
+    list everything again, so the connection stays unless a new one reaches a ready server. A control plane's kubelet has only its own.
+    The port identifies the connection, because ss can wait ten seconds for DNS if it is given a name.
+    """
+    return f"""\
+test ! -e /{API_SERVER_MANIFEST} || exit 0;
+while journalctl --follow --lines=0 --output=cat _PID="$MAINPID" | grep -qE "{TIMED_OUT}"; do
+  kubectl --kubeconfig=/{KUBELET_KUBECONFIG} --request-timeout=2s get --raw=/readyz >/dev/null 2>&1 || continue;
+  echo "A heartbeat has timed out, and another API server is ready: resetting the connection";
+  server=$(grep -m1 -o "https://[][[:alnum:].:-]*" /{KUBELET_KUBECONFIG});
+  ss -Htnp state established dport = ":${{server##*:}}" | grep "pid=$MAINPID," |
+    while read -r _ _ own peer _; do ss -tn --kill src "$own" dst "$peer" >/dev/null; done;
+  sleep {budget};
+done &"""
+
+
+def _timeouts(budget: int) -> str:
+    """A failed heartbeat does not close an HTTP/2 connection. Without these variables a kubelet stays with a dead API server for 45 seconds, or for the ten
     after which our HAProxy ends the connection (configureHTTP2 in k8s.io/apimachinery/pkg/util/net). Its unit would wait another ten after a crash.
     """
     variables = " ".join(f"{name}={value}" for name, value in ping_environment(budget).items())
-    settings = f"[Service]\nEnvironment={variables}\nRestartSec=2\n"
-    return f"# Managed by quorum.kubeadm, for a budget of {budget} seconds for a lost node.\n{settings}" if budget else ""
+    return f"# Managed by quorum.kubeadm, for a budget of {budget} seconds for a lost node.\n[Service]\nEnvironment={variables}\nRestartSec=2\n"
+
+
+def drop_in(budget: int) -> str:
+    """Return the kubelet's drop-in for a budget; nothing for 0. The script runs in the kubelet's unit, and so ends with it."""
+    script = reconnect_script(budget).replace("$", "$$").replace("\n", " \\\n  ")
+    return f"{_timeouts(budget)}# Leaves an API server that is too slow for heartbeats.\nExecStartPost=-/bin/sh -c '{script}'\n" if budget else ""
 
 
 def read_budget(root: Path) -> int:
-    """Return the budget that this node's kubelet is set up for; 0 also if the drop-in was edited."""
+    """Return the budget that this node's kubelet is set up for; 0 also if the drop-in was edited. Until 0.23.0 it had only the timeouts."""
     text = text_if_readable(root / DROP_IN)
     number = re.search("[0-9]+", text)
-    return int(number[0]) if number and text == drop_in(int(number[0])) else 0
+    return int(number[0]) if number and text in (drop_in(int(number[0])), _timeouts(int(number[0]))) else 0
 
 
 def read_heartbeats(root: Path) -> Heartbeats:

@@ -8,10 +8,21 @@ from __future__ import annotations
 import copy
 import itertools
 import json
+import re
+import subprocess
 
 import pytest
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.heartbeats import DROP_IN, GRACE, LEASE, TOLERATIONS, drop_in, read_heartbeats
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.heartbeats import (
+    DROP_IN,
+    GRACE,
+    LEASE,
+    TIMED_OUT,
+    TOLERATIONS,
+    drop_in,
+    read_heartbeats,
+    reconnect_script,
+)
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.pod_demands import pod_demands
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node_loss.reserved import read_reserved
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.node_marks import CONTROL_PLANE_TAINT
@@ -182,6 +193,27 @@ def test_what_a_node_has_is_read_from_its_files(tmp_path):
     assert (read_heartbeats(tmp_path), read_reserved(tmp_path)) == ({"budget": 10, "lease": 5, "flags": None}, {"kubeReserved": {"cpu": "70m"}})
     (tmp_path / DROP_IN).write_text(drop_in(10).replace("=3", "=30"))
     assert read_heartbeats(tmp_path)["budget"] == 0
+
+
+def test_the_drop_in_of_0_23_still_has_its_budget(tmp_path):
+    (tmp_path / DROP_IN).parent.mkdir(parents=True)
+    (tmp_path / DROP_IN).write_text(
+        "# Managed by quorum.kubeadm, for a budget of 20 seconds for a lost node.\n"
+        "[Service]\nEnvironment=HTTP2_READ_IDLE_TIMEOUT_SECONDS=2 HTTP2_PING_TIMEOUT_SECONDS=6\nRestartSec=2\n"
+    )
+    assert read_heartbeats(tmp_path)["budget"] == 20
+
+
+def test_only_a_heartbeat_that_timed_out_makes_the_kubelet_reconnect():
+    """The others are a refusal and a conflict."""
+    lines = (FIXTURES / "kubelet_lease_errors.txt").read_text().splitlines()
+    assert [bool(re.search(TIMED_OUT, line)) for line in lines] == [False, True, False, True, True]
+
+
+@pytest.mark.needs("shellcheck")
+def test_the_script_is_valid_and_needs_no_further_escapes_in_a_unit():
+    subprocess.run(["shellcheck", "--shell=sh", "-"], input=reconnect_script(10), text=True, check=True)
+    assert not set("'%\\") & set(reconnect_script(10))
 
 
 def with_pods(*memory):
