@@ -19,7 +19,10 @@
   quorum.kubeadm.config_files:
     files: "{{ plan.inputs.node_loss_budget | quorum.kubeadm.heartbeat_files }}"
     restart_units: [kubelet.service]
-  when: plan.inputs.node_loss_budget is not none and node.step != 'none' and inventory_hostname in plan.nodes
+  when:
+    - plan.inputs.node_loss_budget is not none and node.step != 'none' and inventory_hostname in plan.nodes
+    # A restore must not restart a kubelet for a newer text of the same budget: without an API server, it would forget its pods.
+    - node.step != 'register' or found.node.heartbeats.budget | default(0) != plan.inputs.node_loss_budget
 
 - name: Write the control plane files
   ansible.builtin.import_tasks: ../nodes/control_plane_files.yml

@@ -44,21 +44,24 @@ def ping_environment(budget: int) -> dict[str, str]:
 
 
 def reconnect_script(budget: int) -> str:
-    """Return the script that takes a worker's kubelet away from a slow API server, at most once in each budget.
+    """Return the script that takes a worker's kubelet away from a slow API server.
 
     Such a server still answers pings, and the endpoint keeps its connections, so the node would become NotReady and lose its pods. A reset makes the kubelet
-    list everything again, so the connection stays unless a new one reaches a ready server. A control plane's kubelet has only its own.
-    The port identifies the connection, because ss can wait ten seconds for DNS if it is given a name.
+    list everything again, so the connection stays unless a new one reaches a ready server, and the pause after it doubles while resets do not help.
+    A control plane's kubelet has only its own server. The port identifies the connection, because ss can wait ten seconds for DNS if it is given a name.
     """
     return f"""\
 test ! -e /{API_SERVER_MANIFEST} || exit 0;
+resumed=0;
 while journalctl --follow --lines=0 --output=cat _PID="$MAINPID" | grep -qE "{TIMED_OUT}"; do
   kubectl --kubeconfig=/{KUBELET_KUBECONFIG} --request-timeout=2s get --raw=/readyz >/dev/null 2>&1 || continue;
-  echo "A heartbeat has timed out, and another API server is ready: resetting the connection";
+  echo "A heartbeat has timed out, and the endpoint has a ready API server: resetting the connection";
   server=$(grep -m1 -o "https://[][[:alnum:].:-]*" /{KUBELET_KUBECONFIG});
   ss -Htnp state established dport = ":${{server##*:}}" | grep "pid=$MAINPID," |
     while read -r _ _ own peer _; do ss -tn --kill src "$own" dst "$peer" >/dev/null; done;
-  sleep {budget};
+  pause=$(($(date +%s) - resumed > 300 ? {budget} : pause < {8 * budget} ? 2 * pause : pause));
+  sleep "$pause";
+  resumed=$(date +%s);
 done &"""
 
 
@@ -72,7 +75,7 @@ def _timeouts(budget: int) -> str:
 
 def drop_in(budget: int) -> str:
     """Return the kubelet's drop-in for a budget; nothing for 0. The script runs in the kubelet's unit, and so ends with it."""
-    script = reconnect_script(budget).replace("$", "$$").replace("\n", " \\\n  ")
+    script = reconnect_script(budget).replace("$", "$$").replace("%", "%%").replace("\n", " \\\n  ")
     return f"{_timeouts(budget)}# Leaves an API server that is too slow for heartbeats.\nExecStartPost=-/bin/sh -c '{script}'\n" if budget else ""
 
 

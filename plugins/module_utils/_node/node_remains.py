@@ -85,7 +85,7 @@ STORED = {
         Stored(f"usr/local/libexec/quorum-kubeadm {SYSTEMD}/quorum-*", "the collection's services and timers, Helm"),
         Stored(" ".join((*FORWARDER_SETTINGS, "run/quorum-forwarder")), "the configuration, packet rules and state of the forwarded ports"),
         Stored(f"{SYSTEMD}/{KUBELET}.d/20-quorum-kubeadm.conf {STANDALONE_KUBELET}", "the kubelet's drop-ins for the API server and etcd"),
-        Stored(f"{SYSTEMD}/{KUBELET}.d/25-quorum-kubeadm-heartbeat.conf", "the kubelet's timeouts for `cluster_node_loss_budget`"),
+        Stored(f"{SYSTEMD}/{KUBELET}.d/25-quorum-kubeadm-heartbeat.conf", "the kubelet's settings for `cluster_node_loss_budget`"),
         Stored(f"{SYSTEMD}/cri*-.scope.d/quorum-shutdown.conf", "keeps containers running during an orderly shutdown"),
         Stored(f"{MODULES} etc/sysctl.d/00-00-quorum-kubeadm.conf {SYSCTLS}", "kernel modules and parameters"),
         Stored("etc/NetworkManager/conf.d/90-quorum-kubeadm.conf", "keeps NetworkManager off the pods' interfaces"),

@@ -28,7 +28,8 @@ NODE = (
     "left_to_upgrade modules_to_load packages patches runs_etcd sandbox_image step sysctls version"
 ).split()
 FACTS = (
-    "condition.missing_programs containerd etcd.address forwarder kubeadm kubelet.version patches programs renewal.installed snapshots.scheduled state system"
+    "condition.missing_programs containerd etcd.address forwarder heartbeats.budget kubeadm kubelet.version patches programs renewal.installed "
+    "snapshots.scheduled state system"
 ).split()
 # Tasks only pass these on.
 IDENTITY = ("hosts_entries", "init_configuration")

@@ -195,25 +195,24 @@ def test_what_a_node_has_is_read_from_its_files(tmp_path):
     assert read_heartbeats(tmp_path)["budget"] == 0
 
 
-def test_the_drop_in_of_0_23_still_has_its_budget(tmp_path):
+@pytest.mark.parametrize("release", ["0.21.0", "0.24.0"])
+def test_every_drop_in_that_nodes_can_have_tells_its_budget(tmp_path, release):
+    """The whole text is compared, so a change of the script is a new format."""
     (tmp_path / DROP_IN).parent.mkdir(parents=True)
-    (tmp_path / DROP_IN).write_text(
-        "# Managed by quorum.kubeadm, for a budget of 20 seconds for a lost node.\n"
-        "[Service]\nEnvironment=HTTP2_READ_IDLE_TIMEOUT_SECONDS=2 HTTP2_PING_TIMEOUT_SECONDS=6\nRestartSec=2\n"
-    )
+    (tmp_path / DROP_IN).write_text((FIXTURES / f"heartbeats/drop-in-{release}.conf").read_text())
     assert read_heartbeats(tmp_path)["budget"] == 20
 
 
 def test_only_a_heartbeat_that_timed_out_makes_the_kubelet_reconnect():
     """The others are a refusal and a conflict."""
-    lines = (FIXTURES / "kubelet_lease_errors.txt").read_text().splitlines()
+    lines = (FIXTURES / "heartbeats/lease_errors.txt").read_text().splitlines()
     assert [bool(re.search(TIMED_OUT, line)) for line in lines] == [False, True, False, True, True]
 
 
 @pytest.mark.needs("shellcheck")
 def test_the_script_is_valid_and_needs_no_further_escapes_in_a_unit():
     subprocess.run(["shellcheck", "--shell=sh", "-"], input=reconnect_script(10), text=True, check=True)
-    assert not set("'%\\") & set(reconnect_script(10))
+    assert not set("'\\") & set(reconnect_script(10))
 
 
 def with_pods(*memory):
