@@ -316,6 +316,7 @@ node:
     heartbeats:
       description:
         - The C(budget) for a lost node that the kubelet is set up for, or 0, and the duration of its C(lease), in seconds.
+        - Its C(nodeStatusUpdateFrequency) in seconds, as C(timeout), because that also limits a heartbeat's request.
         - On a control plane, the C(flags) that decide when a node is lost and its pods are evicted.
       type: dict
       version_added: 0.21.0

@@ -42,7 +42,9 @@ def assert_budget(is_on):
     assert ("HTTP2_PING_TIMEOUT_SECONDS" in client.kubectl("get", "daemonset/kube-proxy", SYSTEM, "--output=jsonpath={..env[*].name}")) == is_on
     for node in NODES:
         environment = node.shell('cat "/proc/$(systemctl show --property=MainPID --value kubelet)/environ"')
-        lease = yaml.safe_load(node.read("/var/lib/kubelet/config.yaml")).get("nodeLeaseDurationSeconds")
+        kubelet = yaml.safe_load(node.read("/var/lib/kubelet/config.yaml"))
+        lease = kubelet.get("nodeLeaseDurationSeconds")
+        assert (kubelet["nodeStatusUpdateFrequency"], kubelet["nodeStatusReportFrequency"]) == (("2.5s", "5m0s") if is_on else ("0s", "0s")), node
         assert (node.exists(DROP_IN), "HTTP2_PING_TIMEOUT_SECONDS=3" in environment, lease) == (is_on, is_on, 5 if is_on else None), node
     for node in CONTROL_PLANES:
         assert ["--node-monitor-grace-period=8s" in words for words in node.running("kube-controller-manager")] == [is_on], node
@@ -68,7 +70,7 @@ def test_verify_and_adopt_know_the_inputs(cluster, vault, tmp_path):
     cluster.run("adopt", vault, adopt_to=tmp_path / "adopted")
     written = "".join(file.read_text() for file in (tmp_path / "adopted").rglob("*") if file.is_file())
     assert [name for name in ON.keys() - OFF.keys() if yaml.safe_dump({name: ON[name]}) not in written] == []
-    assert [word for word in ("node-monitor", "nodeLease", "Reserved", "reconciler", "requests") if word in written] == []
+    assert [word for word in ("node-monitor", "nodeLease", "nodeStatus", "Reserved", "reconciler", "requests") if word in written] == []
 
 
 @node_loss.needs

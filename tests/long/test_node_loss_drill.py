@@ -28,13 +28,6 @@ LIMITS = {
 # As docs/configuration/node-loss.md advises. Otherwise a Service can wait a second for kube-proxy, and exceed the budget.
 ON = {**node_loss.ON, "cluster_kube_proxy_config": {**CONTAINERS["cluster_kube_proxy_config"], "iptables": {"minSyncPeriod": "100ms"}}}
 needs = pytest.mark.needs(ON, node_loss.NODES, reusable=True)
-HAPROXY = """
-import socket, sys
-admin = socket.socket(socket.AF_UNIX)
-admin.connect("/var/lib/haproxy/stats")
-admin.sendall(sys.argv[1].encode() + b"\\n")
-sys.exit(admin.makefile().read().strip() or 0)
-"""
 POWERED_OFF = ["leader_powered_off", "worker_powered_off"]
 OTHER_FAULTS = {
     "proxies": "haproxy_killed haproxy_hung keepalived_killed vrrp_blocked active_router_drained haproxy_reloaded keepalived_reloaded",
@@ -73,7 +66,8 @@ def connect(worker, server, router):
     """Make the worker's kubelet use this API server."""
 
     def set_state(state):
-        router.python(HAPROXY, "; ".join(f"set server api_servers/{other} state {state}" for other in CONTROL_PLANES if other != server))
+        commands = "; ".join(f"set server api_servers/{other} state {state}" for other in CONTROL_PLANES if other != server)
+        assert not forwarded.ask_haproxy(router, commands, "/var/lib/haproxy/stats")
 
     endpoint = ("state", "established", "dst", f"{node_loss.VIP}:16443")
     set_state("drain")

@@ -11,11 +11,15 @@ from typing import TypedDict
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import yaml_reader
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_if_readable
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.durations import duration
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import API_SERVER_MANIFEST, KUBELET_FILES, KUBELET_KUBECONFIG, MANIFESTS, flag
 
 DROP_IN = "etc/systemd/system/kubelet.service.d/25-quorum-kubeadm-heartbeat.conf"
 LEASE = "nodeLeaseDurationSeconds"
 DEFAULT_LEASE = 40
+# A kubelet gives up a heartbeat after this, or after the duration of its Lease if that is shorter (cmd/kubelet/app/server.go).
+TIMEOUT = "nodeStatusUpdateFrequency"
+DEFAULT_TIMEOUT = 10
 GRACE, PERIOD = "node-monitor-grace-period", "node-monitor-period"
 ELECTION = ("leader-elect-lease-duration", "leader-elect-renew-deadline", "leader-elect-retry-period")
 CONTROLLER_FLAGS = (GRACE, PERIOD, *ELECTION)
@@ -30,6 +34,7 @@ class Heartbeats(TypedDict):
 
     budget: int
     lease: int
+    timeout: float
     flags: dict[str, str] | None
 
 
@@ -88,12 +93,14 @@ def read_budget(root: Path) -> int:
 
 def read_heartbeats(root: Path) -> Heartbeats:
     """Read the timings of this node's kubelet, controller manager and API server."""
-    lease = yaml_reader.setting(text_if_readable(root / KUBELET_FILES["config.yaml"]), LEASE) or ""
+    kubelet = text_if_readable(root / KUBELET_FILES["config.yaml"])
+    lease = yaml_reader.setting(kubelet, LEASE) or ""
     controller, server = text_if_readable(root / MANIFESTS / "kube-controller-manager.yaml"), text_if_readable(root / API_SERVER_MANIFEST)
     asked = ((controller, CONTROLLER_FLAGS), (server, TOLERATIONS))
     flags = {name: flag(manifest, name) or "" for manifest, names in asked for name in names if f"--{name}=" in manifest}
     return Heartbeats(
         budget=read_budget(root),
         lease=(int(lease) if lease.isdecimal() else 0) or DEFAULT_LEASE,
+        timeout=duration(yaml_reader.setting(kubelet, TIMEOUT) or "") or DEFAULT_TIMEOUT,
         flags={name: value for name, value in flags.items() if value} if controller else None,
     )

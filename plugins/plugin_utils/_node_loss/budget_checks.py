@@ -9,7 +9,7 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import Node
-from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.heartbeats import CONTROLLER_FLAGS, ELECTION, GRACE, LEASE, ping_timeouts
+from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.heartbeats import CONTROLLER_FLAGS, DEFAULT_TIMEOUT, ELECTION, GRACE, LEASE, ping_timeouts
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import abridged, listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import kubeadm_patches
@@ -22,8 +22,6 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._node_loss.timings 
 INPUT = "cluster_node_loss_budget"
 # Of the controller in k8s.io/component-helpers/apimachinery/lease.
 JITTER, FIRST_BACKOFF, LONGEST_BACKOFF = 1.04, 0.2, 7
-# The default nodeStatusUpdateFrequency, which also bounds a heartbeat's request.
-REQUEST_TIMEOUT = 10
 # Nothing here can read a load balancer's health check; this is two failures, ten seconds apart.
 BALANCER = 20
 # Kubernetes' own timings allow about this much for an API server that hangs or restarts.
@@ -66,7 +64,7 @@ def runs_applications(host: Host) -> bool:
 
 def _delays(situation: Situation, budget: int, flags: Flags, lease: int) -> Iterator[tuple[float, str]]:
     """By how much a healthy node's heartbeat can be late, and when."""
-    timeout = min(lease, REQUEST_TIMEOUT)
+    timeout = min(lease, DEFAULT_TIMEOUT)
     election = _etcd_election(situation)
     # A write that went to the dead leader is lost, and waits for its timeout.
     yield max(_retried(election), timeout), f"etcd takes {election:g} s to elect a leader (cluster_etcd_election_timeout)"

@@ -17,10 +17,12 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.durations 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.heartbeats import (
     CONTROLLER_FLAGS,
     DEFAULT_LEASE,
+    DEFAULT_TIMEOUT,
     ELECTION,
     GRACE,
     LEASE,
     PERIOD,
+    TIMEOUT,
     TOLERATIONS,
     Heartbeats,
 )
@@ -84,7 +86,7 @@ def wanted_flags(situation: Situation, budget: int | None) -> dict[str, Flags]:
 
 
 def lease_of(budget: int | None, host: Host) -> int:
-    """A kubelet renews its Lease after a quarter of this, and gives up a request after all of it. Both together have to fit into the grace period."""
+    """A kubelet renews its Lease after a quarter of this, and gives up a request after all of it at most. Both together have to fit into the grace period."""
     ours = min(max(1, 2 * (budget - 2) // 3), DEFAULT_LEASE) if budget else DEFAULT_LEASE
     return int(host.inputs.kubelet_config.get(LEASE, ours)) or DEFAULT_LEASE
 
@@ -162,10 +164,25 @@ def with_flags(configuration: dict[str, Any], situation: Situation) -> dict[str,
     return document
 
 
-def kubelet_fields(now: Step, host: Host) -> dict[str, int]:
-    """The fields of a kubelet in a step."""
-    lease = lease_of(now.budget, host)
-    return {LEASE: min(lease, now.lease or lease)} if now.budget else {}
+def kubelet_fields(situation: Situation) -> dict[str, dict[str, Any]]:
+    """The fields of each kubelet in this step, the owner's included, by host.
+
+    A slow API server can store one heartbeat at once, answer it just in time, and leave the next unanswered. So two timeouts have to fit into the grace period.
+    A cluster that runs without that timeout, as 0.23.0 and earlier built it, gets it with its next budget.
+    """
+    now = step(situation)
+    timeouts = {one.get("timeout") for one in _running(situation).values() if one["budget"] == now.budget}
+
+    def fields(host: Host) -> dict[str, Any]:
+        own, wanted = host.inputs.kubelet_config, lease_of(now.budget, host)
+        lease = min(wanted, now.lease or wanted)
+        timeout = lease / 2
+        is_ours = timeout < DEFAULT_TIMEOUT and {LEASE, TIMEOUT}.isdisjoint(own) and (not timeouts or timeout in timeouts)
+        # Without the second field, the kubelet would also write its whole status that often.
+        quicker = {TIMEOUT: f"{timeout:g}s", "nodeStatusReportFrequency": "5m0s"} if is_ours else {}
+        return {**quicker, **own, LEASE: lease} if now.budget else dict(own)
+
+    return {host.host: fields(host) for host in situation.nodes}
 
 
 def kubelet_drift(host: str, plan: Mapping[str, Any], found: Mapping[str, Any]) -> list[tuple[str, str, str, str]]:

@@ -88,8 +88,7 @@ def kubelet_configurations(situation: Situation) -> dict[str, Document]:
         **({"failSwapOn": False} if situation.keeps_swap else {}),
         **({"serverTLSBootstrap": True} if kubelet_certificates(situation)["requested"] else {}),
     }
-    step = timings.step(situation)
-    return {host.host: {**shared, **host.inputs.kubelet_config, **timings.kubelet_fields(step, host)} for host in situation.nodes}
+    return {host: {**shared, **fields} for host, fields in timings.kubelet_fields(situation).items()}
 
 
 def node_addresses(host: Host, situation: Situation) -> list[str]:

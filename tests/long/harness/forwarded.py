@@ -35,13 +35,17 @@ REPOSITORY = "quorum.test/traefik"
 # Traefik's certificate is self-signed.
 TLS = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
 TLS.check_hostname, TLS.verify_mode = False, ssl.CERT_NONE
-STATISTICS = """
-import socket
+ADMIN = """
+import socket, sys
 admin = socket.socket(socket.AF_UNIX)
-admin.connect("/run/quorum-forwarder/admin.sock")
-admin.sendall(b"show stat -1 4 -1\\n")
-print(admin.makefile().read()[2:])
+admin.connect(sys.argv[1])
+admin.sendall(sys.argv[2].encode() + b"\\n")
+print(admin.makefile().read())
 """
+
+
+def ask_haproxy(proxy, question, socket="/run/quorum-forwarder/admin.sock"):
+    return proxy.python(ADMIN, socket, question).strip()
 
 
 def image():
@@ -70,7 +74,8 @@ def provide(cluster):
 
 
 def backends(proxy, port=80):
-    return {row["svname"]: row["status"] for row in csv.DictReader(proxy.python(STATISTICS).splitlines()) if row["pxname"] == f"port_{port}"}
+    rows = csv.DictReader(ask_haproxy(proxy, "show stat -1 4 -1").removeprefix("# ").splitlines())
+    return {row["svname"]: row["status"] for row in rows if row["pxname"] == f"port_{port}"}
 
 
 def wait_for_backends(nodes, proxies=CONTROL_PLANES, port=80):

@@ -17,14 +17,6 @@ from .commands import report
 from .node_loss import NODES, POWER_OFF
 from .waiting import meanwhile, wait_for
 
-INFO = """
-import socket
-admin = socket.socket(socket.AF_UNIX)
-admin.connect("/run/quorum-forwarder/admin.sock")
-admin.sendall(b"show info\\n")
-print(admin.makefile().read())
-"""
-
 
 @contextlib.contextmanager
 def booting_last():
@@ -54,7 +46,7 @@ def assert_ports_recover(cluster, fault, rounds):
 
 def connections(proxy):
     """How many the forwarder has, and its limit."""
-    info = dict(re.findall(r"^(\w+): (\d+)$", proxy.python(INFO), re.MULTILINE))
+    info = dict(re.findall(r"^(\w+): (\d+)$", forwarded.ask_haproxy(proxy, "show info"), re.MULTILINE))
     return int(info["CurrConns"]), int(info["Maxconn"])
 
 

@@ -18,6 +18,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.heartbeats
     GRACE,
     LEASE,
     TIMED_OUT,
+    TIMEOUT,
     TOLERATIONS,
     drop_in,
     read_heartbeats,
@@ -56,6 +57,7 @@ def visit(plan, host, found):
     found[host]["heartbeats"] = {
         "budget": plan["inputs"]["node_loss_budget"] or 0,
         "lease": plan["kubeadm"]["kubelet_configuration"].get(LEASE, 40),
+        "timeout": timings.seconds(plan["kubeadm"]["kubelet_configuration"], TIMEOUT, 10),
         "flags": {**flags(plan), **flags(plan, "apiServer")} if host in CONTROL_PLANES else None,
     }
 
@@ -82,7 +84,35 @@ def test_a_new_cluster_gets_all_timings_at_once():
     assert flags(plan) == {GRACE: "8s", "node-monitor-period": "1s", **timings.SHORT_ELECTION}
     assert flags(plan, "scheduler") == timings.SHORT_ELECTION
     assert [flags(plan, "apiServer")[name] for name in TOLERATIONS] == ["15", "15"]
-    assert plan["kubeadm"]["kubelet_configuration"][LEASE] == 5
+    assert plan["kubeadm"]["kubelet_configuration"] == {"cgroupDriver": "systemd", LEASE: 5, TIMEOUT: "2.5s", "nodeStatusReportFrequency": "5m0s"}
+
+
+@pytest.mark.parametrize("budget", [*range(10, 35), 60])
+def test_the_grace_period_has_room_for_a_slow_heartbeat_and_one_that_times_out(budget):
+    """The second is followed by a reconnection, which takes about a second."""
+    plan = make_plan(request(inputs={BUDGET: budget}))
+    kubelet = plan["kubeadm"]["kubelet_configuration"]
+    assert 2 * min(kubelet[LEASE], timings.seconds(kubelet, TIMEOUT, 10)) + 1.04 * kubelet[LEASE] / 4 + 1 < timings.grace_of(flags(plan), 37)
+
+
+@pytest.mark.parametrize(
+    ("fields", "timeout", "report"), [({TIMEOUT: "4s"}, "4s", None), ({LEASE: 4}, None, None), ({"nodeStatusReportFrequency": "1m"}, "2.5s", "1m")]
+)
+def test_the_owners_kubelet_timings_win(fields, timeout, report):
+    kubelet = make_plan(request(inputs={BUDGET: 10, "cluster_kubelet_config": fields}))["kubeadm"]["kubelet_configuration"]
+    assert (kubelet.get(TIMEOUT), kubelet.get("nodeStatusReportFrequency")) == (timeout, report)
+
+
+@pytest.mark.parametrize(("without", "budget", "timeout"), [(SIX, 20, None), (SIX, 21, "6s"), (SIX, 19, "5.5s"), (["cp1"], 20, "6s")])
+def test_a_cluster_without_the_shorter_timeout_gets_it_only_with_another_budget(without, budget, timeout):
+    found = built(20)
+    for host in without:
+        found[host]["heartbeats"]["timeout"] = 10
+    for _step in range(3):
+        plan = reconfigure(found, {BUDGET: budget})
+        for host in SIX:
+            visit(plan, host, found)
+    assert plan["kubeadm"]["kubelet_configuration"].get(TIMEOUT) == timeout
 
 
 @pytest.mark.parametrize("budget", [*range(11, 22), 30, 60, 300])
@@ -187,10 +217,11 @@ def test_a_kubelet_without_its_drop_in_is_drift():
 
 
 def test_what_a_node_has_is_read_from_its_files(tmp_path):
-    for path, text in {DROP_IN: drop_in(10), "var/lib/kubelet/config.yaml": f"kubeReserved:\n  cpu: 70m\n{LEASE}: 5\n"}.items():
+    for path, text in {DROP_IN: drop_in(10), "var/lib/kubelet/config.yaml": f"kubeReserved:\n  cpu: 70m\n{LEASE}: 5\n{TIMEOUT}: 2.5s\n"}.items():
         (tmp_path / path).parent.mkdir(parents=True)
         (tmp_path / path).write_text(text)
-    assert (read_heartbeats(tmp_path), read_reserved(tmp_path)) == ({"budget": 10, "lease": 5, "flags": None}, {"kubeReserved": {"cpu": "70m"}})
+    assert read_heartbeats(tmp_path) == {"budget": 10, "lease": 5, "timeout": 2.5, "flags": None}
+    assert read_reserved(tmp_path) == {"kubeReserved": {"cpu": "70m"}}
     (tmp_path / DROP_IN).write_text(drop_in(10).replace("=3", "=30"))
     assert read_heartbeats(tmp_path)["budget"] == 0
 
@@ -277,7 +308,7 @@ def test_adopt_writes_the_inputs_and_not_what_follows_from_them():
     before = adoption.drafted(adoption.captured()).shared
     tolerations = dict.fromkeys(TOLERATIONS, "15")
     adoption.store(facts, apiServer=arguments(tolerations), controllerManager=arguments(flags(plan)), scheduler=arguments(flags(plan, "scheduler")))
-    adoption.store(facts, "kubelet", **{LEASE: 5})
+    adoption.store(facts, "kubelet", **{LEASE: 5, TIMEOUT: "2.5s"}, nodeStatusReportFrequency="5m0s")
     assert "node_loss_budget" not in adoption.drafted(facts).shared
     for host in facts.found:
         visit(plan, host, facts.found)
