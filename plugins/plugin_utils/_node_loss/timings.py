@@ -164,25 +164,31 @@ def with_flags(configuration: dict[str, Any], situation: Situation) -> dict[str,
     return document
 
 
-def kubelet_fields(situation: Situation) -> dict[str, dict[str, Any]]:
-    """The fields of each kubelet in this step, the owner's included, by host.
+def _shorter_timeout(situation: Situation, lease: int) -> dict[str, str]:
+    """The fields that halve the timeout of a heartbeat.
 
     A slow API server can store one heartbeat at once, answer it just in time, and leave the next unanswered. So two timeouts have to fit into the grace period.
-    A cluster that runs without that timeout, as 0.23.0 and earlier built it, gets it with its next budget.
+    A cluster that has this Lease without the fields, as 0.23.0 and earlier built it, gets them with its next Lease.
     """
+    timeout, cluster = lease / 2, situation.request.cluster
+    if timeout >= DEFAULT_TIMEOUT or any(name in host.inputs.kubelet_config for host in situation.nodes for name in (LEASE, TIMEOUT)):
+        return {}
+    if stored := cluster and cluster["documents"]["kubelet"]:
+        is_older = scalar(stored, LEASE) == str(lease) and not duration(scalar(stored, TIMEOUT) or "")
+    else:
+        is_older = {one.get("timeout") for one in _running(situation).values() if one["lease"] == lease} == {DEFAULT_TIMEOUT}
+    # Without the second field, the kubelet would also write its whole status that often.
+    return {} if is_older else {TIMEOUT: f"{timeout:g}s", "nodeStatusReportFrequency": "5m0s"}
+
+
+def kubelet_fields(situation: Situation) -> dict[str, Mapping[str, Any]]:
+    """The fields of each kubelet in this step, the owner's included, by host."""
     now = step(situation)
-    timeouts = {one.get("timeout") for one in _running(situation).values() if one["budget"] == now.budget}
-
-    def fields(host: Host) -> dict[str, Any]:
-        own, wanted = host.inputs.kubelet_config, lease_of(now.budget, host)
-        lease = min(wanted, now.lease or wanted)
-        timeout = lease / 2
-        is_ours = timeout < DEFAULT_TIMEOUT and {LEASE, TIMEOUT}.isdisjoint(own) and (not timeouts or timeout in timeouts)
-        # Without the second field, the kubelet would also write its whole status that often.
-        quicker = {TIMEOUT: f"{timeout:g}s", "nodeStatusReportFrequency": "5m0s"} if is_ours else {}
-        return {**quicker, **own, LEASE: lease} if now.budget else dict(own)
-
-    return {host.host: fields(host) for host in situation.nodes}
+    if not now.budget:
+        return {host.host: host.inputs.kubelet_config for host in situation.nodes}
+    leases = {host.host: min(filter(None, (lease_of(now.budget, host), now.lease))) for host in situation.nodes}
+    timeout = _shorter_timeout(situation, max(leases.values(), default=DEFAULT_LEASE))
+    return {host.host: {**timeout, **host.inputs.kubelet_config, LEASE: leases[host.host]} for host in situation.nodes}
 
 
 def kubelet_drift(host: str, plan: Mapping[str, Any], found: Mapping[str, Any]) -> list[tuple[str, str, str, str]]:

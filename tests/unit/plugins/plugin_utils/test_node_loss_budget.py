@@ -103,16 +103,45 @@ def test_the_owners_kubelet_timings_win(fields, timeout, report):
     assert (kubelet.get(TIMEOUT), kubelet.get("nodeStatusReportFrequency")) == (timeout, report)
 
 
-@pytest.mark.parametrize(("without", "budget", "timeout"), [(SIX, 20, None), (SIX, 21, "6s"), (SIX, 19, "5.5s"), (["cp1"], 20, "6s")])
-def test_a_cluster_without_the_shorter_timeout_gets_it_only_with_another_budget(without, budget, timeout):
+def storing(lease, timeout):
+    return {**CLUSTER, "documents": {**CLUSTER["documents"], "kubelet": f"{LEASE}: {lease}\n{TIMEOUT}: {timeout}\n"}}
+
+
+@pytest.mark.parametrize(
+    ("stored", "budget", "timeout"),
+    [
+        (storing(12, "0s"), 20, None),
+        (storing(12, "0s"), 19, "5.5s"),
+        # Before its controller managers wait longer, the kubelets stay as they are.
+        (storing(12, "0s"), 22, None),
+        (storing(12, "6s"), 20, "6s"),
+        # The owner has removed a value.
+        (storing(12, "4s"), 20, "6s"),
+        (storing(8, "0s"), 20, "6s"),
+    ],
+)
+@pytest.mark.parametrize("on_the_nodes", [4, 6, 10])
+def test_a_cluster_without_the_shorter_timeout_gets_it_only_with_another_lease(stored, budget, timeout, on_the_nodes):
+    """The nodes do not count: a patch, an edit or a recent join can set one apart."""
     found = built(20)
-    for host in without:
-        found[host]["heartbeats"]["timeout"] = 10
-    for _step in range(3):
-        plan = reconfigure(found, {BUDGET: budget})
-        for host in SIX:
-            visit(plan, host, found)
-    assert plan["kubeadm"]["kubelet_configuration"].get(TIMEOUT) == timeout
+    for host in SIX:
+        found[host]["heartbeats"]["timeout"] = on_the_nodes
+    assert reconfigure(found, {BUDGET: budget}, stored)["kubeadm"]["kubelet_configuration"].get(TIMEOUT) == timeout
+
+
+@pytest.mark.parametrize(("on_the_nodes", "timeout"), [(10, None), (6, "6s")])
+def test_without_the_config_map_the_nodes_tell_of_the_timeout(on_the_nodes, timeout):
+    found = built(20)
+    for host in SIX:
+        found[host]["heartbeats"]["timeout"] = on_the_nodes
+    lacking = {**CLUSTER, "documents": {**CLUSTER["documents"], "kubelet": None}}
+    assert reconfigure(found, {BUDGET: 20}, lacking)["kubeadm"]["kubelet_configuration"].get(TIMEOUT) == timeout
+
+
+def test_a_host_with_its_own_lease_leaves_the_timeout_of_all_to_the_owner():
+    """kubelet-config then has no Lease by which to recognise an existing cluster."""
+    plan = make_plan(request(inputs={BUDGET: 20}, hosts={"w2": {"cluster_kubelet_config": {LEASE: 8}}}))
+    assert TIMEOUT not in json.dumps([plan["kubeadm"], *(node["patches"] for node in plan["nodes"].values())])
 
 
 @pytest.mark.parametrize("budget", [*range(11, 22), 30, 60, 300])
