@@ -20,7 +20,7 @@ WIDGET = b"/registry/example.org/widgets/left"
 def orphan_a_secret():
     if "gone/left" not in client.stored_secrets():
         client.kubectl("apply", "--filename=-", stdin=NAMESPACE)
-        CP1.shell("export KUBECONFIG=/etc/kubernetes/admin.conf\n" + in_use.case("orphan_secret.sh").replace("kubectl .*create namespace gone\n", ""))
+        CP1.shell("export KUBECONFIG=/etc/kubernetes/admin.conf\n" + in_use.case("orphan_secret.sh").replace("kubectl create namespace gone\n", ""))
 
 
 def keys_in_etcd():
