@@ -11,7 +11,7 @@ import json
 
 import pytest
 import yaml
-from harness import client, in_use
+from harness import client, in_use, renewal
 from harness.commands import CommandFailed, report
 from harness.kills import kill_everything
 from harness.machines import CONTROL_PLANES, CP1, W1
@@ -102,7 +102,8 @@ def test_a_killed_restore_completes_and_puts_everything_back(cluster, request):
 def test_expired_certificates_are_renewed(cluster):
     expire_kubelet(W1)
     with broken_admission():
-        module(cluster, "control_planes", "kubeadm_certificates", renew="all", cluster_configuration={"certificateValidityPeriod": "1s"})
+        for node in CONTROL_PLANES:
+            renewal.issue(node, 1)
         W1.run("systemctl", "start", "kubelet")
         run = cluster.run("renew_certificates")
     run.says("expired certificates of cp1, cp2, cp3, w1", f"exempt from .*{NAMED}", f"apply to all requests again: .*{NAMED}")

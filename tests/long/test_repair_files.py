@@ -5,9 +5,7 @@
 
 from __future__ import annotations
 
-import json
-
-from harness import repair
+from harness import renewal, repair
 from harness.machines import CONTROL_PLANES, CP1, CP2, CP3, W1
 from harness.waiting import wait_for
 
@@ -37,12 +35,6 @@ MADE_AGAIN = (
 )
 
 
-def expire(machine, name):
-    version = machine.run("kubeadm", "version", "--output=short").strip()
-    short = {"apiVersion": "kubeadm.k8s.io/v1beta4", "kind": "ClusterConfiguration", "kubernetesVersion": version, "certificateValidityPeriod": "1s"}
-    machine.run("kubeadm", "certs", "renew", name, "--config=/dev/stdin", stdin=json.dumps(short))
-
-
 def checksums():
     return {(str(machine), path): machine.checksum(path) for machine, path, *_rest in RESTORED}
 
@@ -54,7 +46,7 @@ def test_damaged_files_on_every_node(cluster):
         machine.shell(f"grep -q 'by hand' {SCHEDULER} || echo '# by hand' >> {SCHEDULER}")
     before = checksums()
     with repair.nothing_lost():
-        expire(CP3, "scheduler.conf")
+        renewal.issue(CP3, 1, "scheduler.conf")
         for machine, path, command, _evidence in (*RESTORED, *MADE_AGAIN):
             machine.shell(command.format(path))
         W1.status("systemctl", "restart", "kubelet")

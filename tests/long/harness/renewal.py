@@ -16,10 +16,11 @@ def journal(node, since):
     return node.run("journalctl", "--quiet", "--identifier=quorum-renewal", f"--since=@{since:.0f}")
 
 
-def issue(node, seconds):
+def issue(node, seconds, name="all"):
+    """With kubeadm itself: the collection installs no certificate that has expired meanwhile."""
     version = node.run("kubeadm", "version", "--output=short").strip()
     given = {"apiVersion": "kubeadm.k8s.io/v1beta4", "kind": "ClusterConfiguration", "kubernetesVersion": version, "certificateValidityPeriod": f"{seconds}s"}
-    node.run("kubeadm", "certs", "renew", "all", "--config=/dev/stdin", stdin=json.dumps(given))
+    node.run("kubeadm", "certs", "renew", name, "--config=/dev/stdin", stdin=json.dumps(given))
 
 
 def age(node, days_left):
