@@ -132,9 +132,11 @@ def test_an_adopted_cluster_is_repaired(cluster, vault):
     with repair.nothing_lost():
         repair.tear_database(CP3)
         CP2.run("rm", "/etc/kubernetes/manifests/kube-apiserver.yaml")
-        output = cluster.fails("verify", vault).says("^Cause: cp2: files", "^Cause: cp3: the etcd member").output
+        output = cluster.fails("verify", vault).says("^Cause: cp2: Kubernetes files are missing", "^Cause: cp3: the etcd member").output
         assert output.index("Cause: ") < output.index("✗ etcd has a voter") < output.index("Other checks:")
-        repair.start(cluster, vault).succeeds().says("^Repaired .*cp2: files", "^Repaired .*cp3: the etcd member", "^✓ A pod runs on every node")
+        repair.start(cluster, vault).succeeds().says(
+            "^Repaired .*cp2: Kubernetes files are missing", "^Repaired .*cp3: the etcd member", "^✓ A pod runs on every node"
+        )
     repair.assert_rebuilt(members, CP3)
     assert all(flag in "".join(CP2.running("kube-apiserver")) for flag in by_hand.OIDC_FLAGS)
     assert client.kubectl_at(CP2, "get", "secret/kept", "--output=go-template={{.data.text | base64decode}}") == by_hand.SECRET
