@@ -65,7 +65,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.unit_files im
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change import clients
 from ansible_collections.quorum.kubeadm.plugins.module_utils._endpoint_change.references import with_server
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import answer
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet, static_pods
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node import back_off, kubelet, static_pods
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.backups import keep_copy
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.kubeconfig_copies import find_copies
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import ADMIN_KUBECONFIG, KUBELET_KUBECONFIG, read_api_server
@@ -99,10 +99,13 @@ def work(params: Mapping[str, Any], check_mode: bool, runner: Runner, root: Path
             keep_copy(path)
             atomic.rewrite(path, with_server(path.read_text(encoding="utf-8"), url))
         restarted = static_pods.outdated(root, list(clients.LOCAL.values()))
+        has_new_kubelet = back_off.clear(restarted, runner, root)
         for component in restarted:
             static_pods.start_anew(component, PATIENCE, root)
         if kubelet_is_behind(params["server"], params["old_peers"], runner, root):
             kubelet.restart(runner)
+            has_new_kubelet = True
+        if has_new_kubelet:
             restarted.append("kubelet")
         kubelet.wait_up(PATIENCE, runner, root)
     return {"changed": bool(files or restarted), "files": [str(path) for path in files], "restarted": restarted}

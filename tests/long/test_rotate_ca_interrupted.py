@@ -94,6 +94,8 @@ def test_the_finish_is_repeated(cluster, company):
     (advice,) = set(re.findall("When it is back, run `([^`]+)`", " ".join(run.output.split())))
     CP1.write(ADVICE, advice)
     assert_trusts_the_company(company, UP)
+    # Each stage has restarted it, which the kubelet counts as a crash.
+    assert "restarting failed container=etcd" not in ETCD1.run("journalctl", "--unit=kubelet", "--output=cat")
 
 
 def test_the_worker_comes_back(cluster, company):

@@ -10,7 +10,7 @@ from typing import Sequence
 
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import last_check
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet_server
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node import back_off, kubelet_server
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import (
     COMPONENTS,
@@ -32,6 +32,7 @@ def bring_up(timeout: int, check_mode: bool, runner: Runner, root: Path = ROOT, 
     if check_mode:
         return old
     with kubelet_server.elsewhere(runner, root, when=ETCD in old or (KUBE_APISERVER in old and kubelet_server.has_budget(root))):
+        back_off.clear(old, runner, root)
         if keep_quorum and ETCD in old:
             last_check.wait_until_spare(root)
         _bring_up(old, timeout, root)

@@ -12,7 +12,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Failed, Refused
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import last_check
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.heartbeats import DROP_IN
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet, kubelet_serving, static_pods
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node import back_off, kubelet, kubelet_serving, static_pods
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state import kept_files
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm import issuing
@@ -92,7 +92,7 @@ class Trial:
                 # The kubelet sees the manifest and makes the pod anew.
                 static_pods.wait_up(component, before, self.timeout, self.root)
             elif (change.certificate and component == KUBE_APISERVER) or static_pods.outdated(self.root, [component], RELOAD):
-                static_pods.start_anew(component, self.timeout, self.root)
+                self._start_anew(component)
             else:
                 # It may be an earlier run that has written its file, and was killed.
                 static_pods.wait_up(component, [], self.timeout, self.root)
@@ -111,6 +111,10 @@ class Trial:
         if files:
             self.after()
         return started
+
+    def _start_anew(self, component: str) -> None:
+        back_off.clear([component], self.runner, self.root)
+        static_pods.start_anew(component, self.timeout, self.root)
 
     def _make_certificate(self, documents: Sequence[Document]) -> None:
         """Replace the API server's certificate by one that clients accept."""
@@ -149,7 +153,7 @@ class Trial:
                 if component in changed:
                     static_pods.wait_up(component, before[component], self.timeout, self.root)
                 elif static_pods.outdated(self.root, [component]):
-                    static_pods.start_anew(component, self.timeout, self.root)
+                    self._start_anew(component)
             if KUBELET in changed:
                 kubelet.wait_up(self.timeout, self.runner, self.root)
         except NotUp as error:

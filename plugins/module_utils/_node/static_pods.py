@@ -309,7 +309,7 @@ def start_anew(component: str, timeout: float, root: Path = Path("/")) -> None:
     """End a component in order, and wait until the kubelet has started it anew and it is well.
 
     Its container is started anew in the same pod: deleting the mirror pod would do nothing (kubernetes#103575), and the manifest stays where it is,
-    because kubeadm wants it there.
+    because kubeadm wants it there. The kubelet counts this as a crash: call `back_off.clear` first.
     """
     old = pids(component, root)
     send(old)

@@ -27,7 +27,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_ou
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import BusyError, KubeadmError, exclusively
 from ansible_collections.quorum.kubeadm.plugins.module_utils._maintenance import balancer, gate, leadership, serving
 from ansible_collections.quorum.kubeadm.plugins.module_utils._maintenance.balancer import OUT_OF_SERVICE
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet, kubelet_server, static_pods
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node import back_off, kubelet, kubelet_server, static_pods
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.certificate_renewal import certificates
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.component_restarts import bring_up
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.node_certificates import (
@@ -165,6 +165,7 @@ class Renewer:
 
     def _restart(self, *components: str) -> None:
         for component in static_pods.outdated(self._root, components):
+            back_off.clear([component], run, self._root)
             static_pods.start_anew(component, STARTING, self._root)
             _say(f"Restarted out of turn: {component}")
 

@@ -15,7 +15,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import
 from ansible_collections.quorum.kubeadm.plugins.module_utils._etcd import etcd
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.ports import ETCD_CLIENTS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.api_server import why_not_ready
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet, kubelet_server, static_pods
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node import back_off, kubelet, kubelet_server, static_pods
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods import COMPONENTS, ETCD, KUBE_APISERVER, NotUp
 from ansible_collections.quorum.kubeadm.plugins.module_utils._proof import comparison
 from ansible_collections.quorum.kubeadm.plugins.module_utils._repair.etcd.pods import require_startable
@@ -111,6 +111,7 @@ def restart_running(api_servers: Sequence[str], members: Sequence[str], runner: 
             # The only API server may have given its answers with the damaged files.
             answers = comparison.take(root, api_servers) if component == KUBE_APISERVER and api_servers else None
             with kubelet_server.elsewhere(runner, root, when=component == ETCD or (component == KUBE_APISERVER and kubelet_server.has_budget(root))):
+                back_off.clear([component], runner, root)
                 static_pods.start_anew(component, STARTS, root)
             if component == ETCD and static_pods.processes(KUBE_APISERVER, root):
                 static_pods.wait_up(KUBE_APISERVER, [], READY, root)
