@@ -16,6 +16,7 @@ description:
   - A kubelet, controller manager or scheduler that uses the API server on its own node keeps it. The latter two are pointed at it if they do not.
   - Restarts the components whose kubeconfig is newer than their process. Pods keep running.
   - Also restarts a kubelet that has not yet seen O(server) in kube-proxy's ConfigMap, since it would start the next kube-proxy with the old one.
+  - The kubelet is also restarted if its CrashLoopBackOff would delay a component.
   - Changed files are copied to C(/var/lib/quorum.kubeadm/backups) first. Requires C(become).
 extends_documentation_fragment:
   - quorum.kubeadm.attributes.changes

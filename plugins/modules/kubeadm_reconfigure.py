@@ -117,7 +117,7 @@ from tempfile import TemporaryDirectory
 from typing import Any, Callable, Mapping, TypedDict
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.heartbeats import DROP_IN, drop_in
-from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet_server, static_pods
+from ansible_collections.quorum.kubeadm.plugins.module_utils._node import back_off, kubelet_server, static_pods
 from ansible_collections.quorum.kubeadm.plugins.module_utils._proof import canary, comparison
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state import kept_files
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.backups import back_up
@@ -186,6 +186,8 @@ def reconfigure(params: Mapping[str, Any], change: Change, check_mode: bool, run
         loses_server = static_pods.KUBE_APISERVER in started and kubelet_server.has_budget(root)
         with kubelet_server.elsewhere(runner, root, when=static_pods.ETCD in started or loses_server):
             if static_pods.ETCD in started:
+                # Before the check, which must be the last step.
+                back_off.clear(outdated, runner, root)
                 last_check.wait_until_spare(root)
             before = partial(try_api_server, change, root, warn) if params.get("canary") else lambda: None
             started = Trial(runner, PATIENCE, root, before, partial(comparison.check, root)).run(change)
@@ -241,7 +243,7 @@ def main() -> None:
         module.fail_json(msg=str(error), restored=True, **error.returned)
     except Failed as error:
         module.fail_json(msg=str(error), restored=error.restored)
-    except (BusyError, OSError, Refused) as error:
+    except (BusyError, OSError, Refused, static_pods.NotUp) as error:
         module.fail_json(msg=str(error))
 
 

@@ -17,6 +17,7 @@ description:
   - Each is terminated and then started by the kubelet. The next follows when it is healthy and serves the certificate from its file. Manifests are not
     changed.
   - While etcd restarts, the kubelet uses the API server of another control plane, if there is one. The kubelet is restarted for that, before and after.
+  - The kubelet is also restarted if its CrashLoopBackOff would delay a component.
   - Connections to the components are closed, so move traffic away first.
   - Requires C(become), to signal the processes.
 extends_documentation_fragment: quorum.kubeadm.attributes.changes

@@ -33,21 +33,35 @@ def _kubelet_started(root: Path) -> float:
     return min(starts, default=math.inf)
 
 
+def _last_written(logs: Sequence[Path]) -> float:
+    times = []
+    for log in logs:
+        with contextlib.suppress(FileNotFoundError):
+            times.append(log.stat().st_mtime)
+    return max(times, default=0.0)
+
+
 def applies(component: str, root: Path) -> bool:
-    """Tell whether the kubelet would delay the next start of a running component, because it has restarted that container recently."""
+    """Tell whether the kubelet delays the next start of a component, running or not, because it has restarted that container recently."""
     # A log is named after the container's restart count.
-    if all(log.stem == "0" for log in static_pods.log_files(component, root)):
+    logs = [log for log in static_pods.log_files(component, root) if log.stem != "0"]
+    if not logs:
         return False
-    since = max(_kubelet_started(root), time.time() - FORGOTTEN_AFTER)
-    return any(process.started > since for process in static_pods.processes(component, root))
+    starts = [process.started for process in static_pods.processes(component, root)]
+    return max(starts, default=_last_written(logs)) > max(_kubelet_started(root), time.time() - FORGOTTEN_AFTER)
 
 
 def clear(components: Sequence[str], runner: Runner, root: Path) -> bool:
-    """Restart the kubelet if it would delay one of these components, and return whether it was. Call it while they still serve. Raise NotUp."""
-    if not any(applies(component, root) for component in components):
-        return False
-    kubelet.restart(runner)
-    kubelet.wait_up(static_pods.STARTING, runner, root)
-    if server := read_api_server(root):
+    """Make sure that the kubelet will start these components at once, and return whether it was restarted for that.
+
+    Call it before they are stopped. Raises NotUp.
+    """
+    restart = any(applies(component, root) for component in components)
+    if restart:
+        kubelet.restart(runner)
+    # Also after an earlier restart has failed: nothing else would start them again.
+    if restart or any(static_pods.processes(component, root) for component in components):
+        kubelet.wait_up(static_pods.STARTING, runner, root)
+    if restart and (server := read_api_server(root)):
         kubelet_server.wait_for_static_pods(root, server.address)
-    return True
+    return restart

@@ -18,6 +18,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._node.static_pods i
     KUBE_APISERVER,
     has,
     outdated,
+    pids,
     start_anew,
     wait_served,
     wait_up,
@@ -32,7 +33,8 @@ def bring_up(timeout: int, check_mode: bool, runner: Runner, root: Path = ROOT, 
     if check_mode:
         return old
     with kubelet_server.elsewhere(runner, root, when=ETCD in old or (KUBE_APISERVER in old and kubelet_server.has_budget(root))):
-        back_off.clear(old, runner, root)
+        down = [one for one in COMPONENTS if has(one, root) and not pids(one, root)]
+        back_off.clear([*old, *down], runner, root)
         if keep_quorum and ETCD in old:
             last_check.wait_until_spare(root)
         _bring_up(old, timeout, root)

@@ -154,6 +154,10 @@ class Trial:
                     static_pods.wait_up(component, before[component], self.timeout, self.root)
                 elif static_pods.outdated(self.root, [component]):
                     self._start_anew(component)
+                elif set(before[component]).isdisjoint(static_pods.pids(component, self.root)):
+                    # It has crashed on a file that its manifest names.
+                    back_off.clear([component], self.runner, self.root)
+                    static_pods.wait_up(component, [], self.timeout, self.root)
             if KUBELET in changed:
                 kubelet.wait_up(self.timeout, self.runner, self.root)
         except NotUp as error:

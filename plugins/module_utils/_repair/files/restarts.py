@@ -97,6 +97,7 @@ def restart_running(api_servers: Sequence[str], members: Sequence[str], runner: 
     outdated = static_pods.outdated(root) if (root / PENDING).exists() else []
     if outdated:
         require_startable(outdated, runner, root)
+        back_off.clear(outdated, runner, root)
     for component in outdated:
         if component == ETCD and not wait_until(lambda: _etcd_can_restart(members, root), Deadline(OTHERS), 1.0):
             left.append("etcd was not restarted, because the other members would have no quorum")
@@ -111,7 +112,6 @@ def restart_running(api_servers: Sequence[str], members: Sequence[str], runner: 
             # The only API server may have given its answers with the damaged files.
             answers = comparison.take(root, api_servers) if component == KUBE_APISERVER and api_servers else None
             with kubelet_server.elsewhere(runner, root, when=component == ETCD or (component == KUBE_APISERVER and kubelet_server.has_budget(root))):
-                back_off.clear([component], runner, root)
                 static_pods.start_anew(component, STARTS, root)
             if component == ETCD and static_pods.processes(KUBE_APISERVER, root):
                 static_pods.wait_up(KUBE_APISERVER, [], READY, root)

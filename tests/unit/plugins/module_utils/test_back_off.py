@@ -5,6 +5,8 @@
 
 from __future__ import annotations
 
+import shutil
+
 import pytest
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result
@@ -74,7 +76,7 @@ def recording(steps):
     return lambda argv, stdin=None: steps.append(" ".join(argv)) or Result(0, "", "")
 
 
-@pytest.mark.parametrize(("etcd_age", "first"), [(280, [RESTART, "the kubelet is up"]), (700, [])])
+@pytest.mark.parametrize(("etcd_age", "first"), [(280, [RESTART, "the kubelet is up"]), (700, ["the kubelet is up"])])
 def test_the_kubelet_restarts_while_etcd_still_serves_and_before_the_quorum_is_checked(tmp_path, steps, etcd_age, first):
     run_etcd(tmp_path, etcd_age, (6, 7))
     component_restarts.bring_up(5, True, recording(steps), tmp_path, keep_quorum=True)
@@ -88,3 +90,25 @@ def test_a_control_planes_kubelet_has_its_static_pods_before_one_is_stopped(tmp_
     write(tmp_path, static_pods.manifest_of("kube-apiserver"), 2000, (FIXTURES / "kube-apiserver.yaml").read_text())
     assert back_off.clear(static_pods.COMPONENTS, recording(steps), tmp_path)
     assert steps == [RESTART, "the kubelet is up", "it has its pods"]
+
+
+@pytest.mark.parametrize(("log_age", "first"), [(60, [RESTART, "the kubelet is up"]), (1600, [])])
+def test_a_component_that_has_crashed_under_this_kubelet_is_started_at_once(tmp_path, steps, monkeypatch, log_age, first):
+    run_etcd(tmp_path, 280, ())
+    shutil.rmtree(tmp_path / "proc/102")
+    write(tmp_path, f"{LOGS}/7.log", log_age)
+    monkeypatch.setattr(component_restarts, "wait_up", lambda component, *_rest: steps.append(f"wait for {component}"))
+    component_restarts.bring_up(5, False, recording(steps), tmp_path)
+    assert steps == [*first, "wait for etcd"]
+
+
+def test_nothing_is_stopped_without_a_kubelet_to_start_it_again(tmp_path, steps, monkeypatch):
+    def is_down(*_arguments):
+        raise static_pods.NotUp("the kubelet is not up")
+
+    run_etcd(tmp_path, 280, (6, 7))
+    shutil.rmtree(tmp_path / "proc/50")
+    monkeypatch.setattr(kubelet, "wait_up", is_down)
+    with pytest.raises(static_pods.NotUp):
+        component_restarts.bring_up(5, False, recording(steps), tmp_path)
+    assert steps == []

@@ -202,7 +202,7 @@ def test_a_certificate_with_other_names(node: Node) -> None:
     # What kubeadm wrote is newer than the process.
     node.old = ["kube-apiserver"]
     assert node.change({}, certificate=True) == ["kube-apiserver"]
-    assert node.done[:3] == ["kubeadm init phase certs apiserver", "etcd is well", "kube-apiserver starts anew"]
+    assert node.done[:4] == ["kubeadm init phase certs apiserver", "etcd is well", "kubelet is well", "kube-apiserver starts anew"]
     assert node.text(reconfiguration.API_SERVER_CERTIFICATE[0]) == "new certificate"
 
 
@@ -238,3 +238,15 @@ def test_systemd_reads_the_drop_in_when_it_goes_and_when_it_is_put_back(node: No
     assert [one for one in node.done if one.startswith("systemctl")] == ["systemctl daemon-reload", "systemctl restart kubelet.service"] * 2
     assert node.change({reconfiguration.DROP_IN: ""}) == ["kubelet"]
     assert not (node.root / reconfiguration.DROP_IN).exists()
+
+
+def test_the_rollback_waits_for_an_api_server_that_has_crashed_on_a_file(node: Node, monkeypatch: pytest.MonkeyPatch) -> None:
+    node.write(POLICY, "good")
+    kept_files.keep(kept_by(Change([], []), [f"/{POLICY}"]), node.root)
+    node.write(POLICY, "bad")
+    monkeypatch.setattr(static_pods, "processes", lambda component, root: [] if component == "kube-apiserver" else [static_pods.Process(7, 0.0, [component])])
+    monkeypatch.setattr(reconfiguration.back_off, "applies", lambda component, root: component == "kube-apiserver")
+    monkeypatch.setattr(reconfiguration.back_off, "read_api_server", lambda root: None)
+    with pytest.raises(Failed, match="The old settings are back"):
+        Trial(node, 5, node.root).run(Change([], []))
+    assert node.done == ["etcd is well", "kube-apiserver is well", "systemctl restart kubelet.service", "kubelet is well", "kube-apiserver is well"]

@@ -55,6 +55,7 @@ class Host(Machine):
             renewer.serving: {"wait_until_back": self.step("back")},
             renewer.kubelet_server: {"another_ready": Mock()},
             renewer.etcd: {"asker": Mock(), "client": Mock()},
+            renewer.back_off: {"clear": Mock()},
             renewer.static_pods: {"processes": Mock(), "outdated": lambda _root, of=("etcd",): of, "start_anew": lambda one, *_rest: self.steps.append(one)},
         }.items():
             for name, value in values.items():
