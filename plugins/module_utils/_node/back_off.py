@@ -16,8 +16,8 @@ from pathlib import Path
 from typing import Sequence
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.processes import all_processes
 from ansible_collections.quorum.kubeadm.plugins.module_utils._node import kubelet, kubelet_server, static_pods
+from ansible_collections.quorum.kubeadm.plugins.module_utils._state.installation import host_kubelets
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import read_api_server
 
 FORGOTTEN_AFTER = 600
@@ -26,10 +26,9 @@ FORGOTTEN_AFTER = 600
 def _kubelet_started(root: Path) -> float:
     """Return when the kubelet began, in seconds since the epoch. The oldest process counts, since `kubelet --version` may run beside it."""
     starts = []
-    for process in all_processes(root / "proc"):
-        if process.name() == "kubelet" and "kubepods" not in process.cgroup():
-            with contextlib.suppress(ProcessLookupError):
-                starts.append(process.started())
+    for process in host_kubelets(root):
+        with contextlib.suppress(ProcessLookupError):
+            starts.append(process.started())
     return min(starts, default=math.inf)
 
 

@@ -10,7 +10,7 @@ import re
 from pathlib import Path
 from typing import Optional, TypedDict
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.processes import all_processes
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.processes import Process, all_processes
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_if_readable
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import environment
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.node_settings import HEADER
@@ -40,14 +40,18 @@ class KubeletSetup(TypedDict):
     """Whether kubeadm gives it --node-ip."""
 
 
+def host_kubelets(root: Path) -> list[Process]:
+    """Return the kubelet processes that do not run in a pod."""
+    return [process for process in all_processes(root / "proc") if process.name() == "kubelet" and "kubepods" not in process.cgroup()]
+
+
 def _kubelet_command(root: Path) -> list[str]:
     """Return the command line of the service's kubelet, and not of one in a pod; empty where none runs."""
-    for process in all_processes(root / "proc"):
-        if process.name() == "kubelet" and "kubepods" not in process.cgroup():
-            command = process.command()
-            # Not the `kubelet --version` that runs beside this.
-            if any(word.startswith("--kubeconfig") for word in command):
-                return command
+    for process in host_kubelets(root):
+        command = process.command()
+        # Not the `kubelet --version` that runs beside this.
+        if any(word.startswith("--kubeconfig") for word in command):
+            return command
     return []
 
 
