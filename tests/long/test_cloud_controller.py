@@ -143,4 +143,5 @@ def test_a_snapshot_is_restored_on_a_new_instance(cluster, vault, tmp_path):
     wait_for("the controller", lambda: not is_tainted(client.nodes()[CP1.name]), seconds=120)
     assert_initialised()
     assert kept() == before
+    assert "Pod admission denied" not in CP1.run("journalctl", "--unit=kubelet", "--no-pager")
     assert_healthy(cluster, NODES)

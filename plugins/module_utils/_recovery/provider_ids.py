@@ -15,11 +15,14 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._recovery import fi
 
 
 def successor(node: KubernetesObject, provider_id: str, external: bool) -> KubernetesObject:
-    """It keeps the labels, taints and pod CIDRs. Without a status, since a kubelet leaves the old machine's addresses to the controller."""
+    """It keeps the labels, taints and pod CIDRs. Without addresses, since a kubelet would not correct the old machine's: it leaves them to the controller."""
     taints = node["spec"].get("taints", [])
     added = [{"key": TAINT, "value": "true", "effect": "NoSchedule"}] if external and not is_tainted(taints) else []
     metadata = {key: value for key, value in node["metadata"].items() if key in ("name", "labels", "annotations")}
-    return {"apiVersion": "v1", "kind": "Node", "metadata": metadata, "spec": {**node["spec"], "providerID": provider_id, "taints": [*taints, *added]}}
+    spec = {**node["spec"], "providerID": provider_id, "taints": [*taints, *added]}
+    # A kubelet admits pods by the resources in its Node, even before it has reported its own. Without any, it rejects and stops the static pods too.
+    status = {key: value for key, value in node.get("status", {}).items() if key in ("capacity", "allocatable")}
+    return {"apiVersion": "v1", "kind": "Node", "metadata": metadata, "spec": spec, "status": status}
 
 
 def replace_nodes(kubectl: Kubectl, provider_ids: Mapping[str, str], external: bool) -> None:

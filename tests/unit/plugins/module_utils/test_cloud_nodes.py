@@ -105,10 +105,13 @@ def test_only_a_controller_that_may_be_starting_gets_the_whole_timeout(differs, 
 def test_a_restore_replaces_only_the_node_of_a_new_machine():
     cluster, old = Cluster(), CAPTURED["nodes"][0]
     cluster.objects["nodes"][0]["metadata"].pop("finalizers")
+    resources = {"capacity": {"cpu": "2", "pods": "110"}, "allocatable": {"cpu": "1900m", "pods": "110"}}
+    cluster.objects["nodes"][0]["status"].update(resources)
     replace_nodes(cluster.kubectl, {"cp1": "lab:///d/i-9", "w2": "lab:///b/i-2", "w7": "lab:///d/i-7"}, external=True)
     deletion, creation = [call for call in cluster.asked if call[0] != "get"]
     new = json.loads(creation[3])
-    assert deletion[:3] == ("delete", "node", "cp1") and "status" not in new and cloud_nodes.is_tainted(new["spec"]["taints"])
+    assert deletion[:3] == ("delete", "node", "cp1") and cloud_nodes.is_tainted(new["spec"]["taints"])
+    assert new["status"] == resources
     assert (new["spec"]["providerID"], new["spec"]["podCIDRs"], new["metadata"]["labels"]) == (
         "lab:///d/i-9",
         old["spec"]["podCIDRs"],
