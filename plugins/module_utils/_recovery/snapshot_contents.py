@@ -40,6 +40,9 @@ def read(path: Path) -> Contents:
             # Every revision of every key, the oldest first, as a KeyValue (api/mvccpb/kv.proto). That of a deletion has no value.
             pages = Pages(file)
             for _revision, place, length in pages.bucket(b"key"):
+                # `etcdutl snapshot restore --bump-revision` adds an empty revision, which no compaction removes.
+                if not length:
+                    continue
                 pair = dict(fields(pages.read(place, length, length if length < 2 * HEAD else HEAD)))
                 key, value = pair[1], pair.get(5, b"")
                 if key.endswith(KUBE_SYSTEM):
@@ -47,8 +50,8 @@ def read(path: Path) -> Contents:
                 providers.pop(key, None)
                 if value.startswith(ENCRYPTED):
                     providers[key] = tuple(value.split(b":", 5)[2:5:2])
-    except MALFORMED as error:
-        raise SnapshotError(f"{path} is damaged: {error}") from None
+    except MALFORMED:
+        raise SnapshotError(f"{path} is damaged: its keys cannot be read; use another snapshot") from None
     if not namespaces:
         raise SnapshotError(f"{path} has no namespace kube-system, so it is not of a Kubernetes cluster")
     # Another object may have that name in a namespace called `namespaces`.

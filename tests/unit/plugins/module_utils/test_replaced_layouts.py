@@ -232,10 +232,16 @@ def test_only_the_present_revisions_of_a_snapshot_need_keys(root):
     encrypted = {"secrets": [["aescbc", "old"], ["secretbox", "new"]]}
     assert snapshot_contents.read(root / "etcd.db") == ("da6419f3-6a48-4636-ae5b-6a87256cd61a", encrypted)
     assert restored_node.find(root, "/etcd.db")["encrypted"] == encrypted
-    for content, wrong in ((whole[:20000], "is damaged"), (SNAPSHOT, "has no namespace kube-system")):
+    for content, wrong in ((whole[:20000], "is damaged: its keys cannot be read"), (SNAPSHOT, "has no namespace kube-system")):
         (root / "etcd.db").write_bytes(content)
         with pytest.raises(SnapshotError, match=wrong):
             snapshot_contents.read(root / "etcd.db")
+
+
+def test_a_snapshot_of_a_cluster_that_was_restored_before_is_read(root):
+    for name in ("encrypted.db", "restored.db"):
+        (root / name).write_bytes(gzip.decompress((FIXTURES / f"restore/{name}.gz").read_bytes()))
+    assert snapshot_contents.read(root / "restored.db") == snapshot_contents.read(root / "encrypted.db")
 
 
 def test_the_owners_files_of_the_kubelet_outlast_a_reset(tmp_path):
