@@ -53,20 +53,37 @@ content:
 
 import base64
 from pathlib import Path
+from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.file_parts import PART, read_part, write_part
 
 
+class SilentModule(AnsibleModule):  # type: ignore[misc]  # the base class is untyped
+    """Keeps the arguments out of the host's log and the result.
+
+    With no_log on the option, ansible-core 2.22 would send each part back, and keep all of them in the controller's memory to mask them.
+    """
+
+    def log(self, msg: str, log_args: Any = None) -> None:
+        pass
+
+    def exit_json(self, **result: Any) -> None:
+        super().exit_json(invocation={}, **result)
+
+    def fail_json(self, msg: str, **result: Any) -> None:
+        super().fail_json(msg=msg, invocation={}, **result)
+
+
 def main() -> None:
     """Entry point."""
-    module = AnsibleModule(
+    module = SilentModule(
         argument_spec={
             "path": {"type": "path", "required": True},
             "number": {"type": "int", "required": True},
             "size": {"type": "int", "default": PART},
-            "content": {"type": "str", "no_log": True},
+            "content": {"type": "str"},
         }
     )
     path, number, size, content = Path(module.params["path"]), module.params["number"], module.params["size"], module.params["content"]

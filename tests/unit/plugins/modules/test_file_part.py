@@ -1,0 +1,35 @@
+# Copyright: Quorum contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A part of a snapshot reaches the file, and neither the host's log nor the controller."""
+
+from __future__ import annotations
+
+import base64
+import gzip
+import syslog
+
+import pytest
+from ansible.module_utils.testing import patch_module_args
+
+from ansible_collections.quorum.kubeadm.plugins.modules import file_part
+
+from .conftest import SHOWS_ARGUMENTS
+
+CONTENT = base64.b64encode(gzip.compress(b"all Secrets of the cluster")).decode()
+
+
+@pytest.mark.parametrize(
+    ("arguments", "outcome"),
+    [({}, '"changed": true'), ({"number": "first"}, "'number'"), ({"path": "/dev/null/part"}, "part 0 of"), ({"_ansible_check_mode": True}, "check mode")],
+)
+def test_a_written_part_is_neither_returned_nor_logged(tmp_path, capsys, monkeypatch, arguments, outcome):
+    logged = []
+    monkeypatch.setattr(syslog, "syslog", lambda *message: logged.append(message))
+    monkeypatch.setattr("ansible.module_utils.basic.has_journal", False)
+    with patch_module_args({"path": str(tmp_path / "part"), "number": 0, "content": CONTENT, **SHOWS_ARGUMENTS, **arguments}), pytest.raises(SystemExit):
+        file_part.main()
+    printed = capsys.readouterr().out
+    assert outcome in printed
+    assert CONTENT not in printed + str(logged)
+    assert [file.read_bytes() for file in tmp_path.iterdir()] == ([] if arguments else [b"all Secrets of the cluster"])
