@@ -55,19 +55,15 @@ import base64
 from pathlib import Path
 from typing import Any
 
-from ansible.module_utils.basic import AnsibleModule
-
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.file_parts import PART, read_part, write_part
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.config_files import SilentModule
 
 
-class SilentModule(AnsibleModule):  # type: ignore[misc]  # the base class is untyped
-    """Keeps the arguments out of the host's log and the result.
+class PartModule(SilentModule):
+    """Keeps the arguments out of the result as well.
 
     With no_log on the option, ansible-core 2.22 would send each part back, and keep all of them in the controller's memory to mask them.
     """
-
-    def log(self, msg: str, log_args: Any = None) -> None:
-        pass
 
     def exit_json(self, **result: Any) -> None:
         super().exit_json(invocation={}, **result)
@@ -78,7 +74,7 @@ class SilentModule(AnsibleModule):  # type: ignore[misc]  # the base class is un
 
 def main() -> None:
     """Entry point."""
-    module = SilentModule(
+    module = PartModule(
         argument_spec={
             "path": {"type": "path", "required": True},
             "number": {"type": "int", "required": True},
