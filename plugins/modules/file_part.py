@@ -52,6 +52,7 @@ content:
 """
 
 import base64
+import zlib
 from pathlib import Path
 from typing import Any
 
@@ -87,7 +88,7 @@ def main() -> None:
         if content is None:
             module.exit_json(changed=False, content=base64.b64encode(read_part(path, number, size)).decode())
         write_part(path, number, base64.b64decode(content), size)
-    except OSError as error:
+    except (OSError, EOFError, zlib.error) as error:
         module.fail_json(msg=f"part {number} of {path}: {error}")
     module.exit_json(changed=True)
 

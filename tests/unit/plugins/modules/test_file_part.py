@@ -33,3 +33,10 @@ def test_a_written_part_is_neither_returned_nor_logged(tmp_path, capsys, monkeyp
     assert outcome in printed
     assert CONTENT not in printed + str(logged)
     assert [file.read_bytes() for file in tmp_path.iterdir()] == ([] if arguments else [b"all Secrets of the cluster"])
+
+
+@pytest.mark.parametrize("damaged", [gzip.compress(b"a part")[:-10], gzip.compress(b"a part")[:10] + b"\xff" * 20], ids=["cut short", "corrupt"])
+def test_a_damaged_part_fails_with_its_number(tmp_path, run_module, damaged):
+    result = run_module("file_part", path=str(tmp_path / "part"), number=3, content=base64.b64encode(damaged).decode())
+    assert result["failed"]
+    assert result["msg"].startswith(f"part 3 of {tmp_path / 'part'}: ")
