@@ -110,7 +110,7 @@ def wait_until_over(machine):
     """As an operator would, who corrects the fault first. The procedure itself may have left the node down, so the next run is the judge."""
 
     def is_back():
-        return client.readiness().get(machine.name) == "True" and (machine not in CONTROL_PLANES or client.kubectl_at(machine, "get", "--raw=/readyz"))
+        return client.current_readiness(machine) == "True" and (machine not in CONTROL_PLANES or client.kubectl_at(machine, "get", "--raw=/readyz"))
 
     with contextlib.suppress(AssertionError):
         wait_for(f"{machine} to serve", lambda: not machine.exists("/etc/kubernetes/kubelet.conf") or is_back(), seconds=120, pause=2)

@@ -86,8 +86,8 @@ def assert_stayed_up(run, seen):
 
 def is_back(node):
     """A Node stays Ready through a short restart, so the new kubelet must also have renewed its Lease."""
-    started = node.shell('systemctl is-active --quiet kubelet; date -u +%FT%T -d "$(systemctl show --value -p ExecMainStartTimestamp kubelet)"').strip()
-    return client.get("lease", node.name, "--namespace=kube-node-lease")["spec"]["renewTime"] > started and client.readiness()[node.name] == "True"
+    started = node.shell('systemctl is-active --quiet kubelet; date +%s -d "$(systemctl show --value -p ExecMainStartTimestamp kubelet)"').strip()
+    return client.last_heartbeat(node) > int(started) and client.readiness()[node.name] == "True"
 
 
 @contextlib.contextmanager

@@ -8,6 +8,8 @@ from __future__ import annotations
 import base64
 import itertools
 import json
+import time
+from datetime import datetime
 
 from .commands import ROOT, CommandFailed
 from .machines import CONTROL_PLANES
@@ -71,8 +73,18 @@ def readiness():
     return {name: ready_condition(node).get("status") for name, node in nodes().items()}
 
 
+def last_heartbeat(machine):
+    return datetime.fromisoformat(get("lease", machine.name, "--namespace=kube-node-lease")["spec"]["renewTime"]).timestamp()
+
+
+def current_readiness(machine):
+    """A Node stays Ready for 50 seconds after its last heartbeat, so "True" counts only if none is overdue. A kubelet sends one every ten."""
+    status = readiness().get(machine.name)
+    return "overdue" if status == "True" and time.time() - last_heartbeat(machine) > 15 else status
+
+
 def wait_for_readiness(machine, status, seconds=120):
-    wait_for(f"Ready={status} of {machine}", readiness, accept=lambda seen: seen.get(machine.name) == status, seconds=seconds, pause=2)
+    wait_for(f"Ready={status} of {machine}", lambda: current_readiness(machine), accept=lambda seen: seen == status, seconds=seconds, pause=2)
 
 
 def kubelet_versions():
