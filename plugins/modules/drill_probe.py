@@ -168,7 +168,6 @@ import time
 from pathlib import Path
 from typing import Any, Iterable, Sequence
 
-from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import failing
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, wait_until
@@ -177,6 +176,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_backgr
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.measured_urls import url_list
 from ansible_collections.quorum.kubeadm.plugins.module_utils._proof import harm
 from ansible_collections.quorum.kubeadm.plugins.module_utils._proof.credentials import claims
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.config_files import HiddenArgumentsModule
 
 JOB = (
     *("address", "port", "server_name", "ca_certificate", "token", "namespace", "labels", "object", "hosts", "readyz", "forwarded"),
@@ -217,7 +217,7 @@ def checked(probe: Background, redundant: bool) -> list[str]:
 
 def main() -> None:
     """Start it, or end it."""
-    module = AnsibleModule(
+    module = HiddenArgumentsModule(
         argument_spec={
             **CLIENT_ARGUMENTS,
             "state": {"type": "str", "choices": ["present", "absent", "checked"], "default": "present"},
@@ -234,7 +234,8 @@ def main() -> None:
             "write_rate": {"type": "float", "default": 2},
             "service_port": {"type": "int", "default": 0},
             "services": {"type": "bool", "default": False},
-            "urls": {"type": "raw", "no_log": True},
+            # no_log would also mask a URL without a secret in the report.
+            "urls": {"type": "raw"},
             "forwarded": {"type": "dict"},
             "timeout": {"type": "float", "default": 2},
             "watch_keepalive": {"type": "int", "default": 1},

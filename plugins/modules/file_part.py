@@ -54,28 +54,14 @@ content:
 import base64
 import zlib
 from pathlib import Path
-from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.file_parts import PART, read_part, write_part
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software.config_files import SilentModule
-
-
-class PartModule(SilentModule):
-    """Keeps the arguments out of the result as well.
-
-    With no_log on the option, ansible-core 2.22 would send each part back, and keep all of them in the controller's memory to mask them.
-    """
-
-    def exit_json(self, **result: Any) -> None:
-        super().exit_json(invocation={}, **result)
-
-    def fail_json(self, msg: str, **result: Any) -> None:
-        super().fail_json(msg=msg, invocation={}, **result)
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.config_files import HiddenArgumentsModule
 
 
 def main() -> None:
     """Entry point."""
-    module = PartModule(
+    module = HiddenArgumentsModule(
         argument_spec={
             "path": {"type": "path", "required": True},
             "number": {"type": "int", "required": True},

@@ -29,6 +29,7 @@ def visit_w1(cluster, replicas, *words, **variables):
         assert client.get("deployment/shop")["metadata"]["generation"] == 1
     report(*run.lines("^[✓!✗]  |^(No )?Service|^URL"))
     (cost,) = json.loads(result.read_text())["costs"]
+    assert cost["urls"][0]["url"] == shop.URL
     if "w1" not in client.nodes():
         cluster.run("site")
     assert_idle(applications.NODES)

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """drill_client, which also watches Services (see service_watch), and asks URLs and forwarded ports. Its further records:
 
-["n", t, [[scheme, rest], ...]]  the URLs without their secrets; in two parts, since Ansible would mask a whole one
+["n", t, [[scheme, rest], ...]]  the URLs without their secrets
 ["u0", start, end, why]          a request for the first of them, and so on; repeated like those to the API
 ["f", t, [[address, port, protocol], ...]]  the forwarded ports; one without a protocol gets no connection
 ["f0", start, end, why]          a new connection to the first of them, and so on; not repeated

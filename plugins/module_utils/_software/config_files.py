@@ -48,3 +48,16 @@ class SilentModule(AnsibleModule):  # type: ignore[misc]  # the base class is un
         """Leave the secrets of kubeadm's documents out of what Ansible shows with -vvv and --diff."""
         shown = {"invocation": {"module_args": self.params}, **{name: kwargs[name] for name in ("invocation", "diff") if name in kwargs}}
         super()._return_formatted({**kwargs, **without_secrets(shown)})
+
+
+class HiddenArgumentsModule(SilentModule):
+    """Keeps all arguments out of the result as well, for an option that cannot have no_log.
+
+    ansible-core 2.22 sends such a value back, keeps it in the controller's memory, and masks it in all later output.
+    """
+
+    def exit_json(self, **result: Any) -> None:
+        super().exit_json(invocation={}, **result)
+
+    def fail_json(self, msg: str, **result: Any) -> None:
+        super().fail_json(msg=msg, invocation={}, **result)

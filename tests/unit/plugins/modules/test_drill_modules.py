@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import importlib
 import json
+import syslog
 import time
 from collections.abc import Callable, Iterator
 from pathlib import Path
@@ -16,6 +17,8 @@ from unittest.mock import MagicMock
 import pytest
 from ansible.module_utils.testing import patch_module_args
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drill.drill_background import Background
+
+from .conftest import SHOWS_ARGUMENTS
 
 pytestmark = pytest.mark.needs("linux")
 
@@ -94,6 +97,20 @@ def test_bounds_of_a_probe(arguments: dict[str, Any], capsys: pytest.CaptureFixt
     with patch_module_args({**needed, **arguments}), pytest.raises(SystemExit):
         module.main()
     assert json.loads(capsys.readouterr().out)["msg"].startswith("rate must be 1 to 200")
+
+
+@pytest.mark.parametrize(("arguments", "outcome"), [({}, '"records": ""'), ({"rate": 0}, "rate must be"), ({"rate": "often"}, "'rate'")])
+def test_a_probe_neither_shows_its_urls_nor_has_them_masked(tmp_path, capsys, monkeypatch, arguments, outcome):
+    """ansible-core 2.22 masks whatever a module returns as a secret for the rest of the run, and so in the report."""
+    module, logged = importlib.import_module(f"{PLUGINS}.modules.drill_probe"), []
+    monkeypatch.setattr(syslog, "syslog", lambda *message: logged.append(message))
+    monkeypatch.setattr("ansible.module_utils.basic.has_journal", False)
+    given = {"state": "absent", "directory": str(tmp_path), "urls": ["http://shop.test/healthz", "http://me:hush@shop.test/?hush"]}
+    with patch_module_args({**given, **SHOWS_ARGUMENTS, **arguments}), pytest.raises(SystemExit):
+        module.main()
+    printed = capsys.readouterr().out
+    assert outcome in printed
+    assert "shop.test" not in printed + str(logged)
 
 
 def test_timings_are_read_from_files(monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:
