@@ -35,6 +35,11 @@ def nodes():
     return sorted(pod["spec"].get("nodeName", "") for pod in client.get("pods", "--selector=app=shop")["items"])
 
 
+def unanswered():
+    """What an outage leaves in conntrack for two minutes. A connection that reuses such a source port goes to the old pod's address, or nowhere."""
+    return [line for line in CP1.run("cat", "/proc/net/nf_conntrack").splitlines() if f" dport={PORT} [UNREPLIED]" in line]
+
+
 @contextlib.contextmanager
 def deployed(replicas=2):
     """With all pods on w1."""
@@ -43,6 +48,7 @@ def deployed(replicas=2):
         client.kubectl("rollout", "status", "deployment/shop", "--timeout=100s", "--request-timeout=0")
         assert nodes() == ["w1"] * replicas
         wait_for("the shop's Service", request, seconds=30)
+        wait_for("the connections of an earlier outage to expire", unanswered, accept=lambda left: not left, seconds=130, pause=2)
         yield
 
 
