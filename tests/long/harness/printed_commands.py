@@ -13,11 +13,13 @@ from .commands import ROOT
 COMMAND = re.compile(r"(?:ANSIBLE_\w+=\S+ )?ansible-playbook quorum\.kubeadm\.(\w+)[^`\n]*")
 # Ansible quotes numbered lines of a task's file with an error.
 EXCERPT = re.compile(r" *\d+ ")
+# With --diff it shows the source of the programs that it installs.
+HUNK = re.compile(r"^@@ .* @@\n(?:[-+ \\].*\n)*", re.MULTILINE)
 
 
 def commands(output, playbook=None):
     """Without those that cannot be copied, because Ansible's own callback shows them as JSON."""
-    found = [one for line in output.splitlines() if not EXCERPT.match(line) for one in COMMAND.finditer(line)]
+    found = [one for line in HUNK.sub("", output).splitlines() if not EXCERPT.match(line) for one in COMMAND.finditer(line)]
     return [one[0] for one in found if playbook in (None, one[1]) and "\\" not in one[0] and not one[0].endswith(('"', '",', '"}'))]
 
 

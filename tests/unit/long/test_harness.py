@@ -262,3 +262,8 @@ def test_every_molecule_scenario_is_in_a_long_test_or_in_make_test():
     long = " ".join(re.findall(r'^    "[\w-]+": "(.*)",$', (ROOT / "tests/long/test_scenarios.py").read_text(), re.MULTILINE)).split()
     short = re.findall(r"tests/run_molecule (\w+)", (ROOT / "Makefile").read_text())
     assert sorted(long + short) == sorted(path.parent.name for path in ROOT.glob("molecule/*/molecule.yml"))
+
+
+def test_a_command_in_the_diff_of_a_file_is_no_advice():
+    diff = '+++ after\n@@ -0,0 +1,2 @@\n+\n+    raise NoControlPlane(f"{error}: run `ansible-playbook quorum.kubeadm.repair`") from None\n\n'
+    assert printed_commands.commands(f"{diff}  run `ansible-playbook quorum.kubeadm.site`\n") == ["ansible-playbook quorum.kubeadm.site"]
