@@ -27,6 +27,8 @@ jobs:
         uses: actions/checkout@v4
         with:
           persist-credentials: false
+          # Tests read earlier releases and the commits of recorded results.
+          fetch-depth: 0
       - name: Run the tests
         run: make ${{ matrix.targets }}
 
