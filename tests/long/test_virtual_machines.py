@@ -116,11 +116,12 @@ def assert_converged(cluster, kind):
     assert_changed_nothing(cluster.run("site"))
 
 
-def assert_reboots(cluster, kind):
+@contextlib.contextmanager
+def rebooted(cluster, kind):
     take_over(cluster, kind)
     boots = {guest.boot_id() for guest in GUESTS}
     machines.disconnect()
-    cluster.run("reboot", reboot_all="yes")
+    yield
     assert boots & {guest.boot_id() for guest in GUESTS} == set()
     assert_prepared()
 
@@ -134,7 +135,13 @@ def test_ubuntu_like_is_verified_and_unchanged(cluster):
 
 
 def test_ubuntu_like_reboots(cluster):
-    assert_reboots(cluster, UBUNTU_LIKE)
+    """By the steps of the scheduled workflow, with the lab's image and repositories in the place of upstream's."""
+    job = yaml.safe_load((ROOT / ".github/workflows/cloud-images.yml").read_text())["jobs"]["cluster"]
+    image, source = UBUNTU_LIKE
+    scripts = [step["run"].replace("$RUNNER_TEMP/image", image) for step in job["steps"] if "run" in step and "if" not in step and "$URL" not in step["run"]]
+    with rebooted(cluster, UBUNTU_LIKE):
+        for script in scripts:
+            cluster.start_command("workflow", "bash", "-ec", script, **{**job["env"], "SOURCE": source}).succeeds()
 
 
 def daemons():
@@ -211,7 +218,8 @@ def test_plain_is_verified_and_unchanged(cluster):
 
 
 def test_plain_reboots(cluster):
-    assert_reboots(cluster, PLAIN)
+    with rebooted(cluster, PLAIN):
+        cluster.run("reboot", reboot_all="yes")
 
 
 def crowd(count):
