@@ -30,8 +30,8 @@ pytestmark = pytest.mark.alone
 DAEMONS = ("containerd.service", "kubelet.service", "haproxy.service", "keepalived.service", "quorum-*.service")
 INOTIFY = "fs.inotify.max_user_instances"
 FULL_NODE = 110
-# Seconds. Emulated guests on two slow cores need longer than any test on containers; the log of results has the time.
-BUILD_LIMIT = 45 * 60
+# Seconds for a build or a reboot. Emulated guests need longer than containers, and the playbooks' fixed waits follow their slow clocks.
+EMULATED_LIMIT = 45 * 60
 
 # The same files under a later version, as unattended-upgrades would install them: by apt, after which needrestart runs.
 UPGRADE_LIBSSL = """
@@ -70,7 +70,7 @@ def cluster(request, lab, bare_cluster):
 
 
 def build(cluster):
-    cluster.start("site").succeeds(BUILD_LIMIT)
+    cluster.start("site").succeeds(EMULATED_LIMIT)
     guests.BUILT.touch()
 
 
@@ -141,7 +141,7 @@ def test_ubuntu_like_reboots(cluster):
     scripts = [step["run"].replace("$RUNNER_TEMP/image", image) for step in job["steps"] if "run" in step and "if" not in step and "$URL" not in step["run"]]
     with rebooted(cluster, UBUNTU_LIKE):
         for script in scripts:
-            cluster.start_command("workflow", "bash", "-ec", script, **{**job["env"], "SOURCE": source}).succeeds()
+            cluster.start_command("workflow", "bash", "-ec", script, **{**job["env"], "SOURCE": source}).succeeds(EMULATED_LIMIT)
 
 
 def daemons():
@@ -219,7 +219,7 @@ def test_plain_is_verified_and_unchanged(cluster):
 
 def test_plain_reboots(cluster):
     with rebooted(cluster, PLAIN):
-        cluster.run("reboot", reboot_all="yes")
+        cluster.start("reboot", reboot_all="yes").succeeds(EMULATED_LIMIT)
 
 
 def crowd(count):
