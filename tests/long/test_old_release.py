@@ -1,15 +1,16 @@
 # Copyright: Quorum contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A cluster and an archive of release 0.19.0 are taken over, upgraded and restored."""
+"""Clusters of earlier releases are taken over without a change."""
 
 from __future__ import annotations
 
 import pytest
+import yaml
 from harness import checks, client
 from harness.commands import ROOT, export
 from harness.inventory import PREVIOUS, PREVIOUS_VERSION
-from harness.machines import CONTROL_PLANES, W1
+from harness.machines import CONTROL_PLANES, CP1, W1
 
 RELEASE = "c8901692"
 NODES = (*CONTROL_PLANES, W1)
@@ -43,3 +44,31 @@ def test_it_is_taken_over_without_a_change_then_upgraded_and_restored(cluster, v
     assert client.get("configmap", "before")["data"] == {"word": "kept"}
     assert "after" not in client.names("configmaps")
     checks.assert_healthy(cluster, NODES)
+
+
+def heartbeats():
+    """The timeout of each kubelet, and whether the worker's script watches for it."""
+    timeouts = {yaml.safe_load(node.read("/var/lib/kubelet/config.yaml"))["nodeStatusUpdateFrequency"] for node in (CP1, W1)}
+    return timeouts, W1.has_process("journalctl --follow")
+
+
+@pytest.mark.needs(nodes=(CP1, W1), built=False)
+def test_the_heartbeats_of_0_23_0_stay_until_the_budget_changes(cluster, tmp_path):
+    nodes, release = (CP1, W1), export("9303be8c", tmp_path / "release")
+    cluster.use(release)
+    cluster.inventory.reset({"cluster_node_loss_budget": 20}, nodes, source=release / "inventories/lab")
+    cluster.run("site")
+    client.wait_for_pods()
+
+    before = {node: node.process_ids() for node in nodes}
+    cluster.use(ROOT)
+    checks.assert_converged(cluster, nodes)
+    cluster.run("reconfigure")
+    assert {node: node.process_ids() for node in nodes} == before
+    assert heartbeats() == ({"0s"}, False)
+
+    cluster.run("reconfigure", cluster_node_loss_budget=22)
+    assert heartbeats() == ({"6.5s"}, True)
+    cluster.run("reconfigure")
+    assert heartbeats() == ({"6s"}, True)
+    checks.assert_converged(cluster, nodes)
