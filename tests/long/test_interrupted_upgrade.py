@@ -74,12 +74,10 @@ def set_budget(available):
 def test_a_cluster_of_release_0_1_0_is_taken_over_without_a_restart(cluster, tmp_path):
     release, bundle = export(RELEASE_0_1_0, tmp_path / "release"), STATE / "bundles" / PREVIOUS_VERSION
     inputs = {"cluster_kubernetes_version": PREVIOUS_VERSION, "cluster_bundle_path": str(bundle), "lab_podnet": str(bundle / "manifests/podnet.yaml")}
-    cluster.inventory.reset(inputs, source=release / "inventories/lab")
     for node in CONTROL_PLANES:
         # That release has apt ask Debian's archive, which these machines cannot reach, where apt's lists are older than a day.
         node.run("touch", "/var/lib/apt/lists")
-    cluster.use(release)
-    cluster.run("site")
+    cluster.build_with(release, inputs, NODES)
     # It ends before the last kube-proxy has begun.
     client.wait_for_pods()
 

@@ -18,10 +18,7 @@ NODES = (*CONTROL_PLANES, W1)
 
 @pytest.mark.needs(nodes=NODES, built=False)
 def test_it_is_taken_over_without_a_change_then_upgraded_and_restored(cluster, vault, tmp_path):
-    release = export(RELEASE, tmp_path / "release")
-    cluster.use(release)
-    cluster.inventory.reset(PREVIOUS, NODES, source=release / "inventories/lab")
-    cluster.run("site")
+    cluster.build_with(export(RELEASE, tmp_path / "release"), PREVIOUS, NODES)
     client.wait_for_pods()
     client.kubectl("create", "configmap", "before", "--from-literal=word=kept")
     cluster.run("snapshot", vault, cluster_snapshot_directory=tmp_path / "archives")
@@ -54,10 +51,8 @@ def heartbeats():
 
 @pytest.mark.needs(nodes=(CP1, W1), built=False)
 def test_the_heartbeats_of_0_23_0_stay_until_the_budget_changes(cluster, tmp_path):
-    nodes, release = (CP1, W1), export("9303be8c", tmp_path / "release")
-    cluster.use(release)
-    cluster.inventory.reset({"cluster_node_loss_budget": 20}, nodes, source=release / "inventories/lab")
-    cluster.run("site")
+    nodes = (CP1, W1)
+    cluster.build_with(export("9303be8c", tmp_path / "release"), {"cluster_node_loss_budget": 20}, nodes)
     client.wait_for_pods()
 
     before = {node: node.process_ids() for node in nodes}

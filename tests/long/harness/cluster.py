@@ -27,6 +27,12 @@ class Cluster:
         self.directory, self.playbooks = tree, "playbooks/{}.yml"
         self.environment = environment(ANSIBLE_COLLECTIONS_PATH=str(tree / "collections"))
 
+    def build_with(self, release, inputs, nodes):
+        """Build a cluster with the checkout of an earlier release and its inventory. Later runs use that checkout too."""
+        self.use(release)
+        self.inventory.reset(inputs, nodes, source=release / "inventories/lab")
+        self.run("site")
+
     def start_command(self, name, *words, **variables):
         """Keyword arguments are environment variables."""
         run = Run(words, self.logs / f"{len(self.runs) + 1:02}-{name}.log", self.directory, {**self.environment, **variables})
