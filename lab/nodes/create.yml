@@ -42,8 +42,7 @@
 
 # After the network, which keeps another scenario's end from restoring them.
 - name: Save the host's kernel settings, and let every node watch files
-  ansible.builtin.command:
-    argv: ["{{ lookup('ansible.builtin.first_found', 'kernel_settings') }}", change]
+  ansible.builtin.script: kernel_settings change
   register: lab_settings
   changed_when: lab_settings.stdout != ''
   become: true

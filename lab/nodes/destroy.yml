@@ -26,8 +26,7 @@
     force: true
 
 - name: Put the host's kernel settings back
-  ansible.builtin.command:
-    argv: ["{{ lookup('ansible.builtin.first_found', 'kernel_settings') }}", restore]
+  ansible.builtin.script: kernel_settings restore
   register: lab_settings
   changed_when: lab_settings.stdout != ''
   become: true
