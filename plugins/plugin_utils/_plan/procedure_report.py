@@ -202,11 +202,12 @@ def costs(visits: Iterable[Visit], records: Mapping[str, Sequence[Record]], clie
     measured = [client for client, lines in records.items() if any(one[0] == "r" for one in lines)]
     edges = [EVER[0], *(moment for visit in walk for moment in (visit.began, visit.ended)), EVER[1]]
     failures = _failures(records.values(), visits)
-    outside = cost([OUTSIDE], list(zip(edges[::2], edges[1::2])), segments, failures=failures)
+    gaps = list(zip(edges[::2], edges[1::2]))
+    outside = cost([OUTSIDE], gaps, segments, failures=failures)
     rows = [cost(visit.hosts, [(visit.began, visit.ended)], segments, visit.failed, failures) for visit in walk]
     total = cost([], [EVER], segments, failures=failures)
     total["took"] = round(walk[-1].ended - walk[0].began, 1) if walk else 0.0
-    outside["took"] = round(_measured(segments) - sum(row["took"] for row in rows), 1)
+    outside["took"] = round(_measured(gaps, segments), 1)
     return Costs(
         visits=[*rows, *([outside] if mark_of(outside) != "✓" or outside["excused"] or outside["undrained"] else [])],
         total=total,
@@ -224,9 +225,11 @@ def _read_back(records: Sequence[Record]) -> bool:
     return next((one[0] == "k" and one[1] is not None for one in reversed(records) if one[0] in "bk"), False)
 
 
-def _measured(segments: Sequence[Segment]) -> float:
-    """How long it was measured, from the first start of a client to the last end of one."""
-    return max((segment.end for segment in segments), default=0.0) - min((float(segment.records[0][1]) for segment in segments), default=0.0)
+def _measured(spans: Iterable[tuple[float, float]], segments: Sequence[Segment]) -> float:
+    """How much of some spans of time lies between the first start of a client and the last end of one."""
+    first = min((float(segment.records[0][1]) for segment in segments), default=0.0)
+    last = max((segment.end for segment in segments), default=0.0)
+    return sum(max(0.0, min(ended, last) - max(began, first)) for began, ended in spans)
 
 
 def doubts(client: str, records: Sequence[Record]) -> Iterator[str]:
