@@ -92,10 +92,10 @@ def test_each_visit_has_what_began_in_it() -> None:
     assert found["visits"][1]["watch_stalled"] < 0.1
 
 
-def test_the_time_outside_the_visits_is_that_which_was_measured():
-    # The client's machine is lost during the second visit.
-    found = costs(WALK, {"w3": [*steady(95, 115), ["r", 111.0, 111.1, CLOSED, None]]}, ["w3"])
-    assert (found["visits"][3]["hosts"], found["visits"][3]["took"]) == (["before, between, after"], 7.0)
+@pytest.mark.parametrize(("start", "end", "took"), [(95, 115, 7.0), (109, 135, 7.8)], ids=["ends during a visit", "starts during a visit"])
+def test_the_time_outside_the_visits_is_that_which_was_measured(start, end, took):
+    found = costs(WALK, {"w3": [*steady(start, end), ["r", 111.0, 111.1, CLOSED, None]]}, ["w3"])
+    assert (found["visits"][3]["hosts"], found["visits"][3]["took"]) == (["before, between, after"], took)
 
 
 def test_a_pause_counts_where_it_was_also_when_it_began_before() -> None:
