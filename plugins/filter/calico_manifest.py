@@ -71,6 +71,7 @@ from typing import Any, Callable, Sequence
 
 from ansible.errors import AnsibleFilterError
 from ansible.utils.display import Display
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.ansible_values import plain
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import RefusedValue
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats.calico_manifest import (
     CalicoSettings,
@@ -85,7 +86,7 @@ def calico_manifest(documents: Sequence[dict[str, Any]], kubernetes_version: str
     if not documents:
         return []
     try:
-        edited = edit_calico(documents, CalicoSettings(**settings))
+        edited = edit_calico(plain(documents), CalicoSettings(**settings))
         warning = untested(calico_version(documents), kubernetes_version)
     except (RefusedValue, TypeError) as error:
         raise AnsibleFilterError(f"quorum.kubeadm.calico_manifest: {error}") from error

@@ -14,6 +14,8 @@ from ansible.utils.display import Display
 from ansible_collections.quorum.kubeadm.plugins.filter import calico_manifest
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources.manifest_source import parse_manifest
 
+from ...ansible_programs import run_in
+
 MANIFEST = Path(__file__).parents[4] / "molecule/calico/files/calico.yaml"
 
 
@@ -55,3 +57,11 @@ def test_it_warns_of_pairs_that_are_not_tested(documents: list[dict[str, Any]], 
 def test_it_names_itself_in_errors(documents: list[dict[str, Any]], settings: dict[str, str], message: str) -> None:
     with pytest.raises(AnsibleFilterError, match=message):
         calico_manifest.calico_manifest(documents, **settings)
+
+
+def test_ansible_warns_of_nothing(tmp_path):
+    """A deep copy of Ansible's lazy containers copies its plugin loaders, which ansible-core 2.22 deprecates."""
+    expression = f"lookup('quorum.kubeadm.manifest_documents', '{MANIFEST}') | quorum.kubeadm.calico_manifest(pod_subnets=['10.99.0.0/16'])"
+    done = run_in(tmp_path, "ansible", "localhost", "--inventory=localhost,", "--module-name=debug", f'--args=msg="{{{{ {expression} }}}}"')
+    assert "10.99.0.0/16" in done.stdout
+    assert "PluginLoader" not in done.stderr
