@@ -54,7 +54,7 @@
 
     - name: Edit a manifest that lacks a field
       block:
-        - name: Ask for an edit that cannot be made
+        - name: Ask for an edit that must fail
           quorum.kubeadm.apply_manifests:
             definitions: "{{ manifest | rejectattr('kind', 'equalto', 'ConfigMap') | quorum.kubeadm.calico_manifest }}"
           check_mode: true
