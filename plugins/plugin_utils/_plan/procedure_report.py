@@ -207,7 +207,7 @@ def costs(visits: Iterable[Visit], records: Mapping[str, Sequence[Record]], clie
     rows = [cost(visit.hosts, [(visit.began, visit.ended)], segments, visit.failed, failures) for visit in walk]
     total = cost([], [EVER], segments, failures=failures)
     total["took"] = round(walk[-1].ended - walk[0].began, 1) if walk else 0.0
-    outside["took"] = round(_measured(gaps, segments), 1)
+    outside["took"] = round(_overlap(gaps, begun, max(segment.end for segment in segments)), 1) if segments else 0.0
     return Costs(
         visits=[*rows, *([outside] if mark_of(outside) != "✓" or outside["excused"] or outside["undrained"] else [])],
         total=total,
@@ -225,10 +225,8 @@ def _read_back(records: Sequence[Record]) -> bool:
     return next((one[0] == "k" and one[1] is not None for one in reversed(records) if one[0] in "bk"), False)
 
 
-def _measured(spans: Iterable[tuple[float, float]], segments: Sequence[Segment]) -> float:
-    """How much of some spans of time lies between the first start of a client and the last end of one."""
-    first = min((float(segment.records[0][1]) for segment in segments), default=0.0)
-    last = max((segment.end for segment in segments), default=0.0)
+def _overlap(spans: Iterable[tuple[float, float]], first: float, last: float) -> float:
+    """How much of some spans of time lies between two moments."""
     return sum(max(0.0, min(ended, last) - max(began, first)) for began, ended in spans)
 
 
