@@ -60,7 +60,7 @@ def operated(one):
 
 
 def pod_ids():
-    return {pod["metadata"]["uid"] for pod in client.get("pods", "--all-namespaces")["items"] if "deletionTimestamp" not in pod["metadata"]}
+    return {pod["metadata"]["uid"] for pod in client.not_terminating("pods", "--all-namespaces")}
 
 
 @pytest.fixture(autouse=True)

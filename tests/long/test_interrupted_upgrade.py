@@ -91,7 +91,9 @@ def test_a_cluster_of_release_0_1_0_is_taken_over_without_a_restart(cluster, tmp
     # 0.1.0 pinned no images, and may have left both pods of CoreDNS on the first node.
     assert "pinned images: " in output
     assert "images of the bundle: " not in output
-    replaced = [name.partition("-")[0] for name in pods - set(client.names("pods", "--all-namespaces"))]
+    # A deleted pod of CoreDNS answers for five more seconds, and is listed until then.
+    staying = {pod["metadata"]["name"] for pod in client.not_terminating("pods", "--all-namespaces")}
+    replaced = [name.partition("-")[0] for name in pods - staying]
     assert replaced == ["coredns"] * (wording.dns_spread_task() in changed)
 
     cluster.inventory.reset()

@@ -59,8 +59,8 @@ def delete(*objects):
 
 
 def addon_pods():
-    pods = client.get("pods", SYSTEM, "--selector=k8s-app in (kube-proxy,kube-dns)")["items"]
-    return {pod["metadata"]["name"] for pod in pods if "deletionTimestamp" not in pod["metadata"]}
+    pods = client.not_terminating("pods", SYSTEM, "--selector=k8s-app in (kube-proxy,kube-dns)")
+    return {pod["metadata"]["name"] for pod in pods}
 
 
 def test_all_objects_come_back_past_a_webhook_and_without_super_admin_conf(cluster):

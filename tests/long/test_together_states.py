@@ -48,7 +48,7 @@ def wait_for_release():
 
 
 def dns_nodes():
-    pods = [pod for pod in client.get(*DNS)["items"] if "deletionTimestamp" not in pod["metadata"]]
+    pods = client.not_terminating(*DNS)
     return sorted(pod["spec"]["nodeName"] for pod in pods if all(one["ready"] for one in pod["status"].get("containerStatuses", [{"ready": False}])))
 
 

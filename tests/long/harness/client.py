@@ -56,6 +56,11 @@ def get(*words):
     return json.loads(kubectl("get", *words, "--output=json"))
 
 
+def not_terminating(*words):
+    """A deleted object is listed until it has ended."""
+    return [item for item in get(*words)["items"] if "deletionTimestamp" not in item["metadata"]]
+
+
 def names(*words):
     return sorted(item["metadata"]["name"] for item in get(*words)["items"])
 
