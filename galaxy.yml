@@ -1,7 +1,7 @@
 ---
 namespace: quorum
 name: kubeadm
-version: 0.23.0
+version: 0.24.0
 readme: README.md
 authors:
   - Quorum contributors

@@ -1506,6 +1506,91 @@ releases:
     - printed-commands.yml
     - release.yml
     release_date: '2027-01-01'
+  0.24.0:
+    changes:
+      bugfixes:
+      - A ``restore`` on a machine with a new ``cluster_provider_id`` could fail with
+        the control plane down, because the Node was created again without its capacity,
+        and the kubelet rejected its pods. The Node now keeps the snapshot's capacity
+        until the kubelet reports its own.
+      - A download of a manifest, a repository's index or its key no longer ends in
+        a Python traceback if the answer is cut off or damaged.
+      - A manifest's URL may have spaces and letters outside ASCII. A malformed URL
+        of a manifest or a repository no longer ends in a traceback.
+      - After a run was killed while a control plane's etcd restarted, the next run
+        no longer stops with a false report of a changed answer to the kubelet.
+      - After an update of etcd, a trial or ``change_endpoint``, static pod manifests
+        no longer count as edited by hand, which caused a warning and a backup.
+      - Commands in messages have the run's inventory and options also in a playbook
+        of your own, and where they advise ``reconfigure``.
+      - Forwarded ports - the health check in the manual's example is now an Ingress.
+        If you copied the example, replace its ``ingressRoute`` with the new ``extraObjects``,
+        or a rebooted worker can answer 404 for a second.
+      - In the report of a procedure, the row ``before, between, after`` no longer
+        has a wrong or negative duration when a visit was measured only in part.
+      - Repeated restarts of etcd or a control plane component, as in the stages of
+        ``rotate_ca``, kept it down for up to five minutes, because the kubelet counted
+        them as crashes. The kubelet is now restarted first, which resets its back-off.
+      - The demo's ``make clean`` puts back the kernel settings that its nodes have
+        changed on its host.
+      - The first run on a host that installs from packages no longer warns that ``remote_tmp``
+        did not exist. Nor does ``repair``.
+      - With ``cluster_node_loss_budget``, a slow disk or a lack of CPU time on one
+        control plane could evict the pods of the workers that were connected to it.
+        Their kubelets now reconnect. If the budget is below 32, their heartbeats
+        also have a shorter timeout. On an existing cluster, raise the budget by two
+        seconds and run ``reconfigure``, which restarts the API servers, controller
+        managers and kubelets in turn. You can then set the budget back in the same
+        way.
+      - With ansible-core 2.22, a ``restore`` from an archive needed about three times
+        the archive's size in memory on the controller. The controller now holds one
+        part of the database at a time.
+      - With ansible-core 2.22, the report and the result file showed ``$REDACTED$``
+        instead of each URL of ``cluster_measure_urls`` that has no login or query.
+      - Your own line for the endpoint's name in ``/etc/hosts`` may have its IPv6
+        address in any spelling, also for ``change_endpoint`` and ``adopt``.
+      - Your own line for the endpoint's name in ``/etc/hosts`` no longer makes every
+        ``site`` report a correction. A repeated line no longer fails ``verify``.
+      - '``restore`` refused every snapshot of a cluster that had been restored before,
+        with ``etcd.db is damaged: 1``. Those snapshots are intact, and are now restored.'
+      - adopt - the inventory also has the empty groups, so that later runs do not
+        warn of an unmatched host pattern.
+      - calico - with ansible-core 2.22, the filter ``quorum.kubeadm.calico_manifest``
+        no longer causes two deprecation warnings.
+      - drill - the outage of a Service or of the API, as a pod sees it, is no longer
+        prolonged by a late request that reuses the source port of an unanswered one.
+      - node_reset - a playbook that sets ``node_reset_done.proxies`` and includes
+        only the role's ``packages`` tasks works again. Since 0.20.0 it failed for
+        lack of ``software_files``.
+      - remove_node - a control plane that maps the endpoint's name to itself twice
+        in ``/etc/hosts`` is no longer taken for the endpoint.
+      - repair - after a run was killed while a control plane's etcd restarted, the
+        API server's certificate is no longer reported as invalid for another control
+        plane's address.
+      - result_file callback - with ansible-core 2.22, the file hides the values that
+        Ansible hides in the terminal, such as those of a vault.
+      minor_changes:
+      - upgrade - the plan warns that requests can fail if the load balancer checks
+        ``/readyz``, and names ``cluster_balancer_check``.
+      release_summary: 'The long tests pass with ansible-core 2.22, and this release
+        fixes the faults that they found, among them three in ``restore``. Two fixes
+        need a step from you, which their entries describe: one if you set ``cluster_node_loss_budget``,
+        and one if you copied the manual''s example for forwarded ports.'
+    fragments:
+    - broken-downloads.yml
+    - drill-source-ports.yml
+    - false-reports.yml
+    - measured-urls.yml
+    - messages-and-demo.yml
+    - node-reset-packages.yml
+    - release.yml
+    - restart-back-off.yml
+    - restore-memory.yml
+    - restore-node-capacity.yml
+    - restore-twice.yml
+    - slow-api-server.yml
+    - traefik-health-check.yml
+    release_date: '2027-01-05'
   0.3.0:
     changes:
       bugfixes:
