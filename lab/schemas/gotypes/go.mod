@@ -1,3 +1,3 @@
 module quorum.test/schemas/gotypes
 
-go 1.22
+go 1.27.0
