@@ -32,9 +32,13 @@ jobs:
       URL: ${{ matrix.image.url }}
     steps:
       - name: Check out the repository
-        uses: actions/checkout@v4
+        uses: actions/checkout@v7
         with:
           persist-credentials: false
+      - name: Install Python
+        uses: actions/setup-python@v7
+        with:
+          python-version: "3.15"
       - name: Download the image
         run: curl --fail --location --retry 3 --output "$RUNNER_TEMP/image" "$URL"
       - name: Build a cluster

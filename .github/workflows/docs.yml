@@ -18,15 +18,19 @@ jobs:
     timeout-minutes: 20
     steps:
       - name: Check out the repository
-        uses: actions/checkout@v4
+        uses: actions/checkout@v7
         with:
           persist-credentials: false
+      - name: Install Python
+        uses: actions/setup-python@v7
+        with:
+          python-version: "3.15"
       - name: Build the site
         run: make docs
         env:
           QUORUM_CACHE: ${{ runner.temp }}/cache
       - name: Upload it
-        uses: actions/upload-pages-artifact@v3
+        uses: actions/upload-pages-artifact@v5
         with:
           path: ${{ runner.temp }}/cache/docsite/build/html
 
@@ -43,4 +47,4 @@ jobs:
     steps:
       - name: Publish it on GitHub Pages
         id: pages
-        uses: actions/deploy-pages@v4
+        uses: actions/deploy-pages@v5

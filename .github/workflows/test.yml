@@ -20,15 +20,25 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        # The second job runs what `make test` has no time for.
-        targets: [check test, test-cluster sanity STEP=additional]
+        include:
+          - {python: "3.15", targets: check test}
+          # What `make test` has no time for.
+          - {python: "3.15", targets: test-cluster sanity STEP=additional}
+          # A cluster with the oldest ansible-core.
+          - {python: "3.11", targets: test-cluster}
+    env:
+      QUORUM_PYTHON: python${{ matrix.python }}
     steps:
       - name: Check out the repository
-        uses: actions/checkout@v4
+        uses: actions/checkout@v7
         with:
           persist-credentials: false
           # Tests read earlier releases and the commits of recorded results.
           fetch-depth: 0
+      - name: Install Python
+        uses: actions/setup-python@v7
+        with:
+          python-version: ${{ matrix.python }}
       - name: Run the tests
         run: make ${{ matrix.targets }}
 
@@ -41,9 +51,13 @@ jobs:
         role: [keepalived, haproxy, kubeadm_init, control_plane_join, worker_join, calico]
     steps:
       - name: Check out the repository
-        uses: actions/checkout@v4
+        uses: actions/checkout@v7
         with:
           persist-credentials: false
+      - name: Install Python
+        uses: actions/setup-python@v7
+        with:
+          python-version: "3.15"
       - name: Install the lab
         run: make setup
       - name: Test the role

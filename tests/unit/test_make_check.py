@@ -65,7 +65,7 @@ def test_without_a_suitable_python_the_version_is_named(tools):
 
 
 def test_a_chosen_python_has_its_own_tools_and_stays_chosen(tools, tmp_path, monkeypatch):
-    assert tools.venv_name() == "venv"
+    tools.PYTHONS = ()
     name = "venv-{}.{}".format(*sys.version_info)
     program(tmp_path / name / "bin/python", f'#!/bin/sh\nexec "{sys.executable}" "$@"\n')
     (tmp_path / ".venv").symlink_to(name)
@@ -73,6 +73,15 @@ def test_a_chosen_python_has_its_own_tools_and_stays_chosen(tools, tmp_path, mon
     monkeypatch.setenv("QUORUM_PYTHON", "false")
     with pytest.raises(SystemExit, match="QUORUM_PYTHON is false"):
         tools.main()
+
+
+@pytest.mark.parametrize(("present", "taken"), [("3.11 3.13 3.14 3.15", "3.15"), ("3.11 3.13 3.14", "3.14"), ("3.11 3.12", "3.12")])
+def test_the_tools_get_the_newest_python(tools, tmp_path, monkeypatch, present, taken):
+    for version in present.split():
+        program(tmp_path / f"bin/python{version}", f'#!/bin/sh\ncase $2 in *realpath*) echo "$0";; *venv-*) echo venv-{version};; esac\n')
+    monkeypatch.setenv("PATH", str(tmp_path / "bin"))
+    tools.PYTHONS = [name for name in tools.PYTHONS if not name.startswith("/")]
+    assert tools.venv_name() == f"venv-{taken}"
 
 
 def test_a_users_own_environment_is_left_alone(tools, tmp_path):

@@ -14,7 +14,7 @@ import subprocess
 from .commands import ROOT, command, environment, report
 from .waiting import wait_for
 
-MOTO = ("moto==5.2.5", "flask", "flask-cors")
+MOTO = ("moto==5.2.7", "flask", "flask-cors")
 # Each with the checksum of its program, because micromamba does not check a package that it has in its cache.
 PACKAGES = {
     "opentofu-1.11.5-ha770c72_0": "3134ad6622c0075c5b2a85f1a329b55c843a21c7f7686b5f05aec829e8cf741a",
