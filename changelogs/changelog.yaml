@@ -1555,6 +1555,8 @@ releases:
         with ``etcd.db is damaged: 1``. Those snapshots are intact, and are now restored.'
       - adopt - the inventory also has the empty groups, so that later runs do not
         warn of an unmatched host pattern.
+      - bundle - if ``cluster_registry_mirrors`` has logins for several paths of one
+        host, the login of a path with a similar name is no longer used.
       - calico - with ansible-core 2.22, the filter ``quorum.kubeadm.calico_manifest``
         no longer causes two deprecation warnings.
       - drill - the outage of a Service or of the API, as a pod sees it, is no longer

@@ -56,12 +56,18 @@ def split(name: str) -> tuple[str, str]:
     return repository, name.removeprefix(repository)
 
 
+def _closeness(endpoint: str, wanted: str) -> tuple[bool, int]:
+    """An endpoint that contains the path comes first, and of several the innermost."""
+    common = os.path.commonpath([endpoint or "/", wanted])
+    return common == (endpoint.rstrip("/") or "/"), len(common)
+
+
 def at_url(url: str, inputs: ClusterInputs) -> Remote:
     """With the login and the certificates that cluster_registry_mirrors has for its host; of several, those for its path."""
     host, _slash, path = without_scheme(url).partition("/")
     path = path.removeprefix("v2/")
     endpoints = [one for mirror in inputs.registry_mirrors for one in mirror["endpoints"] if urlsplit(one["url"]).netloc == host]
-    known = max(endpoints, key=lambda one: len(os.path.commonprefix([urlsplit(one["url"]).path, f"/v2/{path}"])), default={"url": ""})
+    known = max(endpoints, key=lambda one: _closeness(urlsplit(one["url"]).path, f"/v2/{path}"), default={"url": ""})
     return Remote(f"{host}/{path}", {**known, **({"url": url, **login_of(url)} if "://" in url else {})})
 
 

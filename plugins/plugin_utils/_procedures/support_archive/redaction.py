@@ -10,7 +10,6 @@ import functools
 import json
 import re
 from collections.abc import Iterable, Iterator, Mapping
-from os.path import commonprefix
 from typing import Any
 from urllib.parse import quote
 
@@ -62,7 +61,8 @@ def _beginnings(text: str, form: str) -> Iterator[tuple[int, int]]:
     """Where a secret stands, or its beginning: a program may have cut its message. A few plain words are more likely to be the log's own."""
     start = text.find(form[:DISTINCT])
     while start >= 0:
-        same = commonprefix([form, text[start : start + len(form)]]).rstrip(" ")
+        there = text[start : start + len(form)]
+        same = there[: next((index for index, letter in enumerate(there) if letter != form[index]), None)].rstrip(" ")
         if same == form or not re.fullmatch(r"[A-Z]?[a-z\W_]{1,23}[A-Z]?", same):
             yield start, start + len(same)
         start = text.find(form[:DISTINCT], start + 1)

@@ -192,6 +192,13 @@ def test_registries_are_asked_in_containerds_order_with_their_own_logins():
     assert [(one.repository, one.endpoint.get("username")) for one in found] == logins
 
 
+@pytest.mark.parametrize(("path", "login"), [("hub/x", "hub"), ("hub-old/x", "hub-old"), ("hubs/x", "host"), ("other/x", "host")])
+def test_a_login_goes_to_its_own_path_and_not_to_a_similar_one(path, login):
+    endpoints = [{"url": f"https://m.test/v2/{name}", "username": name} for name in ("hub-old", "hub")] + [{"url": "https://m.test", "username": "host"}]
+    inputs = ClusterInputs(registry_mirrors=[{"registry": "_default", "endpoints": endpoints}])
+    assert registries.at_url(f"m.test/{path}", inputs).endpoint["username"] == login
+
+
 def test_an_archive_names_its_image_as_the_pod_does(tmp_path):
     (tmp_path / SHA256).write_bytes(CONTENT)
     name, manifest, file = f"r.test/x@sha256:{SHA256}", json.dumps({"schemaVersion": 2}).encode(), tmp_path / "x.tar"
