@@ -82,7 +82,7 @@ linters: tools
 	mypy
 	antsibull-changelog lint
 
-sanity: tools ## Run ansible-test sanity with every Python, and Galaxy's importer
+sanity: tools ## Run ansible-test sanity with Python 3.9 to 3.14, and Galaxy's importer
 	tests/run_sanity $(SANITY)
 	$(LESS_GC) tests/import_to_galaxy
 

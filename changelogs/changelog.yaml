@@ -1556,7 +1556,7 @@ releases:
       - adopt - the inventory also has the empty groups, so that later runs do not
         warn of an unmatched host pattern.
       - bundle - if ``cluster_registry_mirrors`` has logins for several paths of one
-        host, the login of a path with a similar name is no longer used.
+        host, the path that contains the image now wins over one with a similar name.
       - calico - with ansible-core 2.22, the filter ``quorum.kubeadm.calico_manifest``
         no longer causes two deprecation warnings.
       - drill - the outage of a Service or of the API, as a pod sees it, is no longer

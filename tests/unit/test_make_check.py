@@ -64,12 +64,14 @@ def test_without_a_suitable_python_the_version_is_named(tools):
         tools.main()
 
 
-def test_a_chosen_python_has_its_own_tools_and_stays_chosen(tools, tmp_path, monkeypatch):
-    tools.PYTHONS = ()
-    name = "venv-{}.{}".format(*sys.version_info)
+@pytest.mark.parametrize("name", ["venv", "venv-{}.{}".format(*sys.version_info)])
+def test_a_clone_keeps_its_tools_until_another_python_is_chosen(tools, tmp_path, monkeypatch, name):
+    tools.PYTHONS = ("python3",)
     program(tmp_path / name / "bin/python", f'#!/bin/sh\nexec "{sys.executable}" "$@"\n')
     (tmp_path / ".venv").symlink_to(name)
     assert tools.venv_name() == name
+    monkeypatch.setenv("QUORUM_PYTHON", sys.executable)
+    assert tools.venv_name() == "venv-{}.{}".format(*sys.version_info)
     monkeypatch.setenv("QUORUM_PYTHON", "false")
     with pytest.raises(SystemExit, match="QUORUM_PYTHON is false"):
         tools.main()

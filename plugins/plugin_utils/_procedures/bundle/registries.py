@@ -59,7 +59,7 @@ def split(name: str) -> tuple[str, str]:
 def _closeness(endpoint: str, wanted: str) -> tuple[bool, int]:
     """An endpoint that contains the path comes first, and of several the innermost."""
     common = os.path.commonpath([endpoint or "/", wanted])
-    return common == (endpoint.rstrip("/") or "/"), len(common)
+    return common == os.path.normpath(endpoint or "/"), len(common)
 
 
 def at_url(url: str, inputs: ClusterInputs) -> Remote:
