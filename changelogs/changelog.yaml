@@ -1551,6 +1551,8 @@ releases:
         address in any spelling, also for ``change_endpoint`` and ``adopt``.
       - Your own line for the endpoint's name in ``/etc/hosts`` no longer makes every
         ``site`` report a correction. A repeated line no longer fails ``verify``.
+      - Where the output of ``kubeadm --dry-run`` ends within a ``token-secret``, messages
+        no longer show the beginning of that value.
       - '``restore`` refused every snapshot of a cluster that had been restored before,
         with ``etcd.db is damaged: 1``. Those snapshots are intact, and are now restored.'
       - adopt - the inventory also has the empty groups, so that later runs do not

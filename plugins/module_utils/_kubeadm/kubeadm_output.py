@@ -57,6 +57,7 @@ _REDACTIONS = [
         # Cut off tokens and keys, which kubeadm prints behind these words or alone on a line.
         (r"((?:--[a-z-]{0,20}token|[Tt]okens?:)[\s=\\\"'\[]+(?:[a-z0-9]{6}\.<redacted>\s)*[A-Za-z0-9]+\.)[A-Za-z0-9]+", r"\1<redacted>"),
         (r"((?i:certificate[-\s]?key)[\s:=\\\"']+)[0-9A-Fa-f]{8,}", r"\1<redacted>"),
+        (r"(token-secret:[^\S\n]+)[A-Za-z0-9+/=]+", r"\1<redacted>"),
         (r"(?m:^)([^\S\n]*)[0-9A-Fa-f]{12,}(?m:(?=\s*$))", r"\1<redacted>"),
         # Malformed ones, which kubeadm's validation repeats: `certificateKey: Invalid value: "..."`, `bootstrap token "..."`.
         (r"((?i:token|certificateKey)(?::\sInvalid\svalue:)?\s\\?\")(?![^\"\\]*<redacted>)[^\"\\]{7,}", r"\1<redacted>"),

@@ -336,6 +336,18 @@ def test_damaged_output_betrays_nothing(
         assert not shown(str(error), pieces(secrets_of(text)))
 
 
+def test_a_secret_is_redacted_wherever_it_is_cut() -> None:
+    leaks = set()
+    for name in ALL:
+        text = fixture(name)
+        for secret in secrets_of(text):
+            hidden = pieces({secret})
+            for found in re.finditer(re.escape(secret), text):
+                if any(shown(redact(text[:end]), hidden) for end in range(found.start(), found.end())):
+                    leaks.add((name, text[: found.start()][-30:]))
+    assert not leaks
+
+
 @pytest.mark.parametrize("name", ALL)
 def test_redacted_fixture(name: str) -> None:
     text = fixture(name)
