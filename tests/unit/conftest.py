@@ -23,9 +23,6 @@ NO_SKIPS = bool(os.environ.get("QUORUM_NO_SKIPS"))
 for variable in ("GIT_DIR", "GIT_INDEX_FILE", "GIT_WORK_TREE"):
     os.environ.pop(variable, None)
 
-# Tests run playbooks in directories without an ansible.cfg, also when make has not started them.
-os.environ.setdefault("ANSIBLE_COLLECTIONS_PATH", str(ROOT / "collections"))
-
 # A busy machine is no failure of what is tested.
 settings.register_profile("unhurried", deadline=None, suppress_health_check=[HealthCheck.too_slow])
 settings.load_profile("unhurried")

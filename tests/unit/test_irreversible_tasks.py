@@ -11,6 +11,8 @@ from pathlib import Path
 
 import yaml
 
+from .ansible_programs import run_in
+
 TASKS = Path(__file__).parents[2] / "playbooks/tasks"
 GUARD = "quorum.kubeadm.stored_encryption"
 WITHOUT_FLAG = {"files": [{"path": "/etc/kubernetes/manifests/kube-apiserver.yaml", "wanted": "command: [kube-apiserver]"}]}
@@ -20,7 +22,7 @@ ENCRYPTS = {"node": {"state": "control_plane", "encryption": {"flag": "/etc/own.
 def run(directory, tasks, groups, *words):
     (directory / "play.yml").write_text(json.dumps([{"hosts": "all", "connection": "local", "gather_facts": False, "tasks": tasks}]))
     (directory / "hosts.yml").write_text(json.dumps({group: {"hosts": hosts} for group, hosts in groups.items()}))
-    done = subprocess.run(["ansible-playbook", "-i", "hosts.yml", "play.yml", *words], cwd=directory, input="", capture_output=True, text=True, check=False)
+    done = run_in(directory, "ansible-playbook", "-i", "hosts.yml", "play.yml", *words)
     assert done.returncode == 0 and "ok=" in done.stdout, done.stdout + done.stderr
 
 
