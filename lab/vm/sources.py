@@ -58,8 +58,8 @@ def _stop_agent(home: Path) -> None:
     run("gpgconf", "--homedir", home, "--kill", "all")
 
 
-def exported_key(home: Path, days: int) -> str:
-    """The public key with an expiry that many days from now. Its owner extends a key in this way; the signatures of the repositories stay."""
+def exported_key(home: Path, days: int, extended: bool = False) -> str:
+    """The public key with an expiry that many days from now. As upstream's, an extended one has only a self-signature that is newer than the repositories."""
     if days <= 1 - KEY_AGE_DAYS:
         raise LabError(f"the key was created {KEY_AGE_DAYS} days ago, and cannot have expired before")
     now = time.time()
@@ -68,17 +68,18 @@ def exported_key(home: Path, days: int) -> str:
         try:
             fingerprint = next(line.split(":")[9] for line in _gpg(copy, "--with-colons", "--list-keys").splitlines() if line.startswith("fpr:"))
             expiry = now + days * DAY
-            # sqv accepts a signature only if the key's own one is older.
-            _gpg(copy, "--quick-set-expire", fingerprint, time.strftime("%Y%m%dT%H%M%S", time.gmtime(expiry)), at=now - (KEY_AGE_DAYS - 1) * DAY)
+            signed = now - (LAG // 2 if extended else (KEY_AGE_DAYS - 1) * DAY)
+            _gpg(copy, "--quick-set-expire", fingerprint, time.strftime("%Y%m%dT%H%M%S", time.gmtime(expiry)), at=signed)
             return _gpg(copy, "--armor", "--export")
         finally:
             _stop_agent(copy)
 
 
-def publish_key(days: int) -> None:
+def publish_key(days: int, first: bool = False) -> None:
+    """A later key that is valid is an extension. The repositories are not signed again, as those of upstream's ended minor versions."""
     if not KEY.exists():
         raise LabError("no repositories are served: the guests are down, or install from a bundle")
-    key = exported_key(KEY, days)
+    key = exported_key(KEY, days, extended=days > 0 and not first)
     for file in [*SERVED.glob("core:/stable:/*/deb/Release.key"), *SERVED.glob("docker/*/gpg")]:
         file.write_text(key)
 
@@ -103,7 +104,7 @@ def make_repositories(system: Sequence[str]) -> None:
             run("faketime", "-f", f"-{LAG}", *make, seconds=900)
     finally:
         _stop_agent(KEY)
-    publish_key(days=365)
+    publish_key(days=365, first=True)
 
 
 def add_image(archive: Path, registry: Path) -> None:

@@ -16,8 +16,8 @@ description:
     writes none and removes the one that it wrote earlier.
   - If all O(packages) are installed or in APT's cache, the key is not downloaded, and the result says that the package lists need no update. The key is
     downloaded through the HTTP proxy in APT's configuration.
-  - If the key expires within 30 days and O(key_url) has a minor version of Kubernetes in its path, a later version's copy of the same key is taken. An
-    installed key is never replaced by a copy that expires sooner.
+  - If the key expires within 30 days and O(key_url) has a minor version of Kubernetes in its path, a later version's copy of the same key is taken. The
+    earlier copies stay behind it in the file, because APT on Debian 13 judges a key at the time of the repository's signature.
 extends_documentation_fragment: quorum.kubeadm.attributes.changes
 attributes: {diff_mode: {support: full}}
 options:
@@ -90,7 +90,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._software import op
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.own_source import OwnSource
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Runner, run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.package_proxy import proxy_of_apt
-from ansible_collections.quorum.kubeadm.plugins.module_utils._software.repository_keys import KEY_INPUTS, day, download_key, extended, extends
+from ansible_collections.quorum.kubeadm.plugins.module_utils._software.repository_keys import KEY_INPUTS, day, download_key, for_apt, own_key_url
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.backups import back_up
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import TextFile, difference, text_of, unwritten, write
 
@@ -115,13 +115,13 @@ def need(packages: list[str], runner: Runner = run) -> Need:
     return Need(known=result.rc == 0, fetches=result.rc != 0 or bool(result.stdout.strip()))
 
 
-def fetch_key(module: AnsibleModule, url: str, there: bool, runner: Runner = run) -> str | None:
+def fetch_key(module: AnsibleModule, url: str, installed: str, runner: Runner = run) -> str | None:
     """Return the repository's key, through the proxy that apt has; None, with a warning, where one is there already and this cannot be had."""
     try:
         download = partial(download_key, open_url, proxy=proxy_of_apt(url, runner))
-        return extended(download(url), url, download, time.time())
+        return for_apt(url, own_key_url(module.params["name"], module.params["uri"]), installed, download, time.time())
     except Refused as error:
-        if not there:
+        if not installed:
             raise Refused(f"{error}. Correct the URL of the repository's key, or the network access to it") from error
         module.warn(f"{error}. The installed key is used.")
         return None
@@ -132,7 +132,7 @@ def warn_if_expired(module: AnsibleModule, text: str) -> None:
     name, expires = module.params["name"], openpgp.expiry(text) or openpgp.NEVER
     if expires <= time.time():
         variable = KEY_INPUTS.get(name, "key_url")
-        module.warn(f"The key of the repository {name} expired on {day(expires)}, so APT will report EXPKEYSIG. Write the URL of a valid one into {variable}.")
+        module.warn(f"The key of the repository {name} expired on {day(expires)}, so APT may report EXPKEYSIG. Write the URL of a valid one into {variable}.")
 
 
 def main() -> None:
@@ -155,8 +155,8 @@ def main() -> None:
     files: list[TextFile] = []
     with failing(module):
         if source.uses_own_key and needed:
-            text = fetch_key(module, given["key_url"], key.exists())
-            files += [TextFile(str(key), text, 0o644)] if text and not extends(text_of(key), text) else []
+            text = fetch_key(module, given["key_url"], text_of(key))
+            files += [TextFile(str(key), text, 0o644)] if text else []
             warn_if_expired(module, files[0].content if files else text_of(key))
         edits = unwritten([*files, *source.files(has_key=bool(files) or key.exists())])
         superfluous = source.is_superfluous

@@ -70,7 +70,7 @@ from ansible.module_utils.urls import open_url
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused, failing
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import TextFile, difference, unwritten, write
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import TextFile, difference, text_of, unwritten, write
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software import daemons, openpgp
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.package_locks import wait_for_locks
@@ -82,6 +82,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._software.repositor
     download_key,
     due,
     extended,
+    for_apt,
     not_in_rpm,
     proxy_of_dnf,
     replace_in_rpm,
@@ -96,7 +97,7 @@ def newer_key(module: AnsibleModule, key: InstalledKey) -> str | None:
     url = module.params["key_urls"].get(key.repository) or key.url
     try:
         download = partial(download_key, open_url, proxy=proxy_of_apt(url, run) if key.file else proxy_of_dnf(key.repository, ROOT))
-        text = extended(download(url), url, download, time.time())
+        text = for_apt(url, key.url, text_of(Path(key.file)), download, time.time()) if key.file else extended(download(url), url, download, time.time())
         if (openpgp.expiry(text) or 0) > max(key.expires, time.time()):
             return text
         problem = "the repository offers no valid key that expires later"

@@ -12,13 +12,14 @@ import base64
 import hashlib
 import math
 import re
-from collections.abc import Iterator
+import textwrap
+from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 
 NEVER = math.inf
 _ARMOR = re.compile(r"-----BEGIN PGP PUBLIC KEY BLOCK-----(.*?)-----END PGP PUBLIC KEY BLOCK-----", re.DOTALL)
 # Packet tags (4.3), signature types (5.2.1) and subpacket types (5.2.3.1).
-_SIGNATURE, _PRIMARY, _SUBKEY = 2, 6, 14
+_SIGNATURE, _SECRET, _PRIMARY, _SUBKEY = 2, 5, 6, 14
 _CERTIFICATIONS, _BINDING, _SUBKEY_REVOCATION = (0x10, 0x11, 0x12, 0x13), 0x18, 0x28
 _CREATED, _LIFETIME, _ISSUER, _FLAGS, _ISSUER_FINGERPRINT = 2, 9, 16, 27, 33
 _SIGNS = 0x02
@@ -110,14 +111,18 @@ def _key(primary: _Part, *subkeys: _Part) -> Key:
     return Key([part.key_id.hex() for part in (primary, *subkeys)], min(expires, max(signing, default=NEVER)))
 
 
+def _blocks(text: str) -> Iterator[bytes]:
+    for block in _ARMOR.findall(text):
+        # Without the armor's headers and checksum.
+        yield base64.b64decode("".join(line for line in map(str.strip, block.splitlines()) if ":" not in line and not re.fullmatch("=....", line)))
+
+
 def read_keys(text: str) -> list[Key]:
     """Return the keys in ASCII-armored text; none if it is damaged."""
     found: list[list[_Part]] = []
     try:
-        for block in _ARMOR.findall(text):
-            # Without the armor's headers and checksum.
-            lines = [line for line in map(str.strip, block.splitlines()) if ":" not in line and not (line.startswith("=") and len(line) == 5)]
-            for tag, body in _packets(base64.b64decode("".join(lines))):
+        for block in _blocks(text):
+            for tag, body in _packets(block):
                 if tag == _PRIMARY:
                     found.append([])
                 if tag in (_PRIMARY, _SUBKEY):
@@ -132,3 +137,36 @@ def read_keys(text: str) -> list[Key]:
 def expiry(text: str) -> float | None:
     """Return when the last of the keys in a text expires; None if there is none."""
     return max((key.expires for key in read_keys(text)), default=None)
+
+
+def _armored(data: bytes) -> str:
+    """With the checksum (6.1), without which GnuPG 2.2 may miss the end."""
+    checksum = 0xB704CE
+    for octet in data:
+        checksum ^= octet << 16
+        for _bit in range(8):
+            checksum = (checksum << 1) ^ (0x1864CFB if checksum & 0x800000 else 0)
+    lines = [*textwrap.wrap(base64.b64encode(data).decode(), 64), "=" + base64.b64encode(checksum.to_bytes(3, "big")).decode()]
+    return "\n".join(["-----BEGIN PGP PUBLIC KEY BLOCK-----", "", *lines, "-----END PGP PUBLIC KEY BLOCK-----", ""])
+
+
+def _copies(text: str) -> dict[bytes, set[bytes]]:
+    """Return the blocks of a text, each with its primary keys of any version; none if it is damaged."""
+    try:
+        return {block: {body for tag, body in _packets(block) if tag in (_PRIMARY, _SECRET)} for block in _blocks(text)}
+    except (ValueError, IndexError, OverflowError):
+        return {}
+
+
+def with_copies(text: str, others: Iterable[str]) -> str:
+    """Return a keyring for APT: the keys of a text, and what other texts have of the same keys, the longest valid first.
+
+    An extension replaces a key's self-signature. gpgv reads the first copy alone, which must be valid today. sqv, which APT uses from Debian 13 on, merges
+    all, and needs a self-signature that is older than the repository's signature.
+    """
+    copies = _copies(text)
+    trusted = {key for keys in copies.values() for key in keys}
+    further = [block for other in others for block, keys in _copies(other).items() if keys and keys <= trusted and block not in copies]
+    if not further:
+        return text
+    return "".join(sorted(map(_armored, dict.fromkeys([*copies, *further])), key=lambda one: expiry(one) or 0, reverse=True))

@@ -79,7 +79,7 @@ def _of_apt(name: str, root: Path) -> Iterator[InstalledKey]:
     for source in parse_deb822(look(str(root / DIRECTORY / f"{name}.sources")).content or "", ""):
         expires = openpgp.expiry(look(str(root / file)).content or "")
         if source.signed_by == f"/{file}" and expires is not None:
-            yield InstalledKey(name, f"{source.uri.rstrip('/')}/{REPOSITORIES[name].key_below_deb}", expires, file=str(root / file))
+            yield InstalledKey(name, own_key_url(name, source.uri), expires, file=str(root / file))
 
 
 def _section(path: Path, name: str) -> dict[str, str]:
@@ -174,6 +174,20 @@ def extended(text: str, url: str, download: Callable[[str], str], now: float) ->
             copy = download(parts._replace(path=_MINOR.sub(f"1.{later}", parts.path)).geturl())
             text = copy if extends(copy, text) else text
     return text
+
+
+def for_apt(url: str, own_url: str, installed: str, download: Callable[[str], str], now: float) -> str:
+    """Return the keyring for the key at a URL. A repository that is no longer signed needs its own copy, at `own_url`, or the installed one too."""
+    offered = [download(url)]
+    if own_url and own_url != url:
+        with contextlib.suppress(Refused):
+            offered.append(download(own_url))
+    return openpgp.with_copies(extended(offered[0], url, download, now), [*offered, installed])
+
+
+def own_key_url(name: str, uri: str) -> str:
+    """Return where upstream's layout has the key of an APT repository; nothing for one that the roles do not add."""
+    return f"{uri.rstrip('/')}/{REPOSITORIES[name].key_below_deb}" if name in REPOSITORIES else ""
 
 
 def not_in_rpm(name: str, runner: Runner, root: Path) -> str:

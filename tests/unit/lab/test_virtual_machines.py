@@ -83,11 +83,11 @@ def test_one_key_is_exported_with_any_expiry(tmp_path_factory):
     home = tmp_path_factory.mktemp("gpg") / "key"
     sources.create_key(home)
     identities = set()
-    for days in (-1, 365):
-        (home.parent / "key.asc").write_text(sources.exported_key(home, days))
+    for days, extended in ((-1, False), (365, False), (730, True)):
+        (home.parent / "key.asc").write_text(sources.exported_key(home, days, extended))
         public = run("gpg", "--homedir", home, "--with-colons", "--show-keys", home.parent / "key.asc").split(":")
         assert int(public[6]) == pytest.approx(time.time() + days * 86400, abs=600)
         identities.add(public[4])
         signed = run("gpg", "--homedir", home, "--list-packets", home.parent / "key.asc").partition(":signature packet:")[2]
-        assert int(signed.partition("created ")[2].partition(",")[0]) < time.time() - sources.LAG - 86400
+        assert (int(signed.partition("created ")[2].partition(",")[0]) > time.time() - sources.LAG) == extended
     assert len(identities) == 1

@@ -81,8 +81,8 @@ def test_a_key_is_renewed_once(run_module, root, monkeypatch, keys, state):
     key, asked = with_apt(root, keys[state]), offer(monkeypatch, keys["good"])
     assert [(one["repository"], one["expired"]) for one in repository_keys.expiring(time.time(), run, root)] == [("kubernetes", state == "expired")]
     assert run_module("package_manager", check_mode=True, key_urls={"kubernetes": "https://mirror.example/key"})["changed"] and key.read_text() == keys[state]
-    assert run_module("package_manager", key_urls={"kubernetes": ""})["renewed"] == ["kubernetes"] and key.read_text() == keys["good"]
-    assert not run_module("package_manager")["changed"] and asked == ["https://mirror.example/key", f"{URL}/deb/Release.key"]
+    assert run_module("package_manager", key_urls={"kubernetes": ""})["renewed"] == ["kubernetes"] and key.read_text() == keys["good"] + keys[state]
+    assert not run_module("package_manager")["changed"] and asked == ["https://mirror.example/key", *[f"{URL}/deb/Release.key"] * 2]
 
 
 @pytest.mark.parametrize(("offered", "said"), [("due", "no valid key that expires later"), ("expired", "no valid key"), (None, "Connection refused")])
@@ -145,14 +145,14 @@ def and_another_key(keys):
 def test_the_key_of_an_unmaintained_minor_is_renewed_from_a_later_one(run_module, root, monkeypatch, with_other):
     key = with_apt(root, with_other["expired"])
     offer_by_minor(monkeypatch, package_manager, {37: with_other["expired"], 38: with_other["other"], 40: with_other["due"], 41: with_other["good"]})
-    assert run_module("package_manager")["renewed"] == ["kubernetes"] and key.read_text() == with_other["good"]
+    assert run_module("package_manager")["renewed"] == ["kubernetes"] and key.read_text() == with_other["good"] + with_other["expired"]
 
 
 @pytest.mark.parametrize(
     ("installed", "offered", "right"),
     [
-        (None, {37: "expired", 39: "good"}, "good"),
-        ("good", {37: "expired"}, "good"),
+        (None, {37: "expired", 39: "good"}, "good expired"),
+        ("good", {37: "expired"}, "good expired"),
         ("good", {37: "other"}, "other"),
         (None, {37: "expired", 38: "other"}, "expired"),
     ],
@@ -163,7 +163,7 @@ def test_apt_gets_the_copy_of_a_key_that_lasts_longest(run_module, root, monkeyp
     monkeypatch.setattr(apt_source, "need", lambda _packages: (False, True))
     offer_by_minor(monkeypatch, apt_source, {minor: with_other[name] for minor, name in offered.items()})
     done = run_module("apt_source", name="kubernetes", uri=f"{URL}/deb/", suite="/", key_url=f"{URL}/deb/Release.key", packages=["kubeadm"])
-    assert key.read_text() == with_other[right]
+    assert key.read_text() == "".join(with_other[name] for name in right.split())
     assert right != "expired" or "EXPKEYSIG. Write the URL of a valid one into cluster_repository_key_url" in str(done["warnings"])
 
 
@@ -183,3 +183,41 @@ def test_rpm_gets_a_valid_key_before_the_first_package(run_module, root, monkeyp
     changes = [run_module("package_manager", check_mode=check, installs_from="kubernetes")["changed"] for check in (True, False, False)]
     (expires,) = repository_keys.copies_in_rpm(keys["good"], run).values()
     assert changes == [True, True, False] and expires > time.time() + 300 * 86400
+
+
+@pytest.fixture(name="ended", scope="module")
+def a_repository_that_was_signed_before_the_extension(tmp_path_factory):
+    directory = tmp_path_factory.mktemp("ended")
+    (directory / "Release").write_text("Origin: test\n")
+    with keyring() as gpg:
+        key = gpg.make("90d", 100, "rsa2048")
+        old = gpg.export(key)
+        gpg("--detach-sign", str(directory / "Release"), days_ago=50)
+        gpg("--quick-set-expire", key, "1y", days_ago=20)
+        return directory, old, gpg.export(key)
+
+
+@pytest.mark.needs("sqv", "gpgv")
+@pytest.mark.parametrize("how", ["new host", "key of a later minor", "renewal", "only the extension is installed"])
+def test_both_verifiers_of_apt_accept_a_repository_that_is_not_signed_again(run_module, root, monkeypatch, ended, how):
+    directory, old, extension = ended
+    key = with_apt(root, {"renewal": old, "only the extension is installed": extension}.get(how, ""))
+    monkeypatch.setattr(apt_source, "ROOT", root)
+    monkeypatch.setattr(apt_source, "need", lambda _packages: (False, True))
+    offer_by_minor(monkeypatch, apt_source, {37: old, 38: extension})
+    offer_by_minor(monkeypatch, package_manager, {37: extension})
+    key_url = f"{URL.replace('1.37', '1.38') if how == 'key of a later minor' else URL}/deb/Release.key"
+    source = {"name": "kubernetes", "uri": f"{URL}/deb/", "suite": "/", "key_url": key_url, "packages": ["kubeadm"]}
+    changes = [(run_module("package_manager") if how == "renewal" else run_module("apt_source", **source))["changed"] for _run in range(2)]
+    assert changes == [True, False]
+    signed = [str(directory / "Release.sig"), str(directory / "Release")]
+    assert run(["sqv", "--keyring", str(key), *signed]).rc == 0
+    subprocess.run(["gpg", "--homedir", root, "--dearmor", key], check=True)
+    assert "GOODSIG" in run(["gpgv", "--status-fd=1", "--keyring", f"{key}.gpg", *signed]).stdout
+
+
+def test_the_repositorys_own_copy_adds_no_other_key(run_module, root, monkeypatch, with_other):
+    key = with_apt(root, with_other["expired"])
+    offer_by_minor(monkeypatch, package_manager, {37: with_other["other"], 38: with_other["good"]})
+    run_module("package_manager", key_urls={"kubernetes": f"{URL.replace('1.37', '1.38')}/deb/Release.key"})
+    assert key.read_text() == with_other["good"] + with_other["expired"]
