@@ -66,7 +66,6 @@ plugin_routing:
     maintenance_gate: *on_host
     manifest_edits_info: *on_host
     node_address: *on_host
-    node_drain: *on_host
     node_info: *on_host
     node_marks: *on_host
     node_registration: *on_host

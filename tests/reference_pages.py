@@ -30,6 +30,7 @@ MEANINGS = {
     "encryption_rewrite": (NO, "Whether to rewrite the encrypted objects although the inventory's keys are unchanged, as after a KMS has changed its key."),
     "etcd_defragment_above": (f"`{DEFAULT_ABOVE}`", "MiB of unused space above which a member is defragmented."),
     "evict_unmanaged_pods": (NO, "Whether to evict pods without a controller. Nothing recreates them."),
+    "fail_jobs": (NO, "Whether to stop a pod although its Job then fails for good."),
     "ignore_admission": (NO, "Whether failed [dry runs](operations/admission.md) are only warnings. Evicted pods that cannot be replaced then stay down."),
     "keep_old_endpoint": (NO, "Whether to keep [the old endpoint](operations/change-endpoint.md) until a run without this variable."),
     "monitoring_output": ("`monitoring`", "A directory on the controller. The files go into a subdirectory with the cluster's name."),

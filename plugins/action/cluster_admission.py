@@ -48,5 +48,7 @@ class ActionModule(HostAction):
         if told.get("failed"):
             return {**result, **told}
         found = told["interruptions"]
+        if problems := interruptions.problems(found, plan):
+            return {**result, **refuse(str(RefusedPlan(problems, procedure)), len(problems))}
         print_lines(interruptions.lines(found, plan))
         return {**result, "interruptions": found, "down": sorted({one["workload"] for one in found if one["down"]})}

@@ -14,7 +14,7 @@ author: Quorum contributors (@quorum)
 description:
   - Runs M(quorum.kubeadm.admission_info) on a control plane for the plan that is registered as C(planned), and fails with one message about all obstacles.
   - It only warns with C(ignore_admission), and if the run has to uncordon a node that an earlier run has left cordoned.
-  - If the run stops pods, it then prints what M(quorum.kubeadm.workload_info) says will be interrupted.
+  - If the run stops pods, it then prints what M(quorum.kubeadm.workload_info) says will be interrupted. Without a drain, it refuses to fail a Job for good.
 extends_documentation_fragment:
   - quorum.kubeadm.attributes.reads
   - quorum.kubeadm.internal

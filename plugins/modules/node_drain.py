@@ -18,6 +18,8 @@ description:
     Pods that no other node can run leave together.
   - If no pod can leave for O(timeout) seconds, the module fails and names the pods and what keeps them. It fails within seconds if a replacement is
     unschedulable and the workload would lose its last ready pod. If a pod has no controller, it fails before any change, unless O(evict_unmanaged) is set.
+  - It keeps a pod whose eviction would fail its Job for good, unless O(fail_jobs) is set, and the last ready pods of a workload that should have more, unless
+    O(interrupted) names it. Other workloads that go down, such as single replicas, are printed before the first change.
   - It waits up to two minutes for the CSI volumes of the evicted pods to be detached, and warns of those that are not.
   - It also fails before any change if M(quorum.kubeadm.admission_info) would find a pod that cannot be evicted or replaced. The last ready pod of a webhook
     that has to admit its own pods stays until another one is ready.
@@ -71,6 +73,16 @@ options:
     type: float
     default: 60
     version_added: 0.16.0
+  fail_jobs:
+    description: Whether a pod is evicted after O(job_timeout) even if its Job then fails for good.
+    type: bool
+    default: false
+    version_added: 0.25.0
+  announce:
+    description: Whether the module only returns RV(unannounced) if there are any. Its action sets this, prints them, and runs it again.
+    type: bool
+    default: false
+    version_added: 0.25.0
   replace_first:
     description:
       - Whether a Deployment of one replica gets its replacement before its pod is evicted, if its strategy and volumes allow that.
@@ -79,7 +91,7 @@ options:
     default: false
     version_added: 0.16.0
   interrupted:
-    description: Workloads, such as V(Deployment default/shop), whose last ready pod is evicted even if the replacements are unschedulable.
+    description: Workloads, such as V(Deployment default/shop), whose outage is known. Their last ready pod is evicted even if no other becomes ready.
     type: list
     elements: str
     default: []
@@ -130,6 +142,12 @@ evicted:
   type: list
   elements: str
   sample: [default/web-6d4b75cb6d-hx2lp]
+unannounced:
+  description: The workloads beyond O(interrupted) that go down, because they have one replica or no other node.
+  returned: when there are any
+  type: list
+  elements: str
+  version_added: 0.25.0
 cordoned_by_others:
   description: Whether the node was cordoned by something other than this collection.
   returned: success
@@ -167,6 +185,8 @@ def main() -> None:
             "ignore_admission": {"type": "bool", "default": False},
             "wave": {"type": "list", "elements": "str", "default": []},
             "job_timeout": {"type": "float", "default": 60},
+            "fail_jobs": {"type": "bool", "default": False},
+            "announce": {"type": "bool", "default": False},
             "replace_first": {"type": "bool", "default": False},
             "interrupted": {"type": "list", "elements": "str", "default": []},
             "leave_balancers": {"type": "bool", "default": False},
@@ -181,6 +201,8 @@ def main() -> None:
         kubectl, transport = local_kubectl(Deadline(given["timeout"])), local_transport()
         guard = DrainGuard(given["node"], kubectl, Api(transport), given["ignore_admission"], wave=given["wave"])
         drain = PacedDrain(given["node"], given["run"], kubectl, transport, Settings(*(given[name] for name in Settings._fields)), guard=guard)
+        if given["state"] == "drained" and given["announce"] and (late := drain.unannounced()):
+            module.exit_json(changed=False, unannounced=late, interrupted=[*given["interrupted"], *late])
         if given["state"] == "left":
             result = drain.leave(module.check_mode, given["booted"], given["keep_mark"])
         elif given["state"] == "moved":

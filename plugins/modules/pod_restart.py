@@ -44,6 +44,11 @@ options:
     description: Whether pods without a controller are evicted too. Nothing recreates them.
     type: bool
     default: false
+  fail_jobs:
+    description: Whether a pod is evicted after O(job_timeout) even if its Job then fails for good.
+    type: bool
+    default: false
+    version_added: 0.25.0
   ignore_admission:
     description: Whether pods are evicted although dry runs show that they cannot be replaced. It does not apply to DaemonSets.
     type: bool
@@ -103,6 +108,7 @@ def main() -> None:
             "timeout": {"type": "float", "default": 600},
             "job_timeout": {"type": "float", "default": 60},
             "replace_first": {"type": "bool", "default": False},
+            "fail_jobs": {"type": "bool", "default": False},
             "evict_unmanaged": {"type": "bool", "default": False},
             "ignore_admission": {"type": "bool", "default": False},
             "broken": {"type": "bool", "default": False},

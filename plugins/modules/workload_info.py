@@ -59,7 +59,7 @@ interruptions:
     cause:
       description: The page C(docs/operations/interruptions.md) explains each.
       type: str
-      choices: [single, replaceable, replaced_first, bound, no_place, not_drained, unmanaged, job, empty_dir]
+      choices: [single, replaceable, replaced_first, bound, no_place, not_drained, unmanaged, budget, job, job_fails, empty_dir]
     nodes:
       description: The nodes of the affected pods.
       type: list
@@ -71,7 +71,9 @@ interruptions:
       description: Whether this cause leaves the workload without a ready pod.
       type: bool
     reason:
-      description: For V(bound) and V(no_place), why no other node can run the first of the pods, in the scheduler's words.
+      description:
+        - For V(bound) and V(no_place), why no other node can run the first of the pods, in the scheduler's words.
+        - For V(job_fails), what forbids a retry. For V(single), whether the workload has other pods that are not ready.
       type: str
 """
 

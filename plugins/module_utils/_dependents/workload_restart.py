@@ -23,6 +23,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.pacer import
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.recovery import DEGRADED, Recovery, baseline_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import KubernetesObject
 from ansible_collections.quorum.kubeadm.plugins.module_utils._requests.api_client import Transport
+from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads.jobs import WAY_OUT, JobPod, why_fatal
 from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads.model import Owner, serves, tolerance
 
 
@@ -34,6 +35,7 @@ class Settings(NamedTuple):
     evict_unmanaged: bool = False
     ignore_admission: bool = False
     broken: bool = False
+    fail_jobs: bool = False
 
 
 class Outcome:
@@ -66,6 +68,7 @@ class WorkloadRestart:
         self._unready = set(map(identity, self._seen.unready))
         self._paced = keeps_replicas(owner) and not self._seen.completes
         self._first = False
+        self._fatal = ""
         self._refusing: dict[Pod, Deadline] = {}
         self.failing = ""
         """Why its new pods are not trusted, if that has kept old ones."""
@@ -111,12 +114,21 @@ class WorkloadRestart:
         elif not settings.ignore_admission and (stuck := [one for one in view.webhooks.deadlocked({str(identity(pod))}) if not one["conditional"]]):
             self._leave([pod], f"it is the last pod of webhook {stuck[0]['name']}, which has to admit its replacement; use `kubectl rollout restart`")
 
+    def _screen_job(self) -> None:
+        """Not before its time is over: the Job may finish, or use up its retries."""
+        if self.owner.is_job and (waiting := self._waiting):
+            self._fatal = why_fatal(self._run.view.job(self.owner), map(JobPod.of, self._seen.pods))
+            if self._fatal and not self._run.settings.fail_jobs:
+                self._leave(waiting, f"its eviction would fail the Job for good ({self._fatal}); let it finish, or {WAY_OUT}")
+
     def _note(self, effect: str) -> None:
         self._run.outcome.effects.setdefault(effect, set()).add(self.owner)
 
     def _record(self, pod: KubernetesObject) -> None:
         self._run.outcome.restarted[identity(pod)] = self.owner
-        if self.owner.is_job or self._seen.completes:
+        if self._fatal:
+            self._note("Failed for good unless finished in time")
+        elif self.owner.is_job or self._seen.completes:
             self._note("Evicted unless finished in time, which may count against a backoffLimit")
         elif not self._paced:
             self._note("Evicted without a replacement")
@@ -131,6 +143,7 @@ class WorkloadRestart:
 
     def predict(self) -> None:
         """Record what would happen if all replacements became ready."""
+        self._screen_job()
         for pod in self._waiting:
             if serves(pod) and not self._first and (reason := self._why_budgeted(pod)):
                 self._leave([pod], reason)
@@ -194,6 +207,8 @@ class WorkloadRestart:
         if waiting and (self.owner.is_job or seen.completes) and self._run.jobs.left:
             self._deadline.renew()
             return False
+        self._screen_job()
+        waiting = self._waiting
         is_quiet = recovery.quiet >= DEGRADED
         is_complete = seen.replicas is not None and recovery.ready >= seen.replicas
         at_rest = not self._paced or (not recovery.lacks and (is_complete or is_quiet) and not any(map(recovery.is_new, seen.serving)))

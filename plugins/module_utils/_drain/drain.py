@@ -53,6 +53,7 @@ class Drain:
     def __init__(self, node: str, run: str, kubectl: Kubectl, sleep: Callable[[float], None] = time.sleep, guard: DrainGuard | None = None) -> None:
         self.node, self.run = node, run
         self._kubectl, self._sleep, self._guard = kubectl, sleep, guard
+        self._evict_unmanaged = False
 
     def look(self) -> KubernetesObject:
         """Return the Node."""
@@ -151,6 +152,8 @@ class Drain:
                 break
             waiting = [pod for pod in left if not pod["metadata"].get("deletionTimestamp")]
             held = self.held(waiting)
+            # One may have been scheduled between the check and the cordon.
+            held.update({identity(pod): "has no controller to recreate it" for pod in waiting if not self._evict_unmanaged and lost_for_ever([pod])})
             due = [pod for pod in map(identity, waiting) if pod not in held]
             allowed, refused = self._guard.divide(due) if self._guard else (due, {})
             refused.update(held)
@@ -169,7 +172,7 @@ class Drain:
         others = bool(node["spec"].get("unschedulable")) and CORDONED_BY not in annotations
         present = self.all_pods()
         pods = [pod for pod in present if drain and leaves(pod)]
-        bare = lost_for_ever(pods)
+        bare, self._evict_unmanaged = lost_for_ever(pods), evict_unmanaged
         if bare and not evict_unmanaged:
             raise Refused(
                 f"{self.node}: no controller would recreate {', '.join(bare)}, so nothing is evicted. Delete what is not needed, or let a Deployment or "

@@ -24,12 +24,13 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.node_drain
     Workload,
     eviction,
     identity,
+    leaves,
     released,
 )
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.pending_drains import set_pending
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drain import replace_first
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.drain import Drain
-from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.pacer import Pacer, Scene
+from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.pacer import LAST, Pacer, Scene
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.reader import Reader
 from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.recovery import (
     UNSCHEDULABLE,
@@ -42,6 +43,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._drain.recovery imp
 )
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import Kubectl, KubernetesObject
 from ansible_collections.quorum.kubeadm.plugins.module_utils._requests.api_client import Transport
+from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads.jobs import WAY_OUT, JobPod, why_fatal
 from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads.model import Owner, may_replace_first, owner_of, serves
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.placement import Placement, occupies
 
@@ -52,6 +54,7 @@ GATHERING = 20.0
 DETACHING = 120.0
 # Seconds that a pod may stay unschedulable after the uncordon: the node's agents may still have to remove taints or register devices.
 RETURNING = 120.0
+FATAL = "its eviction would fail"
 
 
 class Settings(NamedTuple):
@@ -61,6 +64,7 @@ class Settings(NamedTuple):
     job_timeout: float = 60.0
     replace_first: bool = False
     interrupted: Collection[str] = ()
+    fail_jobs: bool = False
 
 
 class PacedDrain(Drain):
@@ -86,7 +90,8 @@ class PacedDrain(Drain):
         self._baselines: dict[Owner, Baseline] = {}
         self._placement = Placement([])
         self._shared: set[Owner] = set()
-        self._overdue: dict[Pod, Owner] = {}
+        self._overdue: dict[Pod, tuple[Owner, str]] = {}
+        self._is_alive = True
         self._first: set[Pod] = set()
         self._jobs = self._deadline.anew(0)
         self._pacer = self._new_pacer()
@@ -109,11 +114,10 @@ class PacedDrain(Drain):
     def evict(self, pod: Pod) -> str:
         """Ask the API server to evict a pod; return why it does not."""
         answer = self._transport("POST", path_of("v1", "pods/eviction", pod.namespace, pod.name), json.dumps(eviction(pod)), {})
-        if answer.status < 300 and (job := self._overdue.get(pod)):
-            self.warnings[job] = (
-                f"{job} was still running on {self.node}. Its pod was evicted, which may count against its backoffLimit. "
-                "cluster_drain_job_timeout gives Jobs more time."
-            )
+        if answer.status < 300 and pod in self._overdue:
+            job, fatal = self._overdue[pod]
+            effect = f"which fails it for good: {fatal}" if fatal else "and starts again"
+            self.warnings[job] = f"{job} was still running on {self.node}. Its pod was evicted, {effect}. cluster_drain_job_timeout gives Jobs more time."
         gone = answer.status < 300 or answer.status == 404 or "Precondition failed" in answer.text
         return "" if gone else f"the API server does not evict it: {answer.message}"
 
@@ -136,23 +140,41 @@ class PacedDrain(Drain):
             return False
         return may_replace_first(seen.definition, pod, lambda name: self._reader.claim(pod, name).get("accessModes", []))
 
+    def _observe(self, leaving: Sequence[KubernetesObject]) -> dict[Owner, Observed]:
+        """Read the workloads of these pods, and where they can run."""
+        seen = self._reader.observe({owner for owner in map(self._reader.workload, leaving) if owner and not owner.is_job})
+        if pods := [pod for one in seen.values() for pod in one.pods]:
+            self._placement = self._reader.placement([pod for pod in pods if pod["spec"].get("nodeName") in {self.node, *self._peers}], pods, lasting=True)
+        return seen
+
+    def _goes_down(self, seen: Observed) -> bool:
+        pods = seen.serving
+        if seen.is_degraded or seen.completes or not pods or any(pod["spec"]["nodeName"] not in {self.node, *self._peers} for pod in pods):
+            return False
+        if len(pods) == 1:
+            return not (self._settings.replace_first and self._is_replaced_first(pods[0], seen))
+        return all(map(self._is_bound, pods))
+
+    def unannounced(self) -> list[str]:
+        """Return the workloads beyond `interrupted` that no pace keeps up: they want one pod, or have no other node."""
+        pods = [pod for pod in self.pods() if serves(pod) and str(self._reader.workload(pod)) not in self._settings.interrupted]
+        return sorted(str(owner) for owner, seen in self._observe(pods).items() if self._goes_down(seen))
+
     def begin(self, node: KubernetesObject, marks: dict[str, str | None], awaited: Sequence[KubernetesObject]) -> None:
         """Count the ready pods before the cordon, to which operators react."""
         earlier = read_baselines(self.annotations(node))
-        seen = self._reader.observe({owner for owner in map(self._reader.workload, awaited) if owner and not owner.is_job})
+        seen = self._observe(awaited)
         self._adopt(earlier)
         self._adopt({owner: baseline_of(one) for owner, one in seen.items()})
         self._look_for_peers()
-        pods = [pod for one in seen.values() for pod in one.pods]
-        if pods:
-            self._placement = self._reader.placement([pod for pod in pods if pod["spec"].get("nodeName") in {self.node, *self._peers}], pods, lasting=True)
         for one in seen.values() if self._settings.replace_first else ():
             if len(one.serving) == 1 and self._is_replaced_first(one.serving[0], one):
                 replace_first.check(self._reader.api, one.serving[0])
                 self._first.add(identity(one.serving[0]))
         self.cordon(node, {**marks, EVICTED: as_annotation({owner: self._baselines[owner] for owner in sorted({*earlier, *seen})})})
         set_pending(self._transport, self.look(), False)
-        self._jobs = self._deadline.anew(self._settings.job_timeout if parse_node(node)["ready"] else 0)
+        self._is_alive = parse_node(node)["ready"]
+        self._jobs = self._deadline.anew(self._settings.job_timeout if self._is_alive else 0)
         # A replacement must not land on a node that is about to be drained.
         for _attempt in attempts(self._deadline.anew(GATHERING if awaited else 0), PAUSE, self._sleep, eager=True):
             self._look_for_peers()
@@ -164,22 +186,42 @@ class PacedDrain(Drain):
             self._baselines.pop(owner, None)
         self._pacer = self._new_pacer()
 
+    def _held_jobs(self, waiting: Sequence[KubernetesObject]) -> dict[Pod, str]:
+        """Return the pods of Jobs that may still finish, and those whose Job would not survive the drains of the wave."""
+        held: dict[Pod, str] = {}
+        due: dict[Owner, list[Pod]] = {}
+        for pod in waiting:
+            if not (owner := owner_of(pod)) or not owner.is_job:
+                continue
+            if self._jobs.left and pod.get("status", {}).get("phase") == "Running":
+                self._deadline.renew()
+                held[identity(pod)] = "has time to finish its Job"
+            else:
+                due.setdefault(owner, []).append(identity(pod))
+        # The pods first: one that the controller counts in between is then counted twice rather than not at all.
+        pods = [pod for node in sorted({self.node, *self._peers}) for pod in self._reader.pods(node) if leaves(pod)] if due else []
+        for job, own in due.items():
+            fatal = why_fatal(self._reader.job(job), [JobPod.of(pod) for pod in pods if owner_of(pod) == job])
+            # On a node that is down, the pod cannot finish.
+            if fatal and self._is_alive and not self._settings.fail_jobs:
+                held.update(dict.fromkeys(own, f"{FATAL} {job} for good ({fatal})"))
+            self._overdue.update(dict.fromkeys(own, (job, fatal)))
+        if any(why.startswith(FATAL) for why in held.values()):
+            # A Job may need them, and they would be down for nothing if the drain stops.
+            bound = (pod for pod in waiting if serves(pod) and self._reader.workload(pod) in self._baselines and self._is_bound(pod))
+            held.update(dict.fromkeys(map(identity, bound), "can run only on this node, and leaves last"))
+        return held
+
     def held(self, waiting: Sequence[KubernetesObject]) -> dict[Pod, str]:
         """Return the pods that have to wait for their workload or their Job, with the reason; start the replacements that come first."""
         self._look_for_peers()
-        held = self._pacer.held(waiting, self._draining, self._now())
+        held = {**self._pacer.held(waiting, self._draining, self._now()), **self._held_jobs(waiting)}
         for pod in waiting:
-            owner, which = owner_of(pod), identity(pod)
+            which = identity(pod)
             if which in self._first and which not in held and serves(pod):
                 self._first.remove(which)
                 replace_first.release(self._transport, pod)
                 held[which] = "waits for its replacement"
-            elif owner and owner.is_job and pod.get("status", {}).get("phase") == "Running":
-                if self._jobs.left:
-                    self._deadline.renew()
-                    held[which] = "has time to finish its Job"
-                else:
-                    self._overdue[which] = owner
         for workload, recovery in self._pacer.recoveries.items():
             if recovery.seen.pods and recovery.stalled:
                 self.warnings[workload] = f"The drain of {self.node} went on although {workload} {recovery}."
@@ -192,12 +234,16 @@ class PacedDrain(Drain):
     def timed_out(self, kept: str) -> str:
         """Add the cluster's words on replacements that are not ready."""
         late = [owner for owner in self._pacer.recoveries if f"waits for {owner}," in kept]
-        if not late:
+        names, advice = ", ".join(f"{owner}{self._event(owner)}" for owner in late), []
+        if late:
+            advice.append(f"find out why the new pods of {names} are not ready, allow more time, or delete the waiting pods yourself")
+        if LAST in kept:
+            advice.append("find out why that workload's other pods are not ready. Otherwise the plan of the next run announces its outage")
+        if FATAL in kept:
+            advice.append(f"repeat the run when the Job has finished, raise cluster_drain_job_timeout, or {WAY_OUT} to give the Job up")
+        if not advice:
             return super().timed_out(kept)
-        return (
-            f"{self.node} is not drained after {self._deadline.seconds:g} s. {kept}. Nothing is forced: find out why the new pods of "
-            f"{', '.join(f'{owner}{self._event(owner)}' for owner in late)} are not ready, allow more time, or delete the waiting pods yourself"
-        )
+        return f"{self.node} is not drained after {self._deadline.seconds:g} s. {kept}. Nothing is forced: {'; '.join(advice)}"
 
     def _event(self, owner: Owner) -> str:
         return self.warning_about(Workload(kind=owner.kind, namespace=owner.namespace, name=owner.name, ready=0))

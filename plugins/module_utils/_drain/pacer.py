@@ -25,6 +25,7 @@ TURN = 10.0
 # Shares of the timeout: for room to appear while a budget protects the workload, and for other pods to leave before a bound workload goes down.
 FOR_ROOM = 0.1
 FOR_OTHERS = 0.5
+LAST = "is among the last ready pods of"
 
 
 class Scene(NamedTuple):
@@ -34,7 +35,7 @@ class Scene(NamedTuple):
     baselines: Mapping[Owner, Baseline]
     is_bound: Callable[[KubernetesObject], bool]
     interrupted: Collection[str]
-    """The workloads that may lose their last pod for lack of room."""
+    """The workloads that may lose their last ready pod."""
     shared: Collection[Owner]
     """The workloads that other nodes of the wave evict too."""
 
@@ -101,6 +102,13 @@ class Pacer:
             return ready
         return [pod for pod in ready if (standing.ready < standing.expected if released(pod) else str(identity(pod)) not in allowed)]
 
+    def _last_ready(self, owner: Owner, allowed: Sequence[Candidate]) -> list[KubernetesObject]:
+        """Return the pods that a degraded workload would go down without, unless that was announced or a budget decides."""
+        seen, leaving = self.recoveries[owner].seen, {one.name for one in allowed if not one.budgeted}
+        if str(owner) in self._scene.interrupted or seen.completes or not (seen.is_degraded or self.recoveries[owner].lacks):
+            return []
+        return seen.serving if all(str(identity(pod)) in leaving for pod in seen.serving) else []
+
     def _others_remain(self, nodes: Collection[str]) -> bool:
         """Tell whether ready pods that can move are still on the nodes of the wave."""
         pods = [pod for node in sorted(nodes) for pod in self._reader.pods(node) if leaves(pod) and serves(pod)]
@@ -127,6 +135,7 @@ class Pacer:
             for owner, standing in standings.items():
                 kept = map(identity, self._hold(owner, standing, {one.name for one in allowed}))
                 held.update({pod: f"waits for {lacking}" for pod in kept if pod in waiting})
+                held.update({pod: f"{LAST} {owner}" for pod in map(identity, self._last_ready(owner, allowed)) if pod in waiting})
                 going_down += standing.candidates if sum(one.bound for one in standing.candidates) == standing.ready else []
         lapsed = {one: turn for one, turn in self._turns.items() if not turn.left}
         self._turns = {**lapsed, **{one: self._turns.get(one) or self._deadline.anew(TURN) for one in allowed if one.node != self._scene.node}}

@@ -60,6 +60,10 @@ class Reader:
         """Return a workload's top controller."""
         return top_of(workload, self._lookup)
 
+    def job(self, owner: Owner) -> KubernetesObject | None:
+        """Return a Job as it is now."""
+        return self.api.get(_path(owner))
+
     def node(self, name: str) -> KubernetesObject | None:
         """Return a Node."""
         return self.api.get(path_of("v1", "nodes", name=name))

@@ -47,6 +47,11 @@ class Observed(NamedTuple):
         return [pod for pod in self.pods if not serves(pod) and not pod["metadata"].get("deletionTimestamp")]
 
     @property
+    def is_degraded(self) -> bool:
+        """Whether it should have more ready pods."""
+        return bool(self.unready) if self.replicas is None else len(self.serving) < self.replicas
+
+    @property
     def completes(self) -> bool:
         """Whether its pods run to completion, as the steps of a pipeline do, and so may never be replaced."""
         return self.replicas is None and any(pod["spec"].get("restartPolicy", "Always") != "Always" for pod in self.pods)

@@ -14,7 +14,8 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads.model im
 from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads.survey import Reading, Replica
 
 # The causes for which ready pods stop before their replacements run.
-_STOPPING = ("bound", "no_place", "not_drained", "unmanaged", "single", "replaceable")
+_STOPPING = ("bound", "no_place", "not_drained", "unmanaged", "single", "replaceable", "budget")
+DEGRADED = "its other pods are not ready, so the replacement may not become ready either"
 
 
 class Visits(NamedTuple):
@@ -71,10 +72,18 @@ def _of_workload(owner: Owner, reading: Reading, visits: Visits, gone: int) -> I
     replicas, placement, skewed = reading.workloads[owner], reading.placement, _skewed(owner, reading, visits, gone)
     ready = sum(pod.ready for pod in replicas)
     affected: dict[str, list[Replica]] = {}
-    for pod in (one for one in replicas if one.needs.node in visits.nodes):
+    visited, holding = [one for one in replicas if one.needs.node in visits.nodes], {one.needs.node for one in replicas if one.ready}
+    # The pods of a node that is removed are deleted as after an eviction.
+    fatal = reading.why_fatal(owner, visited, visits.drain or visits.remove) if owner.is_job and visited else ""
+    reasons = {"job_fails": fatal, "single": DEGRADED if ready < len(replicas) else ""}
+    for pod in visited:
         # An emptyDir on disk survives a reboot.
         loses_data = bool(pod.empty_dirs) if visits.drain or visits.remove else "Memory" in pod.empty_dirs
         stops = _cause(owner, pod, ready, visits, placement, gone, pod.needs.name in skewed)
+        if owner.is_job:
+            stops = "job_fails" if fatal else stops
+        elif not stops and pod.ready and len(holding) == 1 and reading.allowances.get(pod.needs.name, 0) >= ready:
+            stops = "budget"
         if stops == "single" and reading.migrates(owner):
             continue
         for cause in filter(None, [stops, "empty_dir" if loses_data else ""]):
@@ -88,7 +97,7 @@ def _of_workload(owner: Owner, reading: Reading, visits: Visits, gone: int) -> I
             nodes=sorted({pod.needs.node for pod in pods}),
             pods=len(pods),
             down=cause in _STOPPING and ready in missing.values(),
-            reason=placement.explain(pods[0].needs, gone, pods[0].needs.name in skewed) if cause in ("bound", "no_place") else "",
+            reason=placement.explain(pods[0].needs, gone, pods[0].needs.name in skewed) if cause in ("bound", "no_place") else reasons.get(cause, ""),
         )
 
 

@@ -14,6 +14,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.node_drain
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.placement import Needs, Placement, occupies, runs_alone
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.kubectl import KubernetesObject
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kube.operators import MACHINES, is_machine, migrates
+from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads.jobs import JobPod, why_fatal
 from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads.model import Owner, may_replace_first, serves, tolerance, top_of, workload_of
 
 ZONE = "topology.kubernetes.io/zone"
@@ -102,6 +103,7 @@ class Reading:
         self._controllers: dict[str, dict[tuple[str, str], KubernetesObject]] = {}
         self.placement = Placement(pages("/api/v1/nodes"), pages("/api/v1/persistentvolumes"))
         self.workloads: dict[Owner, list[Replica]] = {}
+        self._job_pods: dict[str, JobPod] = {}
         for pod in filter(occupies, pages("/api/v1/pods", ACTIVE)):
             needs = self.placement.add(pod)
             if leaves(pod):
@@ -112,6 +114,26 @@ class Reading:
         first = may_replace_first(self.lookup(owner), pod, lambda claim: self._access_modes.get((needs.namespace, claim), []))
         media = tuple(one["emptyDir"].get("medium", "") for one in pod["spec"].get("volumes", []) if "emptyDir" in one)
         self.workloads.setdefault(owner, []).append(Replica(needs, serves(pod), first, media))
+        if owner.is_job:
+            self._job_pods[needs.name] = JobPod.of(pod)
+
+    @cached_property
+    def _jobs(self) -> dict[tuple[str, str], KubernetesObject]:
+        named = (((one["metadata"]["namespace"], one["metadata"]["name"]), one) for one in self._pages("/apis/batch/v1/jobs"))
+        return {name: one for name, one in named if Owner("Job", *name, "batch/v1") in self.workloads}
+
+    def why_fatal(self, job: Owner, pods: Iterable[Replica], evicted: bool) -> str:
+        """Say why a Job fails for good without these pods."""
+        return why_fatal(self._jobs.get((job.namespace, job.name)), [self._job_pods[pod.needs.name] for pod in pods], evicted)
+
+    @cached_property
+    def allowances(self) -> dict[str, int]:
+        """How many evictions its PodDisruptionBudget allows now, by pod."""
+        return {
+            pod.name: budget.get("status", {}).get("disruptionsAllowed", 0)
+            for budget in self._pages("/apis/policy/v1/poddisruptionbudgets")
+            for pod in self.placement.pods(budget["metadata"]["namespace"], budget["spec"].get("selector"))
+        }
 
     @cached_property
     def _access_modes(self) -> dict[tuple[str, str], list[str]]:

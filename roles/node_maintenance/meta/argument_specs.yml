@@ -34,6 +34,11 @@ argument_specs:
         description: Whether pods without a controller are evicted too. Nothing recreates them.
         type: bool
         default: false
+      node_maintenance_fail_jobs:
+        description: Whether a pod is evicted although its Job then fails for good.
+        type: bool
+        default: false
+        version_added: 0.25.0
       node_maintenance_ignore_admission:
         description: Whether pods are evicted although dry runs show that they cannot be replaced.
         type: bool
@@ -55,7 +60,7 @@ argument_specs:
         default: []
         version_added: 0.16.0
       node_maintenance_interrupted:
-        description: Workloads, such as C(Deployment default/shop), whose last ready pod is evicted even if the replacements are unschedulable.
+        description: Workloads, such as C(Deployment default/shop), whose last ready pod is evicted even if no other becomes ready.
         type: list
         elements: str
         default: []

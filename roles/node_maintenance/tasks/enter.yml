@@ -40,6 +40,7 @@
         run: "{{ node_maintenance_run }}"
         timeout: "{{ node_maintenance_drain_timeout }}"
         evict_unmanaged: "{{ node_maintenance_evict_unmanaged }}"
+        fail_jobs: "{{ node_maintenance_fail_jobs }}"
         ignore_admission: "{{ node_maintenance_ignore_admission }}"
         wave: "{{ node_maintenance_wave }}"
         job_timeout: "{{ node_maintenance_job_timeout }}"

@@ -10,7 +10,8 @@ from typing import Any
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads.interruptions import Interruption
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import abridged
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import UPDATE_SYSTEM, Procedure
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import FAIL_JOBS, UPDATE_SYSTEM, YES, Procedure
 
 SHOWN = 5
 SHOWN_NODES = 3
@@ -27,15 +28,23 @@ def questions(plan: Mapping[str, Any], procedure: Procedure, hosts: Collection[s
     return {"nodes": nodes, "drain": plan["drains"], "remove": bool(plan["leaving"]), "replace_first": plan["inputs"]["drain_replace_first"]}
 
 
+def _fails_jobs(plan: Mapping[str, Any]) -> bool:
+    return plan.get("words", {}).get(FAIL_JOBS) in YES
+
+
 def _headings(plan: Mapping[str, Any]) -> dict[str, str]:
     removes, patience = bool(plan["leaving"]), plan["inputs"]["drain_job_timeout"] if plan["drains"] else 0
+    awaited = f"Jobs that an eviction would fail for good; the run stops if they outlast cluster_drain_timeout (-e {FAIL_JOBS}=yes gives them up)"
+    given_up = f"Jobs that fail for good{f' unless they finish within {patience} s' if patience else ''} ({FAIL_JOBS})"
     return {
+        "job_fails": given_up if _fails_jobs(plan) else awaited,
         "bound": "Bound to a node that is removed, and will not run again" if removes else "Bound to their node, and stopped until it is back",
         "no_place": f"No other node can run them, so they stay Pending{'' if removes else ' until theirs is back'}",
         "not_drained": "Stopped with their node, which is not drained",
         "unmanaged": "Without a controller, and not recreated",
         "single": "One replica, down until its replacement is ready",
         "replaceable": "One replica, down until its replacement is ready (cluster_drain_replace_first would keep it up)",
+        "budget": "Their PodDisruptionBudget lets all pods go at once",
         "replaced_first": "One replica, kept up: its replacement starts first",
         "job": f"Jobs, evicted unless they finish within {patience} s (cluster_drain_job_timeout)" if patience else "Jobs, stopped without time to finish",
         "empty_dir": "Data in emptyDir is lost",
@@ -45,7 +54,14 @@ def _headings(plan: Mapping[str, Any]) -> dict[str, str]:
 def _entry(one: Interruption) -> str:
     text = f"{one['workload']} on {abridged(one['nodes'], SHOWN_NODES)}"
     text += ": no ready pod remains" if one["down"] and one["cause"] in ("bound", "no_place", "not_drained") else ""
-    return text + (f" ({one['reason']})" if one["cause"] == "no_place" else "")
+    return text + (f" ({one['reason']})" if one["reason"] and one["cause"] != "bound" else "")
+
+
+def problems(found: Sequence[Interruption], plan: Mapping[str, Any]) -> list[Problem]:
+    """Without a drain, nothing waits for a Job."""
+    doomed = [one for one in found if one["cause"] == "job_fails" and not plan["drains"] and not _fails_jobs(plan)]
+    advice = f"wait until it has finished, or add -e {FAIL_JOBS}=yes to give it up"
+    return [Problem(one["workload"], f"would fail for good when {abridged(one['nodes'], SHOWN_NODES)} stops: {one['reason']}", advice) for one in doomed]
 
 
 def lines(found: Sequence[Interruption], plan: Mapping[str, Any]) -> list[str]:

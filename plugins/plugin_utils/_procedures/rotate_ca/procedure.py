@@ -13,6 +13,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_readi
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.authorities.rotation import FINISH, IGNORE_DEPENDENTS, RESTART_PODS, REVERT, ROTATE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import (
     EVICT_UNMANAGED,
+    FAIL_JOBS,
     IGNORE_ADMISSION,
     TAKEOVER,
     WALKS,
@@ -42,7 +43,7 @@ ROTATE_CA: Procedure = Procedure(
     playbook="quorum.kubeadm.rotate_ca",
     aspects=WALKS,
     walks=True,
-    words=(TAKEOVER, ROTATE, FINISH, REVERT, RESTART_PODS, IGNORE_DEPENDENTS, EVICT_UNMANAGED, IGNORE_ADMISSION),
+    words=(TAKEOVER, ROTATE, FINISH, REVERT, RESTART_PODS, IGNORE_DEPENDENTS, EVICT_UNMANAGED, FAIL_JOBS, IGNORE_ADMISSION),
     switches=(FINISH, REVERT, RESTART_PODS, IGNORE_DEPENDENTS),
     writes=("/etc", "/var/lib"),
     stops_proxy=False,

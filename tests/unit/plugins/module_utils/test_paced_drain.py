@@ -289,14 +289,119 @@ def test_a_budget_decides_alone():
     assert world.drain().evicted == {"a": [0, 0, 0]}
 
 
-@pytest.mark.parametrize(("crashed", "evicted"), [(2, [0, 0, 0]), (1, [0, 0, 3])])
-def test_a_broken_workload_holds_nothing_up(crashed, evicted):
-    world = World().app("a", "w1 w1 w1")
+def degraded(nodes, crashed, kind="Deployment", **spec):
+    world = World().app("a", nodes, kind, **spec)
     world.crashing = True
     for pod in world.pods[:crashed]:
         pod["crashes"] = True
     world.sleep(0)
-    assert world.drain().leave().now < 10 and world.evicted["a"] == evicted and "It is not waited for" in str(world.warnings)
+    return world
+
+
+@pytest.mark.parametrize(("crashed", "evicted"), [(2, [0, 0, 0]), (1, [0, 0, 3])])
+def test_a_broken_workload_whose_outage_was_announced_holds_nothing_up(crashed, evicted):
+    world = degraded("w1 w1 w1", crashed)
+    assert world.drain(interrupted=["Deployment shop/a"]).leave().now < 10 and world.evicted["a"] == evicted and "It is not waited for" in str(world.warnings)
+
+
+@pytest.mark.parametrize("kind", ["Deployment", "StatefulSet", "Cluster"])
+@pytest.mark.parametrize(("nodes", "crashed"), [("w1 w1 w1", 1), ("w1 w1 w1", 2), ("w2 w1", 1)])
+def test_a_degraded_workload_keeps_its_last_ready_pod(nodes, crashed, kind):
+    world = degraded(nodes, crashed, kind)
+    with pytest.raises(Refused, match=f"is among the last ready pods of {kind} shop/a. Nothing is forced: find out why that workload's other pods"):
+        world.drain(timeout=30)
+    assert world.leave().least["a"] >= 1 and sum(map(serves, world.pods)) == 1
+
+
+def test_a_workload_that_an_earlier_visit_has_left_with_one_pod_keeps_it():
+    world = degraded("w3 w1 w2", 1).drain().leave()
+    with pytest.raises(Refused, match="last ready pods"):
+        world.drain("w2", timeout=30)
+    assert world.least == {"a": 1}
+
+
+def test_a_wave_keeps_the_last_bound_pods_of_a_degraded_workload():
+    world = degraded("w1 w1 w1", 1, **PINNED)
+    with pytest.raises(Refused, match="last ready pods"):
+        world.wave("w1", "w2")
+    assert world.least == {"a": 2}
+
+
+def test_the_last_ready_pod_leaves_when_another_has_recovered():
+    world = degraded("w2 w1", 1)
+    world.at[200] = lambda: world.pods[0].update(crashes=False)
+    assert world.drain().evicted == {"a": [202]} and world.least == {"a": 1}
+
+
+def test_an_operator_that_replaces_nothing_keeps_its_last_pod():
+    world = World().app("a", "w1 w1", "Cluster")
+    world.others["example.org/v1"]["resources"].pop()
+    world.apps.clear()
+    with pytest.raises(Refused, match="last ready pods"):
+        world.drain()
+    assert world.least == {"a": 1}
+
+
+@pytest.mark.parametrize(
+    ("settings", "names"), [({}, "one pinned recreated"), ({"replace_first": True}, "pinned recreated"), ({"interrupted": ["Deployment shop/pinned"]}, "one recreated")]
+)
+def test_outages_that_no_pace_avoids_are_known_before_the_first_change(settings, names):
+    world = degraded("w2 w1", 1)
+    world.crashing = False
+    world.app("one", "w1").app("recreated", "w1", rolling="Recreate").app("pinned", "w1 w1", **PINNED).app("two", "w1 w1").app("far", "w2").app("job", "w1", "Job")
+    assert world.module(**settings).unannounced() == [f"Deployment shop/{name}" for name in names.split()]
+    assert not world.nodes["w1"]["spec"] and not any(world.evicted.values())
+
+
+def test_a_pod_without_a_controller_that_arrives_before_the_cordon_stays():
+    world = World().app("a", "w1").app("bare", "w2")
+    world.apps.pop("bare")
+    bare, patch = world.pods[-1], world.kubectl
+    bare["metadata"]["ownerReferences"] = []
+    world.kubectl = lambda *request: bare["spec"].update(nodeName="w1") or patch(*request)
+    with pytest.raises(Refused, match="has no controller"):
+        world.drain(timeout=30)
+    assert world.evicted == {"a": [0], "bare": []}
+
+
+def with_job(nodes="w1", limit=0):
+    world = World().app("job", nodes, "Job")
+    world.apps["job"]["spec"]["backoffLimit"] = limit
+    return world
+
+
+@pytest.mark.parametrize("running", [True, False])
+def test_a_job_is_not_failed_for_good(running):
+    world = with_job().app("db", "w1", "StatefulSet", **PINNED).app("a", "w1")
+    world.pods[0]["crashes"] = not running
+    with pytest.raises(Refused, match=r"its eviction would fail Job shop/job for good \(backoffLimit: 0 leaves no retry\).* `-e fail_jobs=yes`"):
+        world.sleep(0) or world.drain(timeout=30)
+    assert world.leave().evicted == {"job": [], "db": [], "a": [0]}
+
+
+def test_a_job_without_a_retry_is_waited_for():
+    world = with_job()
+    world.at[500] = lambda: world.apps["job"]["spec"].update(replicas=0)
+    assert world.drain().evicted == {"job": []} and world.now == 500 and not world.warnings
+
+
+def test_the_owner_can_give_a_job_up():
+    world = with_job().drain(fail_jobs=True)
+    assert world.evicted == {"job": [60]} and "which fails it for good" in str(world.warnings)
+
+
+def test_a_job_on_a_node_that_is_down_is_not_waited_for():
+    world = with_job()
+    world.nodes["w1"]["status"]["conditions"] = [{"type": "Ready", "status": "Unknown"}]
+    assert world.drain().evicted == {"job": [0]}
+
+
+def test_the_drains_of_a_wave_share_the_retries_of_a_job():
+    assert with_job("w1 w2", limit=1).drain().evicted == {"job": [60]}
+    world = with_job("w1 w2", limit=1)
+    with pytest.raises(Refused, match="backoffLimit: 1"):
+        world.wave("w1", "w2")
+    assert world.evicted == {"job": []}
 
 
 def test_a_degraded_workload_whose_replacements_start_keeps_serving():

@@ -187,6 +187,15 @@ def test_a_job_gets_time_and_interruptions_are_named():
     assert all(text in report for text in ("is lost:  Deployment shop/a", "is ready:  Deployment shop/a", "backoffLimit:  Job shop/job"))
 
 
+@pytest.mark.parametrize("check", [False, True])
+def test_a_job_is_failed_for_good_only_on_request(check):
+    world = Cluster().app("job", "w1", "Job")
+    world.apps["job"]["spec"]["backoffLimit"] = 0
+    assert "would fail the Job for good (backoffLimit: 0" in world.reason(check=check) and world.evicted == {"job": []}
+    assert "Failed for good unless finished in time:  Job shop/job" in "".join(world.restart(check, fail_jobs=True)["report"])
+    assert len(world.evicted["job"]) == (not check)
+
+
 def test_a_pod_that_is_bound_to_a_cordoned_node_stays():
     world = Cluster().app("a", "w1", **PINNED).app("b", "w1")
     world.nodes["w1"]["spec"]["unschedulable"] = True

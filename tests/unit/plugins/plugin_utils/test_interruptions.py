@@ -13,7 +13,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_st
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.drain_facts import read_drain_facts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads.interruptions import Visits, find_interruptions
 from ansible_collections.quorum.kubeadm.plugins.module_utils._workloads.survey import Reading
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.visits.interruptions import lines, questions
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.visits.interruptions import lines, problems, questions
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.registry import PROCEDURES
 
 from ...ansible_programs import CONFIGURATION, run_in
@@ -26,10 +26,17 @@ ADMIN = pod("admin-0", "w1", "ReplicaSet admin-1")
 SPREAD = [pod(f"db-{on}", on, affinity=apart("db")) for on in WORKERS]
 BOUND = [pod(f"db-{on}", on, volumes=claim(on)) for on in ("w1", "w2")]
 PAIR = [pod(f"db-{number}", "w1") for number in range(2)]
+ONCE, TWICE = pod("once-0", "w1", "Job once"), [pod(f"twice-{on}", on, "Job twice") for on in ("w1", "w2")]
 
 
-def found(pods, nodes=("w1",), **options):
+def allowing(evictions):
+    return {"metadata": metadata("db"), "spec": {"selector": {"matchLabels": {"app": "db"}}}, "status": {"disruptionsAllowed": evictions}}
+
+
+def found(pods, nodes=("w1",), budgets=(), **options):
     pages = lists(
+        jobs=[{"metadata": metadata(name), "spec": {"backoffLimit": limit}} for name, limit in (("once", 0), ("twice", 1))],
+        poddisruptionbudgets=budgets,
         nodes=NODES,
         pods=pods,
         persistentvolumes=VOLUMES,
@@ -59,6 +66,11 @@ def found(pods, nodes=("w1",), **options):
         (BOUND, {"nodes": ["w1", "w2"], "remove": True}, {"bound": True}),
         ([pod("db-0", "w1", ready=False, volumes=claim("w1"))], {}, {}),
         ([pod("db-0", "w1", ready=False, volumes=claim("w1"))], {"remove": True}, {"bound": False}),
+        (PAIR, {"budgets": [allowing(2)]}, {"budget": True}),
+        (PAIR, {"budgets": [allowing(1)]}, {}),
+        ([ONCE], {}, {"job_fails": False}),
+        (TWICE, {}, {"job": False}),
+        (TWICE, {"nodes": WORKERS}, {"job_fails": False}),
         ([pod("debug", "w1", "")], {}, {"unmanaged": True}),
         ([pod("agent-0", "w1", "DaemonSet agent", volumes=[{"emptyDir": {}}])], {}, {}),
         ([pod("sum-0", "w1", "Job sum", volumes=[{"emptyDir": {}}])], {}, {"job": False, "empty_dir": False}),
@@ -87,6 +99,20 @@ def test_causes(pods, options, down_by_cause):
 def test_which_runs_stop_pods(procedure, skip, expected):
     visits = questions(plan(**asked(procedure, skip_drain=skip)), PROCEDURES[procedure], ["w1"])
     assert (visits and (visits["drain"], visits["remove"])) == expected
+
+
+def test_the_last_pod_of_a_degraded_workload_is_not_promised_a_replacement():
+    said = lines(found([PAIR[0], pod("db-1", "w2", ready=False)]), plan(**asked("reboot")))
+    assert said[-1] == "    StatefulSet shop/db on w1 (its other pods are not ready, so the replacement may not become ready either)"
+
+
+@pytest.mark.parametrize("procedure", ["reboot", "remove_node"])
+def test_a_job_without_a_retry_is_announced_and_without_a_drain_refused(procedure):
+    drained, skipped, given_up = (plan(**asked(procedure, **words)) for words in ({}, {"skip_drain": "yes"}, {"skip_drain": "yes", "fail_jobs": "yes"}))
+    doomed = found([ONCE])
+    assert "the run stops if they outlast" in lines(doomed, drained)[1] and not problems(doomed, drained)
+    assert [(one.subject, one.wrong) for one in problems(doomed, skipped)] == [("Job shop/once", "would fail for good when w1 stops: backoffLimit: 0 leaves no retry")]
+    assert lines(doomed, given_up)[1] == "  Jobs that fail for good (fail_jobs):" and not problems(doomed, given_up)
 
 
 def test_the_list_is_short_and_begins_with_what_goes_down():
