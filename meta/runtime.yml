@@ -40,6 +40,7 @@ plugin_routing:
     etcd_defragment: *on_host
     etcd_leader: *on_host
     etcd_member: *on_host
+    etcd_old_values: *on_host
     etcd_repair: *on_host
     etcd_snapshot: *on_host
     etcd_upgrade: *on_host
