@@ -59,7 +59,8 @@
   vars:
     plan: "{{ planned.plan }}"
     dns_and_api: >-
-      {{ plan | quorum.kubeadm.dns_and_api_work(living.cluster, 'switch') | dict2items | rejectattr('key', 'in', ['dns', 'ping_budgets']) | items2dict }}
+      {{ plan | quorum.kubeadm.dns_and_api_work(living.cluster, 'switch')
+         | dict2items | rejectattr('key', 'in', ['dns', 'ping_budgets', 'evictions']) | items2dict }}
   tasks:
     - name: Add the endpoint before the API servers leave
       ansible.builtin.include_tasks: ../maintenance/preparation.yml

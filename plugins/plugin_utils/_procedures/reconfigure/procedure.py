@@ -15,7 +15,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._render import toke
 RECONFIGURE = Procedure(
     name="reconfigure",
     playbook="quorum.kubeadm.reconfigure",
-    aspects=WALKS | {"building", "encrypting", "new settings", "requests", "tolerations"},
+    aspects=WALKS | {"building", "encrypting", "new settings", "requests"},
     walks=True,
     stops_proxy=False,
     words=(TAKEOVER, DISCARD_SETTINGS, IGNORE_ADMISSION, IGNORE_CHANGED_ANSWERS, *STOP_WORDS),
