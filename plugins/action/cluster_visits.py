@@ -44,7 +44,7 @@ class ActionModule(ControllerAction):
         made["at_once"] = min(made["at_once"], int(task_vars.get("ansible_forks", made["at_once"])))
         waves = _waves(plan, made, (task_vars.get("living", {}).get("cluster") or {}).get("nodes", []))
         made["workers"] = [host for group in waves["groups"] for host in group]
-        drained = [host for host, visit in plan["visits"].items() if plan["drains"] and visit["enters"]]
+        drained = [host for host, visit in plan["visits"].items() if plan["drains"] and visit["enters"] and not visit.get("keeps_pods")]
         procedure = PROCEDURES[arguments["procedure"]]
         said = lines(made, procedure.name, drained, plan["notes"], in_turn=procedure.walks) if all_hosts(made) or not arguments["has_other_work"] else []
         # A change of the endpoint has its downtime in its own plan.
