@@ -21,6 +21,7 @@ plugin_routing:
     closed_ports: *on_host
     config_files: *on_host
     containerd_registries: *on_host
+    containerd_trial: *on_host
     control_plane_trial: *on_host
     dead_machine: *on_host
     dns_and_api: *on_host
@@ -95,6 +96,7 @@ plugin_routing:
     static_pods: *on_host
     stored_encryption: *on_host
     tls_probe: *on_host
+    trial_pod: *on_host
     vrrp_probe: *on_host
     wait_for_addons: *on_host
     used_images_info: *on_host

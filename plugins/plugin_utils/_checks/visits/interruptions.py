@@ -22,7 +22,7 @@ DNS = "Deployment kube-system/coredns"
 
 def questions(plan: Mapping[str, Any], procedure: Procedure, hosts: Collection[str]) -> dict[str, Any] | None:
     """The arguments of the module workload_info; None if no pod stops. Containers outlive a restart of the kubelet or of containerd, but not of the system."""
-    nodes = [plan["visits"][host]["name"] for host in hosts if plan["visits"][host]["enters"]]
+    nodes = [plan["visits"][host]["name"] for host in hosts if plan["visits"][host]["enters"] and not plan["visits"][host].get("keeps_pods")]
     if not nodes or not (plan["drains"] or plan["leaving"] or UPDATE_SYSTEM in procedure.words):
         return None
     return {"nodes": nodes, "drain": plan["drains"], "remove": bool(plan["leaving"]), "replace_first": plan["inputs"]["drain_replace_first"]}
