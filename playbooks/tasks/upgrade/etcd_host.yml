@@ -4,7 +4,7 @@
   quorum.kubeadm.kubeadm_certificates:
     renew: all
     cluster_configuration: "{{ node.cluster_configuration }}"
-  when: inventory_hostname in plan.upgrade.nodes
+  when: inventory_hostname in plan.upgrade.nodes and plan.upgrade.nodes[inventory_hostname].mode != 'none'
   register: __visit_renewed
 
 - name: Write the files of the new version
@@ -17,7 +17,7 @@
   loop_control:
     loop_var: component
   # In check mode the new kubeadm is not there.
-  when: inventory_hostname in plan.upgrade.nodes and not ansible_check_mode
+  when: inventory_hostname in plan.upgrade.nodes and plan.upgrade.nodes[inventory_hostname].mode != 'none' and not ansible_check_mode
 
 - name: Update containerd
   ansible.builtin.import_tasks: ../nodes/containerd.yml

@@ -8,12 +8,12 @@ All of it is told by what is there: kubeadm-config, the images of the static pod
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from typing import Literal, NamedTuple, TypedDict
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import release
 
-Mode = Literal["apply", "node"]
+Mode = Literal["apply", "node", "none"]
 
 # A control plane's components whose image has Kubernetes' own version as its tag.
 COMPONENTS = ("kube-apiserver", "kube-controller-manager", "kube-scheduler")
@@ -53,7 +53,7 @@ class Visit(TypedDict):
     """What an upgrade does on one node."""
 
     mode: Mode
-    """How kubeadm is called there."""
+    """How kubeadm is called there; `none` where only programs are replaced."""
     drain: bool
 
 
@@ -91,6 +91,12 @@ def older(version: str | None, than: str) -> bool:
     return there is not None and there < (release(than) or ())
 
 
+def differs(version: str | None, other: str) -> bool:
+    """Whether a version is known, and is another release; a vendor's suffix does not count."""
+    there = release(version.partition("-")[0]) if version else None
+    return there is not None and there != release(other)
+
+
 def minor(version: str) -> int:
     """The second number of a version."""
     return (release(version) or (0, 0, 0))[1]
@@ -102,9 +108,9 @@ def etcd_release(text: str) -> tuple[int, ...] | None:
 
 
 def control_plane_version(nodes: Iterable[NodeVersions], configured: str) -> str:
-    """The version that the control plane has: kubeadm-config's, or an API server's that a killed `upgrade apply` has raised already."""
-    servers = [server for node in nodes if (server := node.api_server()) and older(configured, server)]
-    return max([configured, *servers], key=lambda version: release(version) or ())
+    """The version that the control plane has: kubeadm-config's, or a component's that a killed `upgrade apply` has raised already."""
+    tags = [node.components.get(name, "").partition("-")[0] for node in nodes for name in COMPONENTS]
+    return max([configured, *tags], key=lambda version: release(version) or ())
 
 
 # MiB: the programs of a bundle or of the packages (unpacked beside the old ones), the images of a control plane and of a worker, and manifests.
@@ -124,10 +130,14 @@ def room_mb(place: str, control_plane: bool, etcd_mb: int) -> int:
 
 def is_mixed(nodes: Iterable[NodeVersions], configured: str) -> bool:
     """Whether an upgrade is under way: not everything has the version of kubeadm-config."""
-    there = {configured}
-    for node in nodes:
-        there.update(version for version in (node.kubelet, node.running, *(node.components.get(name) for name in COMPONENTS)) if version)
-    return len(there) > 1
+    return any(differs(version, configured) for node in nodes for version in (node.kubelet, node.running, *map(node.components.get, COMPONENTS)))
+
+
+def only_ahead(nodes: Sequence[NodeVersions], configured: str) -> list[str]:
+    """The hosts whose kubelet is newer than the control plane, unless an upgrade has begun."""
+    if control_plane_version(nodes, configured) != configured or any(node.behind(configured) for node in nodes):
+        return []
+    return [node.host for node in nodes if differs(node.kubelet, configured) or differs(node.running, configured)]
 
 
 def joining_version(control_plane: bool, nodes: Iterable[NodeVersions], configured: str) -> str:

@@ -13,6 +13,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.leaving import dead_members
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.situation import Situation
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.trial.state import trial_of
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.upgrade import only_ahead
 
 
 def needs_stacked_etcd(situation: Situation, _visited: Sequence[Host]) -> str:
@@ -26,7 +27,13 @@ def needs_stacked_etcd(situation: Situation, _visited: Sequence[Host]) -> str:
 def warnings(situation: Situation) -> list[str]:
     """What `site` finds in the cluster, and leaves to another procedure."""
     warnings = list(warn_of_abandoned(situation))
-    if situation.upgrade_under_way:
+    configured = situation.configured_version or ""
+    if situation.upgrade_under_way and (ahead := only_ahead(situation.versions, configured)):
+        warnings.append(
+            f"{listed(ahead)}: the kubelet is newer than the cluster's version, {configured}, and stays so in this run. "
+            "`ansible-playbook quorum.kubeadm.upgrade` gives every node cluster_kubernetes_version."
+        )
+    elif situation.upgrade_under_way:
         warnings.append(
             f"An upgrade to {situation.configured_version} is under way, and not every node has it: `ansible-playbook quorum.kubeadm.upgrade` ends it. "
             "Nodes that join until then get the version that the control plane has, the others are left as they are."

@@ -23,7 +23,8 @@ def next_step(situation: Situation) -> Upgrade | None:
     down = [host.host for host in situation.left_behind if not host.control_plane]
     walked = sorted((one for one in situation.versions if one.host not in down), key=lambda versions: order.index(versions.host))
     path = situation.inputs.upgrade_path or available_versions.path(situation, control_plane_version(walked, situation.configured_version))
-    following = next_upgrade(walked, situation.configured_version, situation.inputs.kubernetes_version, path, situation.etcd_tag)
+    kubeadm = {host: found["kubeadm"]["version"] for host, found in situation.request.found.items() if "kubeadm" in found}
+    following = next_upgrade(walked, situation.configured_version, situation.inputs.kubernetes_version, path, situation.etcd_tag, kubeadm)
     following["etcd"] = etcd_step.step(situation, following)
     return following
 
@@ -41,7 +42,8 @@ def needs_drain(situation: Situation) -> bool:
 def planned(situation: Situation) -> dict[str, Any]:
     """An upgrade writes the files of a node from the cluster's ConfigMaps, so they are compared with these first."""
     hosts = [host for host in situation.with_kubelet if host.in_run and host.in_service]
-    return {"compared": [host.host for host in hosts if situation.upgrade and host.host in situation.upgrade["nodes"]]}
+    rewritten = [host for host, visit in situation.upgrade["nodes"].items() if visit["mode"] != "none"] if situation.upgrade else []
+    return {"compared": [host.host for host in hosts if host.host in rewritten]}
 
 
 def notes(situation: Situation) -> dict[str, str]:
@@ -72,7 +74,11 @@ def summary(situation: Situation) -> list[str]:
     begun = "goes on with the upgrade of" if situation.upgrade_under_way else "upgrades"
     there = situation.configured_version
     way = f"to Kubernetes {following['version']}" if there == following["version"] else f"from Kubernetes {there} to {following['version']}"
-    return [f"Plan: {begun} the cluster {situation.inputs.name} {way}{further}.", *_etcd_lines(situation, following), *_kept(situation, following)]
+    lines = [f"Plan: {begun} the cluster {situation.inputs.name} {way}{further}."]
+    if strays := [host for host, visit in following["nodes"].items() if visit["mode"] == "none"]:
+        replaced = f"Plan: the kubelet or kubeadm of {', '.join(strays)} has another version than the inventory, and is replaced by {following['version']}."
+        lines = [*lines, replaced] if len(strays) < len(following["nodes"]) else [replaced]
+    return [*lines, *_etcd_lines(situation, following), *_kept(situation, following)]
 
 
 def _kept(situation: Situation, following: Upgrade) -> list[str]:

@@ -14,6 +14,7 @@ from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.upgrade impo
     Upgrade,
     Visit,
     control_plane_version,
+    differs,
     etcd_release,
     minor,
     older,
@@ -76,10 +77,17 @@ def _complete(there: str, steps: Sequence[str]) -> list[str]:
     return full
 
 
-def next_upgrade(nodes: Sequence[NodeVersions], configured: str, wanted: str, listed: Sequence[str], etcd_tag: str | None = None) -> Upgrade:
+def next_upgrade(
+    nodes: Sequence[NodeVersions],
+    configured: str,
+    wanted: str,
+    listed: Sequence[str],
+    etcd_tag: str | None = None,
+    kubeadm: Mapping[str, str | None] | None = None,
+) -> Upgrade:
     """What is to be done next: the first version of the path that not every node has.
 
-    nodes: in the order in which they are visited. etcd_tag: the tag of etcd's image in the user's ClusterConfiguration.
+    nodes: in the order in which they are visited. etcd_tag: the tag of etcd's image in the user's ClusterConfiguration. kubeadm: its version by host.
     """
     there = control_plane_version(nodes, configured)
     # The version that the control plane has comes first even where the list has it no longer: nodes that are behind it are brought on before anything else.
@@ -90,16 +98,18 @@ def next_upgrade(nodes: Sequence[NodeVersions], configured: str, wanted: str, li
     applied = any(node.control_plane and not node.behind(version) for node in nodes)
     first = next((node for node in behind if node.control_plane), None)
     begun = any((release((node.api_server() or "").partition("-")[0]) or ()) >= (release(version) or ()) for node in nodes)
+    visits = {node.host: Visit(mode="apply" if node is first and not applied else "node", drain=_drained(node, version)) for node in behind}
+    # A package upgrade may have put programs ahead. Before the last version, they may only be early.
+    for node in nodes if version == wanted else ():
+        if any(differs(program, version) for program in (node.kubelet, node.running, (kubeadm or {}).get(node.host))):
+            visits.setdefault(node.host, Visit(mode="none", drain=_drained(node, version)))
     return Upgrade(
         there=there,
         version=version,
         further=versions[versions.index(version) + 1 :],
         own_etcd=not etcd_tag,
         snapshot=f"{'during' if begun else 'before'}-{version}",
-        nodes={
-            node.host: Visit(mode="apply" if node is first and not applied else "node", drain=_drained(node, version))
-            for node in behind
-        },
+        nodes={node.host: visits[node.host] for node in nodes if node.host in visits},
         etcd=None,
     )
 

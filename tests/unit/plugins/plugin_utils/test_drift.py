@@ -278,6 +278,16 @@ def test_another_version() -> None:
     ]
 
 
+def test_programs_that_a_package_upgrade_has_put_ahead() -> None:
+    """Their nodes' files cannot be compared, which must not pass for no drift."""
+    world = seen(found={**LIVING["found"], "cp2": {**LIVING["found"]["cp2"], "kubelet": {"version": "1.37.3"}}})
+    world.files["w1"]["kubeadm"] = "1.38.0"  # type: ignore[index]
+    assert sorted(map(tuple, compare(world).differences)) == [
+        ("kubeadm version", "w1", "1.38.0", "1.37.2", "upgrade"),
+        ("kubelet version", "cp2", "1.37.3", "1.37.2", "upgrade"),
+    ]
+
+
 def test_a_component_that_has_not_read_its_files() -> None:
     found = {host: {**node, "outdated_components": ["kube-apiserver"] if host == "cp2" else []} for host, node in LIVING["found"].items()}
     world = seen(found=found)

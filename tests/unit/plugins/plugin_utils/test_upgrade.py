@@ -165,3 +165,40 @@ def test_who_joins_meanwhile_gets_what_the_control_plane_has(control_plane_joins
 
 def test_a_cluster_of_one_version_is_not_mixed() -> None:
     assert not upgrade.is_mixed(DONE, NEW) and not upgrade.is_mixed(CLUSTER, OLD)
+
+
+@pytest.mark.parametrize(
+    ("ahead", "drain"),
+    [
+        (worker("w2", "1.36.9"), False),
+        (worker("w2", "1.36.9", running=OLD), False),
+        (worker("w2", OLD, running="1.36.9"), False),
+        (worker("w2", NEW), True),
+        (control_plane("cp3", kubelet=NEW), True),
+    ],
+)
+def test_a_kubelet_that_is_ahead_is_replaced_without_kubeadm(ahead: NodeVersions, drain: bool) -> None:
+    nodes = [ahead if node.host == ahead.host else node for node in CLUSTER]
+    assert upgrade.only_ahead(nodes, OLD) == [ahead.host]
+    assert next_upgrade(nodes, OLD, OLD, [])["nodes"] == {ahead.host: {"mode": "none", "drain": drain}}
+
+
+def test_a_kubeadm_of_another_version_is_replaced() -> None:
+    assert next_upgrade(CLUSTER, OLD, OLD, [], kubeadm={"cp1": OLD, "cp2": None, "w1": NEW})["nodes"] == {"w1": {"mode": "none", "drain": False}}
+
+
+def test_a_kubelet_that_is_ahead_waits_for_the_last_version() -> None:
+    nodes = [*CLUSTER[:4], worker("w2", "1.37.9")]
+    assert "w2" not in next_upgrade(nodes, OLD, NEW, ["1.36.9", NEW])["nodes"]
+    assert modes(next_upgrade(nodes, OLD, NEW, [])) == {"cp1": "apply", "cp2": "node", "cp3": "node", "w1": "node", "w2": "none"}
+
+
+@pytest.mark.parametrize("version", ["1.36.1", "1.36.9", NEW, f"{OLD}-vendor.1", "1.36.9-vendor.1", "latest"])
+@pytest.mark.parametrize("part", ["kubelet", "running", *upgrade.COMPONENTS])
+def test_mixed_versions_always_give_upgrade_work_or_a_reason(part: str, version: str) -> None:
+    """Other playbooks send the user to `upgrade` while versions are mixed."""
+    first = CLUSTER[0]
+    change: dict[str, Any] = {"components": {**first.components, part: version}} if part in upgrade.COMPONENTS else {part: version}
+    nodes = [first._replace(**change), *CLUSTER[1:]]
+    planned = next_upgrade(nodes, OLD, OLD, [])
+    assert upgrade.is_mixed(nodes, OLD) == bool(planned["nodes"] or path_problems(planned["there"], OLD, []))
