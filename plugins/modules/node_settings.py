@@ -42,8 +42,14 @@ options:
   sysctls:
     description:
       - Kernel parameters by name. One that is not as wanted in the running kernel is set, whoever changed it.
+      - At boot they override all other files, and a unit sets them and loads O(kernel_modules) once more before the kubelet starts.
     type: dict
     default: {}
+  kernel_only:
+    description: Whether to leave C(/etc/hosts) as it is, whatever O(hosts) says.
+    type: bool
+    default: false
+    version_added: 0.25.0
   minimum_sysctls:
     description:
       - Numeric kernel parameters by name, which are raised to at least these values and never lowered.
@@ -125,6 +131,7 @@ def main() -> None:
             },
             "kernel_modules": {"type": "list", "elements": "str", "default": []},
             "sysctls": {"type": "dict", "default": {}},
+            "kernel_only": {"type": "bool", "default": False},
             "minimum_sysctls": {"type": "dict", "default": {}},
             "swap": {"type": "str", "choices": ["off", "keep"], "default": "keep"},
             "unmanaged_interfaces": {"type": "list", "elements": "str", "default": []},
@@ -134,7 +141,7 @@ def main() -> None:
     params = module.params
     settings = Settings(module.check_mode)
     try:
-        for path in settings.hosts([Entry(**entry) for entry in params["hosts"]]):
+        for path in () if params["kernel_only"] else settings.hosts([Entry(**entry) for entry in params["hosts"]]):
             if not module.check_mode:
                 module.set_default_selinux_context(path, False)
         settings.apply(params)

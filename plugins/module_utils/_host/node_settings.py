@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from pathlib import Path
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.pod_interfaces import is_pod_interface
@@ -25,6 +25,26 @@ def module_key(name: str) -> str:
 def builtin_modules(text: str) -> set[str]:
     """Return the modules that modules.builtin lists, as the kernel spells them."""
     return {module_key(match) for match in re.findall(r"([^/\n]+)\.ko", text)}
+
+
+def unloaded_modules(names: Iterable[str], builtin: str, exists: Callable[[str], bool]) -> list[str]:
+    """Return the modules that are neither loaded nor, according to the text of modules.builtin, a part of the kernel."""
+    built_in = builtin_modules(builtin)
+    return [name for name in names if module_key(name) not in built_in and not exists(f"/sys/module/{module_key(name)}")]
+
+
+def boot_unit(modules: Sequence[str], sysctl_file_path: str) -> str:
+    """Return the unit that has the last word at boot.
+
+    systemd-modules-load skips a module that modprobe.d blacklists or disables, and ufw and TuneD may apply /etc/sysctl.conf after all of sysctl.d.
+    """
+    load = f"ExecStart=-/sbin/modprobe --all --ignore-install {' '.join(modules)}\n" if modules else ""
+    return (
+        f"{HEADER}[Unit]\nDescription=Kernel modules and parameters for Kubernetes\n"
+        "After=systemd-modules-load.service systemd-sysctl.service ufw.service tuned.service\nBefore=containerd.service kubelet.service\n\n"
+        f"[Service]\nType=oneshot\n{load}ExecStart=-/lib/systemd/systemd-sysctl {sysctl_file_path}\n\n"
+        "[Install]\nWantedBy=multi-user.target\n"
+    )
 
 
 def modules_file(modules: Iterable[str]) -> str:
@@ -83,6 +103,20 @@ def keeping_advertisements(settings: Mapping[str, str], written: str, root: Path
     return {**added, **own, **settings}
 
 
+def sysctls_in(text: str) -> dict[str, str]:
+    """Return the parameters of a file in the format of sysctl.d(5)."""
+    return {key: value.strip() for key, value in re.findall(r"^[ \t]*-?([^#;\s=]+)[ \t]*=(.*)$", text, re.MULTILINE)}
+
+
+def contradictions(settings: Mapping[str, str], text: str) -> dict[str, str]:
+    """Return the parameters of a file that give one of the settings another value."""
+    wanted = {sysctl_path(key): value for key, value in settings.items()}
+    # Two names of one parameter.
+    if forwarding := wanted.get(sysctl_path("net.ipv4.ip_forward")):
+        wanted.setdefault(sysctl_path("net.ipv4.conf.all.forwarding"), forwarding)
+    return {key: value for key, value in sysctls_in(text).items() if not same_value(value, wanted.get(sysctl_path(key), value))}
+
+
 def configured_sysctls(directories: Sequence[str], ignored: Iterable[str]) -> dict[str, tuple[str, str]]:
     """Return the value that each parameter gets at boot and the file that sets it, by the parameter's path.
 
@@ -92,8 +126,8 @@ def configured_sysctls(directories: Sequence[str], ignored: Iterable[str]) -> di
     configured = {}
     for name in sorted(set(files) - {Path(path).name for path in ignored}):
         text = files[name].read_text(encoding="utf-8", errors="replace") if files[name].is_file() else ""
-        for key, value in re.findall(r"^[ \t]*-?([^#;\s=]+)[ \t]*=(.*)$", text, re.MULTILINE):
-            configured[sysctl_path(key)] = (value.strip(), str(files[name]))
+        for key, value in sysctls_in(text).items():
+            configured[sysctl_path(key)] = (value, str(files[name]))
     return configured
 
 

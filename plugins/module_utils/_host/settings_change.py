@@ -11,17 +11,22 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import checked, run
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.errors import Refused
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import TextFile, difference, is_as_wanted, look, write
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import TextFile, difference, is_as_wanted, look, text_if_readable, write
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host import node_settings as pure
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.hosts_change import set_entries
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.hosts_file import Entry
 
 HOSTS_FILE = "/etc/hosts"
 MODULES_FILE = "/etc/modules-load.d/quorum-kubeadm.conf"
-# The last word is ours: Debian links /etc/sysctl.conf as 99-sysctl.conf.
 SYSCTL_FILE = "/etc/sysctl.d/99-zz-quorum-kubeadm.conf"
+# A link to it. The last file by name wins, and a name such as hardening.conf comes after every number.
+LAST_SYSCTL_FILE = "/etc/sysctl.d/zzzz-quorum-kubeadm.conf"
+# `sysctl --system` reads it after all of sysctl.d.
+SYSCTL_CONF = "/etc/sysctl.conf"
+BOOT_UNIT = "quorum-kernel-settings.service"
 # The first of all, so that at boot every other file overrides it, also one that is added later.
 MINIMUMS_FILE = "/etc/sysctl.d/00-00-quorum-kubeadm.conf"
 SYSCTL_DIRECTORIES = ("/etc/sysctl.d", "/run/sysctl.d", "/usr/local/lib/sysctl.d", "/usr/lib/sysctl.d")
@@ -61,11 +66,22 @@ class Settings:
         self._change(f"write {path}", lambda: write(file))
         return True
 
+    def link(self, path: str, target: str) -> None:
+        """Have a symbolic link."""
+
+        def make() -> None:
+            Path(path).parent.mkdir(mode=0o755, exist_ok=True)
+            atomic.link(Path(path), target)
+
+        if not os.path.islink(path) or os.readlink(path) != target:
+            self._change(f"link {path}", make)
+
     def apply(self, params: Mapping[str, Any]) -> None:
         """Have the kernel modules, kernel parameters, swap and network settings of the module's parameters."""
         self.modules(params["kernel_modules"])
         given = {key: str(value) for key, value in params["sysctls"].items()}
         self.sysctls(pure.keeping_advertisements(given, look(SYSCTL_FILE).content or "", Path("/")))
+        self.at_boot(params["kernel_modules"], given)
         self.minimums({key: int(value) for key, value in params["minimum_sysctls"].items()}, params["sysctls"])
         if params["swap"] == "off":
             self.swap_off()
@@ -82,11 +98,8 @@ class Settings:
 
     def modules(self, names: list[str]) -> None:
         """Have these modules, now and at boot; what the kernel refuses is not written down."""
-        builtin = pure.builtin_modules(look(f"/lib/modules/{os.uname().release}/modules.builtin").content or "")
-        for name in names:
-            key = pure.module_key(name)
-            if key not in builtin and not os.path.exists(f"/sys/module/{key}"):
-                self._change(f"load {name}", lambda name=name: load(name))  # type: ignore[misc]
+        for name in pure.unloaded_modules(names, look(f"/lib/modules/{os.uname().release}/modules.builtin").content or "", os.path.exists):
+            self._change(f"load {name}", partial(load, name))
         self.file(MODULES_FILE, pure.modules_file(names))
 
     def sysctls(self, settings: dict[str, str]) -> None:
@@ -103,11 +116,26 @@ class Settings:
                 self._change(f"set {key} = {value} (was {was})", lambda path=path, value=value: assign(path, value))  # type: ignore[misc]
         self.file(SYSCTL_FILE, pure.sysctl_file(settings))
 
+    def at_boot(self, modules: list[str], settings: dict[str, str]) -> None:
+        """Have these modules and parameters after a boot, whatever the owner's files say now or later. Call after `sysctls`."""
+        self.link(LAST_SYSCTL_FILE, os.path.basename(SYSCTL_FILE))
+        unit = f"{UNIT_DIRECTORIES[0]}/{BOOT_UNIT}"
+        self.file(unit, pure.boot_unit(modules, SYSCTL_FILE))
+        self.link(f"{UNIT_DIRECTORIES[0]}/multi-user.target.wants/{BOOT_UNIT}", unit)
+        # Files with a lower number are defaults, which are meant to be overridden.
+        later = sorted(str(file) for file in Path(SYSCTL_DIRECTORIES[0]).glob("*.conf") if file.name > os.path.basename(SYSCTL_FILE))
+        for path in (*later, SYSCTL_CONF):
+            for key, value in pure.contradictions(settings, text_if_readable(Path(path))).items():
+                self.warnings.append(
+                    f"{path} sets {key} to {value}, and the node needs another value. {SYSCTL_FILE} overrides it at boot, "
+                    "but not when you load that file with sysctl: delete the line."
+                )
+
     def minimums(self, limits: dict[str, int], exact: Iterable[str]) -> None:
         """Have at least these values, now and at boot, except for the parameters that get an exact one."""
         if not limits or os.path.exists(CONTAINER):
             return
-        configured = pure.configured_sysctls(SYSCTL_DIRECTORIES, (MINIMUMS_FILE, SYSCTL_FILE))
+        configured = pure.configured_sysctls(SYSCTL_DIRECTORIES, (MINIMUMS_FILE, SYSCTL_FILE, LAST_SYSCTL_FILE))
         taken, at_boot = {pure.sysctl_path(key) for key in exact}, {}
         for key, minimum in limits.items():
             path = pure.sysctl_path(key)
@@ -158,8 +186,8 @@ def must(*argv: str) -> None:
 
 
 def load(name: str) -> None:
-    """Load a kernel module."""
-    result = run(["modprobe", name])
+    """Load a kernel module, also one that a line such as `install overlay /bin/true` in modprobe.d disables."""
+    result = run(["modprobe", name, "--ignore-install"])
     if result.rc:
         raise Refused(
             f"Kernel module {name} cannot be loaded: {result.stderr.strip()}. Install the modules of kernel {os.uname().release}, "

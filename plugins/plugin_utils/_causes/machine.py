@@ -1,7 +1,7 @@
 # Copyright: Quorum contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Disks, clocks and ports: causes that only the owner can remove, and under which intact data may look damaged."""
+"""Disks, clocks and ports, which only the owner can correct, and under which intact data may look damaged; and the kernel's settings."""
 
 from __future__ import annotations
 
@@ -11,9 +11,10 @@ from collections.abc import Iterator, Sequence
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.connections import DISK_ERRORS, explain
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import duration, listed, verb
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.cause import ETCD_LINES, NODE_LINES, Cause, Rank
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.cause import ETCD_LINES, NODE_LINES, Cause, Rank, Step
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import Facts
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.former_addresses import former
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.hosts import runs_pods
 
 # Seconds. An API server refuses the service account tokens of another one whose clock is a minute ahead (DefaultLeeway of go-jose).
 APART = 30
@@ -144,6 +145,27 @@ def _ports(facts: Facts) -> Iterator[Cause]:
         )
 
 
+def _kernels(facts: Facts) -> Iterator[Cause]:
+    # Without the collection's file, a node with an IPv6 address may have no use for IPv4.
+    read = {host: one for host, one in facts.damage("kernel").items() if one["is_recorded"] or ":" not in facts.hosts[host].address}
+    read = {host: one for host, one in read.items() if facts.hosts[host].node and runs_pods(facts.found[host])}
+    for host, one in read.items():
+        evidence = [f"the module {name} is not loaded" for name in one["unloaded"]]
+        evidence += [f"{key} is {value}, and should be {one['parameters'][key]}" for key, value in one["changed"].items()]
+        # One step for all: a hardening tool changes every node.
+        together = [other for other in read if facts.hosts[other].in_run] if facts.hosts[host].in_run else [host]
+        yield Cause(
+            kind="kernel",
+            hosts=[host],
+            title="kernel settings have changed",
+            evidence=evidence,
+            remedy="set them again, now and for every boot",
+            cost="nothing restarts; your files in /etc/sysctl.d and /etc/modprobe.d stay as they are, and are overridden",
+            explains=NODE_LINES,
+            step=Step("kernel.yml", together, {other: {name: read[other][name] for name in ("modules", "parameters")} for other in together}),
+        )
+
+
 def diagnose(facts: Facts) -> Iterator[Cause]:
-    for find in (_disks, _disk_pressure, _clocks, _ports):
+    for find in (_disks, _disk_pressure, _clocks, _ports, _kernels):
         yield from find(facts)

@@ -71,6 +71,8 @@ def make_host(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Host:
     monkeypatch.setattr(os.path, "exists", lambda path: exists(str(path) if str(path).startswith(str(tmp_path)) else host.path(str(path))))
     for name in ("HOSTS_FILE", "MODULES_FILE", "SYSCTL_FILE", "NETWORK_MANAGER", "UNMANAGED_FILE", "NETWORKD_STATE", "NETWORKD_FILE", "NETWORKD_SETTINGS"):
         monkeypatch.setattr(node_settings, name, str(host.path(getattr(node_settings, name))))
+    for name in ("LAST_SYSCTL_FILE", "SYSCTL_CONF"):
+        monkeypatch.setattr(node_settings, name, str(host.path(getattr(node_settings, name))))
     monkeypatch.setattr(node_settings, "UNIT_DIRECTORIES", tuple(str(host.path(directory)) for directory in node_settings.UNIT_DIRECTORIES))
     monkeypatch.setattr(node_settings, "SYSCTL_DIRECTORIES", tuple(str(host.path(directory)) for directory in node_settings.SYSCTL_DIRECTORIES))
     monkeypatch.setattr(pure, "sysctl_path", lambda key: str(host.path("/proc/sys/" + key.replace(".", "/"))))
@@ -102,7 +104,7 @@ def test_first_and_second_run(host: Host) -> None:
     host.path("/etc/NetworkManager/conf.d").mkdir(parents=True)
     first = settle()
     assert host.commands == [
-        "modprobe br_netfilter",
+        "modprobe br_netfilter --ignore-install",
         "systemctl mask swap.target",
         "swapoff -a",
         "systemctl try-reload-or-restart NetworkManager.service",
@@ -231,3 +233,45 @@ def test_an_exact_value_and_a_container_get_no_minimum(host: Host) -> None:
     assert LIMIT not in host.read(node_settings.MINIMUMS_FILE)
     host.have("/run/systemd/container", "docker")
     assert raise_limit().changes == [] and host.read(LIMIT_PATH) == "128"
+
+
+FORWARD = "net.ipv4.ip_forward"
+
+
+def prepare(check_mode: bool = False) -> Settings:
+    settings = Settings(check_mode)
+    settings.apply({"kernel_modules": ["br_netfilter"], "sysctls": {FORWARD: 1}, "minimum_sysctls": {}, "swap": "keep", "unmanaged_interfaces": []})
+    return settings
+
+
+@pytest.mark.parametrize("name", ["hardening.conf", "99-zzz.conf", "zz_cis.conf", "99-sysctl.conf"])
+def test_the_node_forwards_after_a_boot_whatever_file_is_added(host: Host, name: str) -> None:
+    prepare()
+    host.have(f"/etc/sysctl.d/{name}", f"{FORWARD} = 0\n")
+    assert pure.configured_sysctls(node_settings.SYSCTL_DIRECTORIES, ())[pure.sysctl_path(FORWARD)][0] == "1"
+    assert (prepare().changes, host.read(f"/etc/sysctl.d/{name}")) == ([], f"{FORWARD} = 0\n")
+
+
+@pytest.mark.parametrize(
+    ("path", "line", "warns"),
+    [
+        ("/etc/sysctl.d/hardening.conf", f"{FORWARD}=0", True),
+        ("/etc/sysctl.conf", "net/ipv4/conf/all/forwarding = 0", True),
+        ("/etc/sysctl.conf", f"{FORWARD} = 1\nvm.swappiness = 0\n#{FORWARD} = 0", False),
+        ("/etc/sysctl.d/60-cloud-defaults.conf", f"{FORWARD} = 0", False),
+    ],
+)
+def test_a_file_that_contradicts_is_named(host: Host, path: str, line: str, warns: bool) -> None:
+    host.have(path, line)
+    assert [path in warning for warning in prepare().warnings] == [True] * warns
+
+
+def test_a_unit_loads_blacklisted_modules_and_has_the_last_word(host: Host) -> None:
+    said = prepare(check_mode=True).changes
+    assert not list(host.path("/etc/systemd/system").iterdir()) and said == prepare().changes
+    lines = host.read(f"/etc/systemd/system/multi-user.target.wants/{node_settings.BOOT_UNIT}").splitlines()
+    assert [line for line in lines if line.startswith(("Exec", "Before"))] == [
+        "Before=containerd.service kubelet.service",
+        "ExecStart=-/sbin/modprobe --all --ignore-install br_netfilter",
+        f"ExecStart=-/lib/systemd/systemd-sysctl {node_settings.SYSCTL_FILE}",
+    ]

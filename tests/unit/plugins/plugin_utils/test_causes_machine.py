@@ -5,10 +5,13 @@
 
 from __future__ import annotations
 
+from pathlib import Path
 from typing import Any
 
 import pytest
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._host.settings_change import MODULES_FILE, SYSCTL_FILE
+from ansible_collections.quorum.kubeadm.plugins.module_utils._repair import kernel
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.connections import DISK_TESTS, diagnosed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.facts import Facts, Machine
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._causes.machine import DISK_PRESSURE, diagnose
@@ -69,3 +72,34 @@ def test_ports(port: int, reason: str, held: list[str], transient: bool) -> None
 def test_our_own_firewall_does_not_hold_back_the_move_that_updates_it(firewall: str, causes: int) -> None:
     found, blocked = {"cp1": {"damage": {"address": {"former": ["192.0.2.1"]}}}}, {"cp1": [{"host": "cp2", "target": "port 2380", "reason": "no answer"}]}
     assert len(list(diagnose(Facts(HOSTS, found, blocked=blocked, inputs={"firewall": firewall})))) == causes
+
+
+def kernel_causes(root: Path, files: dict[str, str], state: str = "worker", address: str = "192.0.2.1") -> list[Any]:
+    for path, text in files.items():
+        (root / path[1:]).parent.mkdir(parents=True, exist_ok=True)
+        (root / path[1:]).write_text(text)
+    return list(diagnose(Facts({"w1": Machine("w1", "w1", address)}, {"w1": {"state": state, "damage": {"kernel": kernel.read(root, False)}}})))
+
+
+FORWARDS = "/proc/sys/net/ipv4/ip_forward"
+
+
+def test_a_parameter_and_a_module_that_a_boot_has_lost(tmp_path: Path) -> None:
+    files = {SYSCTL_FILE: "net.ipv4.ip_forward = 1\nvm.swappiness = 1\n", MODULES_FILE: "# ours\noverlay\nbr_netfilter\n", "/sys/module/overlay/refcnt": ""}
+    (cause,) = kernel_causes(tmp_path, {**files, FORWARDS: "0\n", "/proc/sys/vm/swappiness": "1\n"})
+    assert cause.evidence == ["the module br_netfilter is not loaded", "net.ipv4.ip_forward is 0, and should be 1"]
+    assert cause.step.arguments == {"w1": {"modules": ["overlay", "br_netfilter"], "parameters": {"net.ipv4.ip_forward": "1", "vm.swappiness": "1"}}}
+    assert kernel_causes(tmp_path, {FORWARDS: "1\n", "/sys/module/br_netfilter/refcnt": ""}) == []
+
+
+@pytest.mark.parametrize(("state", "address", "causes"), [("worker", "192.0.2.1", 1), ("worker", "2001:db8::1", 0), ("clean", "192.0.2.1", 0)])
+def test_an_adopted_node_has_to_forward_too(tmp_path: Path, state: str, address: str, causes: int) -> None:
+    assert len(kernel_causes(tmp_path, {FORWARDS: "0\n"}, state, address)) == causes
+
+
+@pytest.mark.parametrize(
+    ("key", "given", "now"),
+    [("net/netfilter/nf_conntrack_max", "9", "131072"), ("kernel/panic", "5", "10"), ("net/ipv4/ip_local_reserved_ports", "80,81", "80-81")],
+)
+def test_what_kubernetes_sets_or_the_kernel_rewrites_is_no_cause(tmp_path: Path, key: str, given: str, now: str) -> None:
+    assert kernel_causes(tmp_path, {SYSCTL_FILE: f"{key} = {given}\n", f"/proc/sys/{key}": now}) == []
