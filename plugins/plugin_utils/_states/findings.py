@@ -79,7 +79,10 @@ def _left(situation: Situation) -> Iterator[Problem]:
     lease, name = situation.lease, left_by(situation)
     if lease and not situation.said(TAKEOVER):
         ended = lease["failed"] or f"the run that {lease['run']} started at {lease['since']} was interrupted"
-        command = f"run `ansible-playbook {PROCEDURES[name].playbook}` again first, with the same options" if name in PROCEDURES else "end it first"
+        # Earlier releases did not record the options.
+        options = lease.get("options")
+        again = "` again first, with the same options" if options is None else f"{' ' * bool(options)}{options}` again first"
+        command = f"run `ansible-playbook {PROCEDURES[name].playbook}{again}" if name in PROCEDURES else "end it first"
         yield Problem(CLUSTER, f"{name} did not finish ({ended})", f"{command}, or add -e {TAKEOVER}=yes to leave it unfinished")
 
 
