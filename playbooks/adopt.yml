@@ -8,7 +8,8 @@
     - name: Check the destination and the hosts
       quorum.kubeadm.cluster_adoption:
         step: check
-        dest: "{{ adopt_to | default(omit) }}"
+        # A collection is refused, and not expanded first.
+        dest: "{{ true if adopt_to | default('') is iterable and adopt_to | default('') is not string else adopt_to | default(omit) }}"
       run_once: true
 
 - name: Find the nodes of the cluster

@@ -34,8 +34,9 @@ class ActionModule(cluster_plan.ActionModule):
 
     def work(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         defaults = {name: option.get("default") for name, option in cluster_plan.ActionModule.OPTIONS.items()}
-        request, display = self._request({**defaults, "procedure": "bundle"}, task_vars), Display()
+        display = Display()
         try:
+            request = self._request({**defaults, "procedure": "bundle"}, task_vars)
             situation, of_inputs = _situation(request)
             if problems := [*filter(matters, of_inputs), *problems_of(situation)]:
                 raise RefusedPlan(problems, request.procedure)

@@ -12,9 +12,10 @@ from typing import Any
 from ansible.errors import AnsibleError
 from ansible.utils.display import Display
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.limits.values import excess
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_run import PATIENCE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import forks
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.ansible_values import resolved
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.ansible_values import bounded, resolved
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.host_action import HostAction
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.connections import diagnosed, said
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.machines import cloud_init
@@ -52,12 +53,12 @@ class ActionModule(HostAction):
         variables = task_vars or {}
         procedure = str(variables.get(CHOSEN_BY, ""))
         words = PROCEDURES[procedure].words if procedure in PROCEDURES else ()
-        inputs = resolved(variables, (name for name in NAMES if name in variables), self._templar.template)
+        inputs = resolved(variables, (name for name in NAMES if name in variables), bounded(self._templar))
         asked = questions(
             inputs,
             procedure,
             host=str(variables.get("inventory_hostname", "")),
-            words={word: str(variables[word]) for word in words if word in variables},
+            words={word: str(variables[word]) for word in words if word in variables and not excess(variables[word])},
         )
         began = time.time()
         told = self._ask(asked, task_vars)

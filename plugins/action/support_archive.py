@@ -22,11 +22,12 @@ from ansible.utils.display import Display
 from ansible.utils.vars import load_extra_vars
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._support.parts import Part
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.ansible_values import plain, resolved
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.ansible_values import bounded, plain, resolved
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import ControllerAction, refuse
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.secret_modules import always_hidden
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.stored_results import stored
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import abridged
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_kinds import scalars
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import CHOSEN_BY
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._plan.cluster_plan import RefusedPlan
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.registry import PROCEDURES, refused_words
@@ -82,11 +83,11 @@ class ActionModule(ControllerAction):
             # That of another cluster may have another password.
             with suppress(AnsibleError, OSError), path.open("rb") as file:
                 if file.read(14) == b"$ANSIBLE_VAULT":
-                    yield plain(self._loader.load_from_file(str(path.absolute())))
+                    yield [{key: plain(item)} for key, item in scalars(self._loader.load_from_file(str(path.absolute())))]
 
     def _prepare(self, found: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         procedure = PROCEDURES[task_vars[CHOSEN_BY]]
-        words = resolved(task_vars, (word for word in procedure.words if word in task_vars), self._templar.template)
+        words = resolved(task_vars, (word for word in procedure.words if word in task_vars), bounded(self._templar))
         if problems := [*refused_words(procedure, load_extra_vars(self._loader)), *archive.problems(words)]:
             return refuse(str(RefusedPlan(problems, procedure)), len(problems))
         cleaner = Cleaner()

@@ -12,8 +12,9 @@ from ansible.errors import AnsibleError
 from ansible.parsing.vault import EncryptedString
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._support.parts import Part
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.ansible_values import plain, resolved
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.ansible_values import bounded, plain, resolved
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.secret_modules import SecretAction, always_hidden
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_kinds import scalars
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import PREFIX
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.support_archive import archive
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.support_archive.configuration import Cleaner
@@ -25,12 +26,9 @@ GATHERED = ("hostvars", "vars", "groups", "found", "elsewhere", "living", "plann
 
 
 def _vaulted(value: Any, name: str) -> Iterator[dict[str, str]]:
-    if isinstance(value, EncryptedString):
-        yield {key: text for key, text in resolved({name: value}, [name]).items() if isinstance(text, str)}
-    elif isinstance(value, Mapping):
-        yield from (found for key, item in value.items() for found in _vaulted(item, str(key)))
-    elif isinstance(value, list):
-        yield from (found for item in value for found in _vaulted(item, name))
+    for key, item in scalars(value, name):
+        if isinstance(item, EncryptedString) and isinstance(text := resolved({key: item}, [key])[key], str):
+            yield {key: text}
 
 
 class ActionModule(SecretAction):
@@ -56,7 +54,7 @@ class ActionModule(SecretAction):
         written = {name: value for name, value in variables.items() if name not in GATHERED}
         # The user's other templates are not evaluated: a lookup in one may have effects.
         used = [name for name in written if name.startswith(PREFIX) or (name.startswith("ansible_") and names_secret(name))]
-        cleaner.data(resolved(written, used, self._templar.template))
+        cleaner.data(resolved(written, used, bounded(self._templar)))
         cleaner.drop({name: value for name, value in written.items() if names_secret(name) and isinstance(value, str) and "{{" not in value})
         cleaner.drop(list(_vaulted(written, "")))
         # From --ask-pass, --ask-become-pass and their files.

@@ -37,6 +37,7 @@ _raw:
 
 import difflib
 import os
+import re
 from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any
@@ -48,10 +49,12 @@ from ansible.plugins.lookup import LookupBase
 from ansible.release import __version__
 from ansible.utils.display import Display
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.limits.values import FILE, INPUT, SMALLER
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible import inventory_encoding, inventory_groups
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.controller_action import complete_all_commands
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._ansible.guards import interfaces
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.encodings import SAVE_AS_UTF8, decoded
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.yaml_limits import yaml_excess
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_endpoint import Groups
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import PREFIX
@@ -89,6 +92,13 @@ def _files(entry: Path) -> list[Path]:
     return [path for path in inner if path.is_file() and path.suffix in ("", ".yml", ".yaml", ".json") and not path.name.startswith(".")]
 
 
+def _place_of_limit(path: Path) -> str:
+    """The variable of a file at which it becomes too large."""
+    with path.open("rb") as file:
+        names = re.findall(rb"\n(\w{1,100}):", b"\n" + file.read(FILE.size))
+    return f"{names[-1].decode()} in {path}" if names else str(path)
+
+
 class LookupModule(LookupBase):  # type: ignore[misc]  # the base class is untyped
     """Looks at the groups of the inventory, and at the command line."""
 
@@ -121,12 +131,19 @@ class LookupModule(LookupBase):  # type: ignore[misc]  # the base class is untyp
         ours = {host for group in Groups._fields for host in groups.get(group, [])}
         names = {*ours, *(group for group, hosts in groups.items() if ours & set(hosts))}
         for path in (path for entry in _entries(sources) if {entry.name, entry.stem} & names for path in _files(entry)):
+            if os.access(path, os.R_OK) and path.stat().st_size > FILE.size:
+                yield Problem(_place_of_limit(path), FILE.too_large, "make it smaller")
+                continue
             if os.access(path, os.R_OK) and (fault := inventory_encoding.yaml_fault(path.read_bytes())):
                 yield Problem(str(path), fault, SAVE_AS_UTF8)
                 continue
             try:
                 content = self._loader.load_from_file(str(path), cache="none")
             except AnsibleError as error:
+                # Ansible takes the end of its stack for a mistake in the syntax.
+                if os.access(path, os.R_OK) and (found := yaml_excess(path.read_bytes(), FILE._replace(depth=INPUT.depth))):
+                    yield Problem(f"{found.key} in {path}" if found.key else str(path), found.wrong, SMALLER)
+                    continue
                 # Of a file that is encrypted, the place would be its content.
                 where = str(error.obj) if str(error.obj).startswith(str(path)) else str(path)
                 yield Problem(where, str(error).rstrip("."), "run with --ask-vault-pass" if "vault" in str(error) else "correct it")

@@ -100,8 +100,8 @@ def test_only_guarded_code_hides_secrets():
 
 def test_the_required_interfaces_exist_until_an_argument_changes(monkeypatch):
     assert interfaces.problems(DataLoader()) == []
-    monkeypatch.setattr("ansible.vars.hostvars.HostVarsVars", lambda variables, loader: None)
-    assert "HostVarsVars" in str(*interfaces.problems(DataLoader()))
+    monkeypatch.setattr("ansible.inventory.manager.InventoryManager", lambda loader: None)
+    assert "InventoryManager" in str(*interfaces.problems(DataLoader()))
 
 
 def test_the_vault_passwords_of_the_run():

@@ -2,7 +2,9 @@
 # The tasks of look.yml, which a repair repeats after each remedy.
 - name: Gather facts and plan
   vars:
-    __look_groups: "{{ ['control_planes', 'proxies'] + (cluster_etcd_topology | default('') | string | trim | lower == 'dedicated') | ternary(['etcd'], []) }}"
+    __look_groups: >-
+      {{ ['control_planes', 'proxies']
+         + (cluster_etcd_topology | default('') is string and cluster_etcd_topology | default('') | trim | lower == 'dedicated') | ternary(['etcd'], []) }}
   block:
     - name: Gather facts about the hosts
       quorum.kubeadm.cluster_host_info:

@@ -41,6 +41,7 @@ _OF_THE_NODE = (
 )  # fmt: skip
 _VERBOSITY = re.compile(r" -v[= ]?\d+\b")
 _QUOTED_LINES = 5
+_QUOTED_WIDTH = 600
 
 # In this order: what is recognised by its own form, then by the words before it.
 _REDACTIONS = [
@@ -90,7 +91,9 @@ class KubeadmOutputError(ValueError):
     """The text is not what kubeadm prints. Its message is for people and never holds a secret."""
 
     def __init__(self, message: str) -> None:
-        super().__init__(redact(message))
+        # Redacted before it is cut, so that no secret loses what it is recognised by.
+        lines = redact(message).split("\n")
+        super().__init__("\n".join(line if len(line) <= _QUOTED_WIDTH else f"{line[: _QUOTED_WIDTH // 2]} ... {line[-_QUOTED_WIDTH // 2 :]}" for line in lines))
 
 
 def redact(text: str) -> str:

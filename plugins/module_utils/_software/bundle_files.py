@@ -14,6 +14,8 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any, NamedTuple
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.limits.files import read_file
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.limits.values import INPUT, clipped
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software import config_files
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base import atomic
 
@@ -75,10 +77,9 @@ def read_sums(bundle: str) -> dict[str, str]:
     """Read the checksums of the bundle in this directory."""
     path = os.path.join(bundle, SUMS)
     try:
-        with open(path, encoding="utf-8") as file:
-            return parse_sums(file.read())
+        return parse_sums(read_file(path, INPUT).decode(errors="replace"))
     except BundleError as error:
-        raise BundleError(f"Bundle {bundle}: {error}") from error
+        raise BundleError(clipped(f"Bundle {bundle}: {error}")) from error
     except OSError as error:
         raise BundleError(f"{bundle} is not a bundle: {path}: {error.strerror}. Give the directory that contains {SUMS}.") from error
 

@@ -12,6 +12,8 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, NamedTuple
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.command import Result, Runner
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.limits.files import read_stream, regular
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.limits.values import INPUT
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_files import BundleError
 
@@ -45,18 +47,18 @@ class Image(NamedTuple):
 def read_archive(path: str) -> list[Image]:
     """Return the images of an archive, an OCI layout or what `docker save` writes, without reading its layers."""
     try:
-        with tarfile.open(path) as archive:
+        with tarfile.open(regular(path)) as archive:
             members = {member.name.removeprefix("./"): member for member in archive}
 
             def document(name: str) -> Any:
                 file = archive.extractfile(members[name])
-                return json.load(file) if file else None
+                return json.loads(read_stream(file, INPUT)) if file else None
 
             if "index.json" in members and (images := oci_images(document("index.json"))):
                 return images
             if "manifest.json" in members and (images := docker_images(document("manifest.json"))):
                 return images
-    except (OSError, tarfile.TarError, ValueError) as error:
+    except (OSError, tarfile.TarError, ValueError, RecursionError) as error:
         raise BundleError(f"{path} is not an image archive: {error}") from error
     raise BundleError(f"{path} names no image: neither an index.json with annotations {_NAME} nor a manifest.json with RepoTags is in it.")
 

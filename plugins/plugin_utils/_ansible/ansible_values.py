@@ -10,8 +10,13 @@ from datetime import datetime
 from typing import Any
 
 from ansible.errors import AnsibleError, AnsibleValueOmittedError
+from ansible.template import Templar, trust_as_template
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import Untemplated
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.limits.values import excess
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_kinds import texts
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.input_reading import Oversized, Untemplated
+
+_MEASURED = trust_as_template("__measured(__value)")
 
 
 def plain(value: Any) -> Any:
@@ -31,12 +36,40 @@ def plain(value: Any) -> Any:
     return value.isoformat().replace("+00:00", "Z") if isinstance(value, datetime) else str(value)
 
 
+def bounded(templar: Templar) -> Callable[[Any], Any]:
+    """Like `templar.template`, but Oversized for a result beyond the limits, which Ansible would expand until the memory is full."""
+
+    def measured(value: Any) -> Any:
+        # Within a template, Ansible evaluates a collection only as far as it is read, and each member once.
+        wrong.append(excess(value))
+        return None if wrong[-1] else value
+
+    def template(value: Any) -> Any:
+        if not any("{{" in text or "{%" in text for text in texts(value)):
+            return templar.template(value)
+        result = templar.evaluate_expression(_MEASURED, local_variables={"__measured": measured, "__value": value})
+        return Oversized(wrong[-1]) if wrong[-1] else result
+
+    wrong: list[str] = []
+    return template
+
+
+def _within_limits(value: Any, template: Callable[[Any], Any]) -> Any:
+    if wrong := excess(value):
+        return Oversized(wrong)
+    result = template(value)
+    return result if isinstance(result, Oversized) else plain(result)
+
+
 def resolved(source: Mapping[str, Any], names: Iterable[str], template: Callable[[Any], Any] = lambda value: value) -> dict[str, Any]:
-    """Some variables; one whose template cannot be resolved is Untemplated, for the plan to refuse, and one that `omit` leaves out is not set."""
+    """Some variables; one whose template cannot be resolved is Untemplated, for the plan to refuse, and one that `omit` leaves out is not set.
+
+    One beyond the limits is Oversized. Until the plan has accepted a variable, `template` has to be `bounded`.
+    """
     values: dict[str, Any] = {}
     for name in names:
         try:
-            values[str(name)] = plain(template(source[name]))
+            values[str(name)] = _within_limits(source[name], template)
         except AnsibleValueOmittedError:
             values[str(name)] = None
         except AnsibleError as error:

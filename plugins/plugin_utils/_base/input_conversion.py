@@ -16,6 +16,9 @@ from typing import Any
 import yaml
 from ansible.module_utils.parsing.convert_bool import boolean
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.limits.values import INPUT
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.yaml_limits import yaml_excess
+
 
 def to_bool(value: Any) -> Any:
     """yes, on, true, 1 and their opposites, in any letter case."""
@@ -59,9 +62,23 @@ def without_v(value: Any) -> Any:
     return re.sub("^[vV](?=[0-9])", "", value) if isinstance(value, str) else value
 
 
+def _is_yaml(value: Any) -> bool:
+    return isinstance(value, str) and value.lstrip().startswith(("[", "{"))
+
+
+def text_excess(kind: str, value: Any) -> str:
+    """Which limit the list or mapping exceeds that a text would be converted to, or nothing."""
+    if not isinstance(value, str) or not kind.startswith(("list", "dict")):
+        return ""
+    if not _is_yaml(value):
+        return INPUT.exceeded(values=value.count(",") + 2)
+    found = yaml_excess(value, INPUT)
+    return found.wrong if found else ""
+
+
 def _parsed(value: Any, typed: bool = True) -> Any:
     """The list or mapping that a text in brackets or braces spells; unless `typed`, all its members stay text."""
-    if not isinstance(value, str) or not value.lstrip().startswith(("[", "{")):
+    if not _is_yaml(value) or yaml_excess(value, INPUT):
         return value
     try:
         return yaml.load(value, Loader=yaml.SafeLoader if typed else yaml.BaseLoader)

@@ -92,13 +92,18 @@ def shown(value: object) -> str:
     return f"{words.get(type(value).__name__, 'the value')} {json.dumps(without_secrets(value), default=str)}"
 
 
+def scalars(value: Any, name: str = "") -> Iterator[tuple[str, Any]]:
+    """Every scalar in a value, however deep, with the nearest key above it. A collection is visited once, however many aliases it has."""
+    pending, seen = [(name, value)], {}
+    while pending:
+        key, item = pending.pop()
+        if not isinstance(item, (Mapping, list, tuple)):
+            yield key, item
+        elif id(item) not in seen:
+            seen[id(item)] = item
+            pending += reversed([(str(inner), one) for inner, one in item.items()] if isinstance(item, Mapping) else [(key, one) for one in item])
+
+
 def texts(value: Any) -> Iterator[str]:
-    """Every text in a value, however deep."""
-    if isinstance(value, str):
-        yield value
-    elif isinstance(value, Mapping):
-        for item in value.values():
-            yield from texts(item)
-    elif isinstance(value, (list, tuple)):
-        for item in value:
-            yield from texts(item)
+    """The texts among the scalars of a value."""
+    return (item for _key, item in scalars(value) if isinstance(item, str))

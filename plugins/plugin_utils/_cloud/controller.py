@@ -5,11 +5,10 @@
 
 from __future__ import annotations
 
-import os
 from collections.abc import Iterator
-from pathlib import Path
 from typing import Any
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.limits.files import read_file
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cloud_nodes import CONTROLLER
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import MANIFESTS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
@@ -27,13 +26,20 @@ def _releases(situation: Situation, early: bool) -> list[str]:
     return [item["name"] for item in items if item.get("before_pod_network", False) == early]
 
 
+def _may_mention_cloud(source: str) -> bool:
+    try:
+        return b"cloud" in read_file(source)
+    except OSError:  # a URL or a directory
+        return True
+
+
 def _may_come_early(situation: Situation) -> bool:
     """Whether anything that precedes CoreDNS may be the controller. Its manifest has the word cloud, at least in its name or its flag."""
     inputs = situation.inputs
     manifests = inputs.pod_network_manifests if inputs.pod_network == "manifests" else []
     static_pods = [name for host in situation.control_planes if host.found for name in host.found["condition"]["leftovers"]["static_pods"]]
     static_pods += [file["path"] for file in inputs.files if MANIFESTS in file["path"]]
-    in_manifest = any(not os.path.isfile(source) or b"cloud" in Path(source).read_bytes() for source in manifests)
+    in_manifest = any(_may_mention_cloud(source) for source in manifests)
     return bool(_releases(situation, early=True) or static_pods or in_manifest)
 
 

@@ -14,6 +14,7 @@ from urllib.parse import urlencode
 from ansible.module_utils.urls import open_url
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.connections import DOWNLOAD_FAILURES
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.limits.files import read_stream
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.waiter import Deadline, attempts
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import RefusedValue
 
@@ -28,7 +29,7 @@ def _seconds(duration: str) -> float:
 def _get(url: str) -> bytes:
     """Ansible's client takes a login from ~/.netrc."""
     with open_url(url, timeout=15) as answer:
-        return bytes(answer.read())
+        return read_stream(answer)
 
 
 class Prometheus:

@@ -17,10 +17,14 @@ from typing import Any
 
 import yaml
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.limits.files import OverLimit, read_file
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.limits.values import INPUT, SMALLER, clipped
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.kubeadm_render import Patch
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.node_state import PATCHES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.encodings import decoded
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_kinds import Fault
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import RefusedValue
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.yaml_limits import yaml_excess
 
 Document = dict[str, Any]
 
@@ -44,13 +48,20 @@ def faults(directory: str) -> Iterator[Fault]:
     if wrong:
         names = f"{wrong[0]} in {directory} is no name of a patch" if len(wrong) == 1 else f"{', '.join(wrong[:3])} … in {directory} are no names of patches"
         yield names, f"name it target[suffix][+strategic|+merge|+json].yaml or .json, with one of the targets {', '.join(TARGETS)}"
-    for name in _names(directory) if not wrong else ():
-        with open(os.path.join(directory, name), "rb") as file:
-            try:
-                documents = [document for document in yaml.safe_load_all(io.StringIO(decoded(file.read()))) if document is not None]
-            except (yaml.YAMLError, UnicodeDecodeError) as error:
-                yield f"{name} in {directory} is not YAML: {' '.join(str(error).split())}", "correct it"
+        return
+    if sum(os.path.getsize(os.path.join(directory, name)) for name in _names(directory)) > INPUT.size:
+        yield f"{directory} {INPUT.too_large}", "keep only patches there"
+        return
+    for name in _names(directory):
+        try:
+            text = decoded(read_file(os.path.join(directory, name), INPUT))
+            if found := yaml_excess(text, INPUT):
+                yield f"{name} in {directory} {found.wrong}", SMALLER
                 continue
+            documents = [document for document in yaml.safe_load_all(io.StringIO(text)) if document is not None]
+        except (yaml.YAMLError, ValueError) as error:
+            yield clipped(f"{name} in {directory} is not YAML: {' '.join(str(error).split())}"), "correct it"
+            continue
         expected = list if "+json" in name else dict
         if not all(isinstance(document, expected) for document in documents):
             what = "a list of operations (RFC 6902)" if expected is list else "a mapping of fields"
@@ -61,8 +72,10 @@ def read(directory: str) -> list[Patch]:
     """The patches in a directory of the controller, in the order of their names; none where a run that writes none has no such directory."""
     patches = []
     for name in _names(directory) if os.path.isdir(directory) else []:
-        with open(os.path.join(directory, name), "rb") as file:
-            patches.append(Patch(path=f"{DIRECTORY}/{name}", content=decoded(file.read())))
+        try:
+            patches.append(Patch(path=f"{DIRECTORY}/{name}", content=decoded(read_file(os.path.join(directory, name), INPUT))))
+        except OverLimit as error:
+            raise RefusedValue(f"cluster_kubeadm_patches: {name} in {directory} cannot be read: {error}; keep only patches there") from None
     return patches
 
 

@@ -14,9 +14,10 @@ from contextlib import suppress
 from dataclasses import dataclass, field
 from datetime import datetime
 from itertools import permutations
-from pathlib import Path
 from typing import Any
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.limits.files import read_file
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.limits.values import INPUT as LIMITS
 from ansible_collections.quorum.kubeadm.plugins.module_utils._pki.certificates import public_key_pin
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_kinds import Fault
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem, RefusedValue
@@ -58,7 +59,7 @@ def form_faults(value: dict[str, Any]) -> Iterator[Fault]:
 
 def _file(path: str, decrypt: Callable[[bytes], bytes]) -> File:
     try:
-        content = Path(os.path.expanduser(path)).read_bytes()
+        content = read_file(os.path.expanduser(path), LIMITS)
         return File(decrypt(content) if content.startswith(b"$ANSIBLE_VAULT;") else content)
     except OSError as error:
         return File(fault=(f"{path} cannot be read on the controller: {error.strerror}", "put the file there, or correct its path"))

@@ -10,17 +10,23 @@ import json
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import Field, fields
+from itertools import islice
 from typing import Any, Callable, NamedTuple
 
 import yaml
 
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_conversion import CONVERSIONS, to_choice, without_v
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.limits.values import INPUT, SMALLER, clipped, excess
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_conversion import CONVERSIONS, text_excess, to_choice, without_v
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_kinds import KINDS, Fault, Kind, duration_advice, shown, texts
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.yaml_limits import yaml_excess
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs import security_profile
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import INPUT_NAMES, SECRETS, ClusterInputs, HostInputs
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import PREFIX, Check
+
+# Faults that are listed for one input.
+_LISTED = 50
 
 
 class Untemplated(NamedTuple):
@@ -29,8 +35,22 @@ class Untemplated(NamedTuple):
     error: str
 
 
+class Oversized(Untemplated):
+    """Stands for a value beyond the limits; `error` says which one."""
+
+    __slots__ = ()
+
+    @property
+    def fault(self) -> Fault:
+        return self.error, SMALLER
+
+
 def normalized(definition: Field[Any], value: Any) -> Any:
     """A value in the type and spelling of its input, where that is unambiguous; any other value as it is."""
+    if isinstance(value, Untemplated):
+        return value
+    if wrong := excess(value) or text_excess(str(definition.type), value):
+        return Oversized(wrong)
     if any(text.startswith("$ANSIBLE_VAULT;") for text in texts(value)):
         return value
     choices, spelling = definition.metadata["choices"], definition.metadata["spelling"]
@@ -49,8 +69,8 @@ def normalized(definition: Field[Any], value: Any) -> Any:
 def _read_yaml(text: str) -> Any:
     """What a text is in YAML; the text itself where it is none."""
     try:
-        return yaml.safe_load(text)
-    except yaml.YAMLError:
+        return text if yaml_excess(text, INPUT) else yaml.safe_load(text)
+    except (yaml.YAMLError, ValueError):
         return text
 
 
@@ -163,12 +183,14 @@ def read(definition: Field[Any], value: Any) -> tuple[Any, list[Fault]]:
     """The value of an input as it is used, or its default where the value is refused."""
     if value is None:
         return definition.metadata["default"], []
-    if isinstance(value, Untemplated):
-        return definition.metadata["default"], [(f"cannot be resolved: {value.error.rstrip('.')}", _template_advice(value.error))]
     value = normalized(definition, value)
-    faults = list(_faults(definition, value))
+    if isinstance(value, Oversized):
+        return definition.metadata["default"], [value.fault]
+    if isinstance(value, Untemplated):
+        return definition.metadata["default"], [(clipped(f"cannot be resolved: {value.error.rstrip('.')}"), _template_advice(value.error))]
+    faults = [(clipped(wrong), clipped(write)) for wrong, write in islice(_faults(definition, value), _LISTED + 1)]
     if faults:
-        return definition.metadata["default"], faults
+        return definition.metadata["default"], [*faults[:_LISTED], *[("has further faults", "correct those above, and run again")] * (len(faults) > _LISTED)]
     convert: Callable[[Any], Any] | None = definition.metadata["convert"]
     return (convert(value) if convert else value), []
 

@@ -9,11 +9,12 @@ A procedure is a package beside this file, whose row is listed here, and a playb
 from __future__ import annotations
 
 import difflib
+import re
 from collections.abc import Iterable, Iterator
 
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.other_variables import GIVEN_TO_ROLES
-from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import CHOSEN_BY, REMOVE, STOP_WORDS, Procedure
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.procedure import CHOSEN_BY, REMOVE, STOP_AFTER, STOP_BEFORE, STOP_WORDS, Procedure
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.bundle.procedure import BUNDLE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.change_endpoint.procedure import CHANGE_ENDPOINT
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.drill.procedure import DRILL
@@ -70,6 +71,25 @@ def _owners(word: str) -> list[Procedure]:
     return known or [row for row in PROCEDURES.values() if difflib.get_close_matches(word, row.words, n=1, cutoff=0.9)]
 
 
+# What people write for the two words that stop a run. Others that begin with stop, such as stop_services, may be for a hook.
+_STOPS = re.compile(r"stop(|by|in|time|until|when|at|after|before)")
+
+
+def _parts(word: str) -> list[str]:
+    return re.findall("[a-z0-9]+", re.sub("(?<=[a-z])(?=[A-Z])", "_", word).lower())
+
+
+def _misspelt(procedure: Procedure, word: str) -> str:
+    """The variable of this procedure that a word is a slip for, if any. The run would otherwise do what that variable was to prevent."""
+    parts = _parts(word)
+    if STOP_BEFORE in procedure.words and parts[:1] == ["stop"] and _STOPS.fullmatch("".join(parts[:2])):
+        return f"{STOP_BEFORE}=TIME or {STOP_AFTER}=N"
+    reordered = [own for own in procedure.words if sorted(_parts(own)) == sorted(parts)]
+    # One letter more or less makes another word of a short one: reset and preset.
+    similar = difflib.get_close_matches("_".join(parts), [own for own in procedure.words if "_" in own], n=1, cutoff=0.85)
+    return next(iter(reordered or similar), "")
+
+
 def refused_words(procedure: Procedure, said: Iterable[str]) -> Iterator[Problem]:
     """What is wrong with the names of variables that were said with `-e`; names that are no procedure's are the user's own."""
     for word in sorted(said):
@@ -82,6 +102,8 @@ def refused_words(procedure: Procedure, said: Iterable[str]) -> Iterator[Problem
         elif word in ("node", "nodes", "host", "hosts", "limit") and (procedure.walks or procedure.gives_steps) and REMOVE not in procedure.words:
             # Kubespray's users write node=w1, and would get all of them.
             yield Problem(f"-e {word}", "does not select hosts", "write --limit in its place, such as --limit w1")
+        elif not owners and (meant := _misspelt(procedure, word)):
+            yield Problem(f"-e {word}", f"{procedure.name} has no such variable", f"did you mean {meant}? If it is a variable of your own, rename it")
         elif word in procedure.words or not owners:
             continue
         elif word in STOP_WORDS:

@@ -11,25 +11,29 @@ import io
 import os
 import re
 import tarfile
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from fnmatch import fnmatchcase
 from pathlib import Path
-from typing import Any
+from typing import Any, TypeVar
 
 import yaml
 from ansible.utils.vars import merge_hash
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.limits.files import read_file, regular
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.limits.values import FILE, INPUT, SMALLER
 from ansible_collections.quorum.kubeadm.plugins.module_utils._helm.releases import REMOTE, Wanted, same_version
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_files import BundleError, read_sums, sha256_of
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.encodings import decoded
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import RefusedValue
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.yaml_limits import yaml_excess
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.chart_checks import VERSION, is_path, is_remote, normalized
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources import bundle_contents
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._sources.bundle_layout import Item, chart_name
 
 HELM = "bin/helm"
-# Helm stores a chart in a Secret, which holds 1 MiB compressed. This limit only stops a wrong directory early.
-LARGEST = 50 * 2**20
+# Of a tar archive: each member has a header of this size, so that the limit on bytes also limits their number.
+_HEADER = 512
+_Member = TypeVar("_Member")
 
 
 def _sums(bundle: str) -> dict[str, str]:
@@ -65,7 +69,7 @@ def _in_bundle(bundle: str, chart: str, version: str) -> Path:
 
 
 def _verified(bundle: str, path: str) -> Path:
-    if sha256_of(os.path.join(bundle, path)) != _sums(bundle).get(path, ""):
+    if not os.path.isfile(os.path.join(bundle, path)) or sha256_of(os.path.join(bundle, path)) != _sums(bundle).get(path, ""):
         raise RefusedValue(f"{path} of the bundle does not match SHA256SUMS; make or copy the bundle again")
     return Path(bundle, path).absolute()
 
@@ -100,21 +104,32 @@ def _is_ignored(path: Path, relative: str, patterns: Sequence[str]) -> bool:
 def _walk(root: Path, directory: Path, patterns: Sequence[str]) -> Iterator[Path]:
     for path in sorted(directory.iterdir()):
         if not _is_ignored(path, path.relative_to(root).as_posix(), patterns):
-            yield from _walk(root, path, patterns) if path.is_dir() else [path]
+            yield path
+            yield from _walk(root, path, patterns) if path.is_dir() else []
+
+
+def _within_limit(sized: Iterable[tuple[_Member, int]], refusal: str) -> Iterator[_Member]:
+    total = 0
+    for member, size in sized:
+        total += size + _HEADER
+        if total > FILE.size:
+            raise RefusedValue(refusal)
+        yield member
 
 
 def files_of(path: Path) -> dict[str, bytes]:
     """The files of a chart, by their paths in it."""
     if not path.is_dir():
-        with tarfile.open(path) as archive:
-            return {member.name.partition("/")[2]: file.read() for member in archive if (file := archive.extractfile(member))}
+        with tarfile.open(regular(path, FILE)) as archive:
+            members = _within_limit(((member, member.size) for member in archive), f"{path} {FILE.too_large} when it is unpacked; write the path of a chart")
+            # A link could repeat the largest member; `helm package` writes none.
+            return {member.name.partition("/")[2]: file.read() for member in members if member.isfile() and (file := archive.extractfile(member))}
     if not (path / "Chart.yaml").is_file():
         return {}
-    lines = decoded((path / ".helmignore").read_bytes(), "replace").splitlines() if (path / ".helmignore").is_file() else []
-    files = list(_walk(path, path, [".git/", "templates/.?*", *(line.strip() for line in lines if line.strip() and not line.startswith("#"))]))
-    if sum(file.stat().st_size for file in files) > LARGEST:
-        raise RefusedValue(f"{path} has more than {LARGEST >> 20} MiB; list what is not part of the chart in .helmignore")
-    return {file.relative_to(path).as_posix(): file.read_bytes() for file in files}
+    lines = decoded(read_file(path / ".helmignore", INPUT), "replace").splitlines() if (path / ".helmignore").is_file() else []
+    found = _walk(path, path, [".git/", "templates/.?*", *(line.strip() for line in lines if line.strip() and not line.startswith("#"))])
+    files = list(_within_limit(((one, one.stat().st_size) for one in found), f"{path} {FILE.too_large}; list what is not part of the chart in .helmignore"))
+    return {file.relative_to(path).as_posix(): read_file(file) for file in files if not file.is_dir()}
 
 
 def _packed(files: Mapping[str, bytes]) -> str:
@@ -132,6 +147,8 @@ def _local(release: Wanted, bundle: str) -> Wanted:
     write = "write a directory with a Chart.yaml, or an archive of `helm package`"
     try:
         files = files_of(path)
+        if found := yaml_excess(files["Chart.yaml"], INPUT):
+            raise RefusedValue(f"Chart.yaml of {path} {found.wrong}; {SMALLER}")
         metadata = yaml.safe_load(files["Chart.yaml"])
         name, version = str(metadata["name"]), str(metadata["version"])
     except OSError as error:

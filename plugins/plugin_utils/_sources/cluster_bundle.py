@@ -11,6 +11,7 @@ import subprocess
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.limits.files import regular
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_files import SUMS, BundleError, read_sums, sha256_of
 from ansible_collections.quorum.kubeadm.plugins.module_utils._software.bundle_images import read_archive
 from ansible_collections.quorum.kubeadm.plugins.module_utils._host.machine import parse_version
@@ -77,7 +78,7 @@ def kubernetes_version(bundle: str) -> str | None:
 def architecture_of(program: str) -> str:
     """Empty for a file that does not tell."""
     try:
-        with open(program, "rb") as file:
+        with regular(program).open("rb") as file:
             header = file.read(20)
     except OSError:
         return ""

@@ -15,6 +15,9 @@ from typing import Any, NamedTuple
 
 import yaml
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.limits.files import read_file
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.limits.values import INPUT
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.yaml_limits import TEXT_LOADER, yaml_excess
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.cluster_inputs import DEFINITIONS, SECRETS
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.option import PREFIX
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._procedures.registry import PROCEDURES
@@ -139,7 +142,8 @@ def _file(path: str) -> Option:
         return Option("-e @FILE", ())
     try:
         # This loader takes any tag, such as !vault. A file that is encrypted as a whole is one string.
-        content = yaml.load(Path(path).read_bytes(), yaml.BaseLoader)
+        data = read_file(path)
+        content = None if yaml_excess(data) else yaml.load(data, TEXT_LOADER)
     except (OSError, yaml.YAMLError):
         content = None
     return Option(f"-e @{_near(path)}", ("-e", f"@{_near(path)}"), WORDS & set(content if isinstance(content, dict) else ()))
@@ -151,8 +155,9 @@ def _extra(text: str) -> list[Option]:
         return [_file(text[1:])]
     try:
         if text.startswith(("{", "[")):
-            return [_variable(str(name), value) for name, value in yaml.safe_load(text).items()]
-        if "\\" not in text and "{{" not in text:
+            if not yaml_excess(text, INPUT):
+                return [_variable(str(name), value) for name, value in yaml.safe_load(text).items()]
+        elif "\\" not in text and "{{" not in text:
             return [_variable(name, value) for name, value in (word.split("=", 1) for word in shlex.split(text))]
     except (AttributeError, ValueError, yaml.YAMLError):
         pass

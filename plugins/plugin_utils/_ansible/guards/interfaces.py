@@ -28,7 +28,6 @@ REQUIRED = {
     "ansible.utils.vars:load_extra_vars": "",
     "ansible.utils.vars:merge_hash": "",
     "ansible.vars.hostvars:HostVars.raw_get": "",
-    "ansible.vars.hostvars:HostVarsVars": "loader host",
 }
 
 

@@ -10,12 +10,14 @@ import re
 from collections.abc import Iterator
 from pathlib import Path
 
-from ansible_collections.quorum.kubeadm.plugins.module_utils._base.text_files import text_if_readable
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.limits.files import read_file
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.limits.values import INPUT, SMALLER
 from ansible_collections.quorum.kubeadm.plugins.module_utils._kubeadm.durations import duration
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.encodings import SAVE_AS_UTF8, UTF16_MARKS, why_not_utf8
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.values import as_address
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.yaml_limits import yaml_excess
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory import node_files
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._checks.inventory.address_checks import _flags
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._formats import kubeadm_patches, kubeconfig
@@ -145,24 +147,32 @@ def check_kubeadm_patches(situation: Situation) -> Iterator[Problem]:
 
 
 def check_files(situation: Situation) -> Iterator[Problem]:
-    for source in [file["source"] for file in situation.inputs.files if "source" in file]:
+    size = 0
+    for file in situation.inputs.files:
+        source = file.get("source", file["path"])
         try:
-            data = Path(os.path.expanduser(source)).read_bytes()
+            data = read_file(os.path.expanduser(source), INPUT) if "source" in file else str(file.get("content")).encode(errors="replace")
         except OSError as error:
             yield Problem("cluster_files", f"{source} cannot be read on the controller: {error.strerror}", "write the path of a text file")
             continue
-        if data.startswith(UTF16_MARKS):
+        size += len(data)
+        if size > INPUT.size:
+            yield Problem("cluster_files", f"with its sources, {INPUT.too_large}", "copy large files with a playbook of your own")
+            return
+        # The only kind of file that the collection parses.
+        if b"EncryptionConfiguration" in data and (found := yaml_excess(data, INPUT)):
+            yield Problem("cluster_files", f"{source} {found.wrong}", SMALLER)
+        elif data.startswith(UTF16_MARKS):
             yield Problem("cluster_files", f"{source} {why_not_utf8(data)}", SAVE_AS_UTF8)
         elif why_not_utf8(data):
             yield Problem("cluster_files", f"{source} cannot be read on the controller: it is not UTF-8 text", "write the path of a text file")
+        elif "\ufeff-----BEGIN ".encode() in data:
+            # The file is written as it is, and Go does not find a PEM block that follows the mark.
+            yield Problem("cluster_files", f"{source} has a byte-order mark, and Kubernetes ignores the certificate or key that follows it", SAVE_AS_UTF8)
 
 
-def warn_of_files(situation: Situation) -> Iterator[str]:
-    """cluster_files are written as they are, and Go does not find a PEM block that follows a byte-order mark."""
-    for file in situation.inputs.files:
-        if "\ufeff-----BEGIN " in (text_if_readable(Path(os.path.expanduser(file["source"]))) if "source" in file else str(file.get("content"))):
-            name = file.get("source", file["path"])
-            yield f"cluster_files: {name} has a byte-order mark, and Kubernetes ignores the certificate or key that follows it; {SAVE_AS_UTF8}."
+def warn_of_files(_situation: Situation) -> Iterator[str]:
+    yield from ()
 
 
 def check_kubeconfig(situation: Situation) -> Iterator[Problem]:

@@ -9,6 +9,8 @@ import contextlib
 from collections.abc import Iterator
 from pathlib import Path
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.limits.files import read_file
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.limits.values import INPUT
 from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_at_rest import (
     FILE,
     FILE_FLAG,
@@ -25,6 +27,7 @@ from ansible_collections.quorum.kubeadm.plugins.module_utils._state.encryption_a
 )
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.problems import Problem
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.yaml_limits import yaml_excess
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.document_checks import NEW_SECRET
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._inputs.security_profile import PROFILES
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._model.restoration import commands_to_view
@@ -117,8 +120,8 @@ def _described_files(situation: Situation) -> Iterator[tuple[str, Layout]]:
     for file in situation.inputs.files:
         # check_files names a source that cannot be read.
         with contextlib.suppress(OSError, UnicodeDecodeError):
-            described = layout_in(file["content"] if "content" in file else Path(file["source"]).expanduser().read_text(encoding="utf-8"))
-            if described:
+            text = file["content"] if "content" in file else read_file(Path(file["source"]).expanduser(), INPUT).decode()
+            if "EncryptionConfiguration" in text and not yaml_excess(text, INPUT) and (described := layout_in(text)):
                 yield file["path"], described
 
 

@@ -11,8 +11,10 @@ from typing import Any
 
 import yaml
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.limits.values import INPUT, SMALLER
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_kinds import Fault
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
+from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.yaml_limits import yaml_excess
 
 # The short names that the plays of rolling procedures read. A registered variable or a fact would take their place for the rest of the run.
 RESERVED = frozenset(
@@ -39,9 +41,13 @@ def _assigned(tasks: Any) -> Iterator[str]:
 
 def hook_faults(path: str, read: Callable[[str], str]) -> Iterator[Fault]:
     """What is wrong with a file that exists. Ansible judges the tasks themselves, in tasks/maintenance/rules.yml."""
+    text = read(path)
+    if found := yaml_excess(text, INPUT):
+        yield f"{path} {found.wrong}", SMALLER
+        return
     try:
         # This loader takes any tag, such as !vault and !unsafe.
-        tasks = yaml.load(read(path), Loader=yaml.BaseLoader)
+        tasks = yaml.load(text, Loader=yaml.BaseLoader)
     except yaml.YAMLError as error:
         mark = getattr(error, "problem_mark", None)
         yield f"{path} is not valid YAML", f"correct line {mark.line + 1}" if mark else "write a list of tasks"

@@ -10,6 +10,7 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.limits.values import INPUT
 from ansible_collections.quorum.kubeadm.plugins.module_utils._cluster.cluster_state import HOOK_PENDING, MAINTENANCE
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_conversion import to_int
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_kinds import KINDS
@@ -95,7 +96,10 @@ def _read_stops(rules: Rules, plan: Mapping[str, Any], earlier: Mapping[str, Any
 def _read_hooks(rules: Rules, inputs: Mapping[str, Any], directories: Sequence[str], read: Callable[[str], str]) -> Iterator[Problem]:
     for hook in HOOKS:
         tried = places(inputs[f"hook_{hook}"], directories) if inputs[f"hook_{hook}"] else []
-        if path := next(filter(os.path.isfile, tried), None):
+        path = next(filter(os.path.isfile, tried), None)
+        if path and os.path.getsize(path) > INPUT.size:
+            yield Problem(f"cluster_hook_{hook}", f"{path} {INPUT.too_large}", "write the path of a list of tasks")
+        elif path:
             rules.hooks[hook] = path
             yield from (Problem(f"cluster_hook_{hook}", *fault) for fault in hook_faults(path, read))
         elif tried:

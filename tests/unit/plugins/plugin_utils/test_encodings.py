@@ -100,8 +100,10 @@ def test_files_for_control_planes(tmp_path):
     def warnings(**file):
         return "\n".join(plan(inputs={"cluster_files": [{"path": "/etc/kubernetes/oidc/ca.pem", **file}]})["warnings"])
 
-    assert "ca.pem has a byte-order mark, and Kubernetes ignores" in warnings(source=saved(tmp_path / "ca.pem", PEM))
-    assert "ca.pem has a byte-order mark" in warnings(content=f"\ufeff{PEM}") and "byte-order" not in warnings(content=PEM)
+    for marked in ({"source": saved(tmp_path / "ca.pem", PEM)}, {"content": f"\ufeff{PEM}"}):
+        with pytest.raises(Refused, match="ca.pem has a byte-order mark, and Kubernetes ignores"):
+            warnings(**marked)
+    assert "byte-order" not in warnings(content=PEM)
     with pytest.raises(Refused, match="ca.pem is saved as UTF-16; save it as UTF-8"):
         warnings(source=saved(tmp_path / "ca.pem", PEM, "utf-16-le"))
 

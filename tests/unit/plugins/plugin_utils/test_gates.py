@@ -159,9 +159,22 @@ def test_a_time_is_read_in_its_zone(text, hours):
         time.tzset()
 
 
-def test_a_variable_that_looks_like_a_stop_is_only_warned_of():
-    rules, said = planned(said={"stop_at", "_raw_params"})
-    assert not rules and said.startswith("-e stop_at does not stop the run")
+def test_a_stop_that_may_be_the_users_own_is_only_warned_of():
+    rules, said = planned(said={"stop_services", "stop_attempts", "skip_dns", "drain_note", "_raw_params"})
+    assert not rules and said.startswith("-e stop_attempts does not stop the run")
+
+
+@pytest.mark.parametrize(
+    ("word", "meant"),
+    [
+        *((word, "stop_before=TIME or stop_after=N") for word in ("stop", "stop_at", "stopAt", "STOP_BY", "stop_after_nodes", "stop_time")),
+        *((word, "skip_drain") for word in ("skip_drian", "SKIP_DRAIN", "skipDrain", "drain_skip", "skip_draining")),
+        ("stpo_bfore", "stop_before"),
+    ],
+)
+def test_a_misspelt_option_is_refused(word, meant):
+    with pytest.raises(RefusedPlan, match=f"-e {word}: .* has no such variable; did you mean {meant}"):
+        planned(said={word})
 
 
 def test_a_later_plan_of_the_run_keeps_the_window():
