@@ -16,6 +16,7 @@ from typing import Any, Callable, NamedTuple
 import yaml
 
 from ansible_collections.quorum.kubeadm.plugins.module_utils._base.limits.values import INPUT, SMALLER, clipped, excess
+from ansible_collections.quorum.kubeadm.plugins.module_utils._base.urls import logins
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_conversion import CONVERSIONS, text_excess, to_choice, without_v
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.input_kinds import KINDS, Fault, Kind, duration_advice, shown, texts
 from ansible_collections.quorum.kubeadm.plugins.plugin_utils._base.phrases import listed
@@ -166,6 +167,9 @@ def _faults(definition: Field[Any], value: Any) -> Iterator[Fault]:
         yield from (faults and definition.type == "list[str]" and definition.name not in SECRETS and _separator_fault(value, check)) or faults
 
 
+_UNENCODED = "has a login with a special character", "percent-encode the login, such as %2F for / and %40 for @; write an @ of the path as %40 too"
+
+
 def _template_advice(error: str) -> str:
     """What helps where a template fails, by Ansible's words."""
     if "ccess the file" in error:
@@ -179,7 +183,7 @@ def _template_advice(error: str) -> str:
     return "define what it refers to"
 
 
-def read(definition: Field[Any], value: Any) -> tuple[Any, list[Fault]]:
+def _read(definition: Field[Any], value: Any) -> tuple[Any, list[Fault]]:
     """The value of an input as it is used, or its default where the value is refused."""
     if value is None:
         return definition.metadata["default"], []
@@ -193,6 +197,24 @@ def read(definition: Field[Any], value: Any) -> tuple[Any, list[Fault]]:
         return definition.metadata["default"], [*faults[:_LISTED], *[("has further faults", "correct those above, and run again")] * (len(faults) > _LISTED)]
     convert: Callable[[Any], Any] | None = definition.metadata["convert"]
     return (convert(value) if convert else value), []
+
+
+def holds_urls(definition: Field[Any]) -> bool:
+    """Whether an input is in the plan, and can be a URL or a list of them."""
+    return definition.name not in SECRETS and definition.type in ("str", "list[str]")
+
+
+def read(definition: Field[Any], value: Any) -> tuple[Any, list[Fault]]:
+    """The same without the login of a URL. A refusal describes the value with its logins masked, so no check has to take care of them."""
+    used, faults = _read(definition, value)
+    urls = [text for text in texts(used) if text.startswith(("http://", "https://"))] if holds_urls(definition) else []
+    if not faults and not urls:
+        return used, []
+    if not faults and not any(map(logins.is_ambiguous, urls)):
+        return (list(map(logins.without_login, used)) if isinstance(used, list) else logins.without_login(used)), []
+    if not isinstance(normalized(definition, value), Untemplated) and (masked := logins.masked(value)) != value:
+        faults = _read(definition, masked)[1] or [_UNENCODED]
+    return definition.metadata["default"], faults
 
 
 class Inputs(NamedTuple):
