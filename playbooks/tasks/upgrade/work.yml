@@ -8,7 +8,7 @@
     own_etcd: "{{ plan.upgrade.own_etcd }}"
     snapshot: "{{ hostvars[walk.visits.nodes | first]['__visit_snapshot'].where | default('') }}"
   # A node that is as it should be was only left out of service.
-  when: inventory_hostname in plan.upgrade.nodes
+  when: inventory_hostname in plan.upgrade.nodes and plan.upgrade.nodes[inventory_hostname].mode != 'none'
   register: __visit_upgraded
 
 - name: Update containerd
